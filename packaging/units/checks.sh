@@ -110,6 +110,26 @@ a_file_that_sshd_refuses_goes_back() {
   [[ ! -e /etc/ssh/sshd_config.d/1.conf && $(</etc/motd) == old && ! -e /etc/systemd/system/pivm-system-back.timer ]]
 }
 
+# The system has no NFS, so a stand-in mounts memory under the share's name.
+a_share_is_mounted_unless_its_server_refuses() {
+  cat >/usr/sbin/mount.nfs <<'END'
+#!/bin/sh
+[ "$1" = nas:/good ] || { echo 'mount.nfs: access denied by server' >&2 && exit 32; }
+exec mount -i -t tmpfs "$1" "$2"
+END
+  chmod 755 /usr/sbin/mount.nfs
+  trap 'rm cluster/nodes.json' EXIT
+  echo '{"mounts": [{"id": "pve-1/mnt/my-nas", "share": "nas:/bad"}],
+         "folders": [{"id": "pve-1/mnt/my-nas/films", "owner": "101000:101000"}]}' >cluster/nodes.json
+  confirmed apply nodes 2>&1 | tr -s ' \n' ' ' | grep "can't be mounted.*as it was before"
+  [[ ! -e /mnt/my-nas ]]
+  sed -i s/bad/good/ cluster/nodes.json
+  confirmed apply nodes
+  [[ $(findmnt -no SOURCE /mnt/my-nas) == nas:/good && $(stat -c %u /mnt/my-nas/films) == 101000 ]]
+  confirmed undo
+  [[ ! -e /mnt/my-nas && ! -e /etc/lxc/zz-pivm.sh ]]
+}
+
 the_rehearsal_timer_restores_a_backup() {
   vzdump 100 --storage local
   systemctl start pivm-rehearse
@@ -232,6 +252,7 @@ check the_guests_timer_works_without_a_token
 check the_update_timers_update_guests_and_nodes
 check a_nodes_system_is_changed_by_root_and_compared_by_a_timer
 check a_file_that_sshd_refuses_goes_back
+check a_share_is_mounted_unless_its_server_refuses
 check the_rehearsal_timer_restores_a_backup
 check the_kit_timer_writes_a_kit
 check the_scheduled_timer_starts_a_plan

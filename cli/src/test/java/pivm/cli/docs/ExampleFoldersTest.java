@@ -54,6 +54,9 @@ class ExampleFoldersTest {
 
       assertThat(lab.running()).containsExactly("dns", "proxy", "photos", "media", "docker");
       assertThat(lab.config(103)).contains("memory: 6144", "mp=/srv/photos", "firewall=1");
+      assertThat(lab.config(104)).contains("mp0: /mnt/media,");
+      assertThat(lab.fact(cluster -> cluster.node("pve-1").host()).mounts().shares())
+          .containsEntry("/mnt/media", "192.0.2.5:/media");
       assertThat(lab.config(110)).contains("ciuser: me", "ip=192.0.2.110/24", "sshkeys: ");
       assertThat(lab.fact(Cluster::backupJobs).get("nightly"))
           .containsEntry("storage", "nas")

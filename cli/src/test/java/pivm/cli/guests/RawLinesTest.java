@@ -146,6 +146,23 @@ class RawLinesTest extends GuestFilesScene {
   }
 
   @Test
+  void aNewContainerGetsItsIdMapAndItsNodeTheRanges() throws IOException {
+    String map = "'lxc.idmap: g 0 100000 65536', 'lxc.idmap: u 0 100000 1000', 'lxc.idmap: u ";
+    container("'lxc': [" + map + "999 1000 1']");
+    assertThat(said("plan")).contains("maps an id twice");
+    container("'lxc': [" + map + "1000 1000 1']");
+    assertThat(done("apply", "--yes")).contains("root:1000:1 in /etc/subuid");
+    assertThat(lines(210)).hasSize(3);
+    String node = guest(210, Guest::node);
+    assertThat(
+            simulation
+                .cluster()
+                .<List<String>>with(all -> all.node(node).host().lines("/etc/sub").toList()))
+        .containsExactly("root:1000:1");
+    assertInSync();
+  }
+
+  @Test
   void passwordsStayOutOfPlansAndHistory() throws IOException {
     container("'lxc': ['lxc.environment: PASSWORD=hunter2']");
     assertThat(pivm("plan", "--json").out()).doesNotContain("hunter2");

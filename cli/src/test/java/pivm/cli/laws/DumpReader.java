@@ -188,6 +188,12 @@ final class DumpReader {
                 .put(
                     "value",
                     words[1] + " " + host.sysctl("/proc/sys/" + words[0].replace('.', '/'))));
+    host.lines("/var/lib/pivm/system/record")
+        .filter(line -> line.startsWith("service:"))
+        .map(line -> line.split("[: ]", 3)[1])
+        .forEach(name ->
+            fields("node-services", node + "/" + name)
+                .put("enabled", Boolean.toString(host.services().contains(name))));
     host.lines("/etc/modprobe.d/")
         .forEach(line ->
             fields("kernel-modules", node + "/" + line.split(" ", 3)[1])

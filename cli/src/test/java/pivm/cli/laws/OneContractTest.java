@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -258,7 +259,10 @@ class OneContractTest {
     var packages = new TreeMap<>(host.packages());
     var datasets = new TreeMap<>(host.mounts().datasets());
     var owners = new TreeMap<>(host.mounts().owners());
+    var services = new TreeSet<>(host.services());
     return () -> {
+      host.services().clear();
+      host.services().addAll(services);
       host.mounts().datasets().putAll(datasets);
       host.mounts().owners().putAll(owners);
       host.files().putAll(files);

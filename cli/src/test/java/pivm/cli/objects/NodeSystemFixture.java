@@ -22,6 +22,10 @@ abstract class NodeSystemFixture extends CollectionsFixture {
     return with(super.here(), "PIVM_SIMULATOR", root);
   }
 
+  InProcess withoutRoot() {
+    return super.here();
+  }
+
   static InProcess with(InProcess usual, String name, String value) {
     var all = new HashMap<>(usual.environment());
     all.put(name, value);

@@ -3,6 +3,7 @@ package pivm.cli.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -178,12 +179,49 @@ class NodeSystemTest extends NodeSystemFixture {
                    node-files     | etc/a', 'source': '../a'                           | inside the manifest folder
                    node-files     | etc/a', 'source': 'host/a'                         | there is no file
                    node-files     | etc/a', 'text': 'a', 'service': 'pve-guests'       | disturbs guests
+                   node-files     | etc/network/interfaces.d/a', 'text': 'post-up a'   | /etc/network/if-up.d
+                   node-services  | ssh', 'enabled': false                             | can't be turned off
           """)
   void aMistakeIsNamedAndChangesNothing(String kind, String entry, String reason)
       throws IOException {
     declare(kind, "{'id': 'pve-1/" + entry + "}");
     assertThat(pivm("apply", "--yes")).contains(reason);
     assertThat(host(1).changes().results()).isEmpty();
+  }
+
+  @Test
+  void aBinaryFileAServiceAndAModuleWithOptionsOnOneNode() throws IOException {
+    byte[] key = {(byte) 0x99, 2, '\r', '\n', 0, (byte) 0xff};
+    Files.write(folder.resolve("vendor.gpg"), key);
+    declare(
+        "node-files",
+        "'services': [{'id': '*/postfix.service', 'enabled': false}], 'modules': [{'id': '*/vfio_pci'}, {'id': 'pve-2/vfio_pci', 'options': 'disable_vga=1'}], ",
+        "{'id': '*/usr/share/keyrings/vendor.gpg', 'source': 'vendor.gpg'}");
+    assertThat(run("apply")).contains("Verified");
+    assertThat(HostSystem.File.bytesOf(etc(2).get("/usr/share/keyrings/vendor.gpg").text()))
+        .isEqualTo(key);
+    assertThat(host(2).modules()).contains("vfio_pci");
+    assertThat(host(2).services()).doesNotContain("postfix");
+    run("undo");
+    assertThat(host(2).services()).contains("postfix");
+  }
+
+  @Test
+  void aCheckOnlyRunsOnceApprovedAndThenBringsItsScriptBack() throws IOException {
+    String script = "{'id': 'pve-1/a', 'text': 'mkdir /srv/a', 'check': 'test -d /srv/%s'}";
+    declare("node-scripts", script.formatted("a"));
+    pivm("plan");
+    assertThat(host(1).checks()).isEmpty();
+    assertThat(run("apply")).contains("Verified");
+    host(1).folders().remove("/srv/a");
+    assertThat(run("apply")).containsIgnoringCase("its check fails").contains("Verified");
+    assertThat(host(1).scripts()).hasSize(2);
+
+    declare("node-scripts", script.formatted("a/"));
+    pivm("plan");
+    assertThat(host(1).checks()).containsOnly("test -d /srv/a");
+    assertThat(run("apply")).contains("Verified");
+    assertThat(host(1).scripts()).hasSize(2);
   }
 
   @Test
@@ -320,10 +358,10 @@ class NodeSystemTest extends NodeSystemFixture {
   @Test
   void withoutAShellNothingIsInSync() throws IOException {
     declare("node-files", SYSCTL, "");
-    InProcess.Result plan = super.here().run("plan", "--detailed-exitcode");
+    InProcess.Result plan = withoutRoot().run("plan", "--detailed-exitcode");
     assertThat(plan.exit()).isEqualTo(ExitCode.PARTLY_DONE);
     assertThat(plan.out()).contains("root shell");
-    assertThat(super.here().run("import", "nodes").exit()).isEqualTo(ExitCode.DONE);
+    assertThat(withoutRoot().run("import", "nodes").exit()).isEqualTo(ExitCode.DONE);
   }
 
   @Test
@@ -356,10 +394,16 @@ class NodeSystemTest extends NodeSystemFixture {
       host(node).write(HostSystem.KEYS, KEY + " root@pve-1\n");
     }
     host(1).write("/etc/cron.d/report", "API_TOKEN=hunter2\n");
+    host(1).write("/etc/cron.d/tell", "@daily root curl https://example.org/bot12:ab/send\n");
     host(2).packages().put("htop", false);
     pivm("import", "--all");
     assertThat(folder.resolve("host")).doesNotExist();
-    assertThat(pivm("import", "nodes")).contains("only on pve-2: htop", "seems to hold a secret");
+    assertThat(pivm("import", "nodes"))
+        .contains(
+            "only on pve-2: htop",
+            "doesn't look at",
+            "before you commit",
+            "seems to hold a secret");
     assertThat(folder.resolve("host/etc/ssh/sshd_config.d/keys.conf"))
         .content()
         .startsWith("PasswordAuthentication no");

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /** Reads text files as people's editors and shells save them. */
 public final class UserText {
@@ -39,5 +40,15 @@ public final class UserText {
   /** Drops the byte order mark, and converts the line ends. */
   public static String forUnix(String text) {
     return withoutMark(text.contains("\n") ? text.replace("\r\n", "\n") : text.replace('\r', '\n'));
+  }
+
+  /** Like {@link #decode}; null for binary content. */
+  public static @Nullable String ifText(byte[] content) {
+    try {
+      String text = decode(content, "");
+      return text.indexOf(0) < 0 ? text : null;
+    } catch (IOException binary) {
+      return null;
+    }
   }
 }

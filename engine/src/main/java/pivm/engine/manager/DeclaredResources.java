@@ -231,6 +231,6 @@ public final class DeclaredResources {
     return new SystemReading(
         shell,
         row -> ifValid(ResourceKinds.of(row)),
-        path -> ManifestFile.of(workspace, ResourceKinds.of(SystemRows.FILES)).named(path));
+        () -> ManifestFile.of(workspace, ResourceKinds.of(SystemRows.FILES)).namedFiles());
   }
 }

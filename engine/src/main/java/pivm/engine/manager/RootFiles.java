@@ -63,9 +63,9 @@ final class RootFiles {
   }
 
   private void content(String version) {
-    String text = systems.content(version);
-    if (text != null) {
-      contents.put(version, text.getBytes(StandardCharsets.UTF_8));
+    byte[] content = systems.bytes(version);
+    if (content != null) {
+      contents.put(version, content);
     }
   }
 

@@ -156,7 +156,7 @@ public final class ManifestFile<T> {
     if (sources.isEmpty()) {
       return new ReadManifest<>(kind.format().none().get(), List.of());
     }
-    return kind.format().reader().read(sources, new ManifestContext(keys, this::named));
+    return kind.format().reader().read(sources, new ManifestContext(keys, namedFiles()));
   }
 
   /**
@@ -195,13 +195,33 @@ public final class ManifestFile<T> {
     }
   }
 
-  /** Reads a file that an entry refers to. */
-  public String named(String path) throws IOException {
-    selfContained = false;
-    try {
-      return UserFiles.forManifest(workspace, files.getFirst()).text(path);
-    } catch (IOException unreadable) {
-      throw new IOException(SafeFile.why(unreadable), unreadable);
+  /** Returns the files that its entries can name, such as scripts. */
+  public ManifestContext.NamedFiles namedFiles() {
+    return new Named();
+  }
+
+  private final class Named implements ManifestContext.NamedFiles {
+    @Override
+    public String text(String path) throws IOException {
+      try {
+        return folder().text(path);
+      } catch (IOException unreadable) {
+        throw new IOException(SafeFile.why(unreadable), unreadable);
+      }
+    }
+
+    @Override
+    public byte[] bytes(String path) throws IOException {
+      try {
+        return folder().bytes(path);
+      } catch (IOException unreadable) {
+        throw new IOException(SafeFile.why(unreadable), unreadable);
+      }
+    }
+
+    private UserFiles folder() {
+      selfContained = false;
+      return UserFiles.forManifest(workspace, files.getFirst());
     }
   }
 

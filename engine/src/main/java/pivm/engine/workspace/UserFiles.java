@@ -49,11 +49,14 @@ public final class UserFiles {
    * @throws pivm.engine.PivmException if another user can write to it
    */
   public String text(String path) throws IOException {
+    return UserText.decode(bytes(path), workspace.relative(checked(path)));
+  }
+
+  /** Like {@link #text}, for a file that may be binary. */
+  byte[] bytes(String path) throws IOException {
     Path file = checked(path);
     String supposed = workspace.supposed().text(file);
-    return UserText.decode(
-        supposed == null ? Files.readAllBytes(file) : supposed.getBytes(StandardCharsets.UTF_8),
-        workspace.relative(file));
+    return supposed == null ? Files.readAllBytes(file) : supposed.getBytes(StandardCharsets.UTF_8);
   }
 
   /** Returns the text of a file as it is stored, so that writing it gives the same bytes. */

@@ -4,11 +4,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.simulator.config.Digests;
 import pivm.simulator.config.LxcLines;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
+import pivm.simulator.state.HostSystem;
 import pivm.simulator.state.Storage;
 import pivm.simulator.state.Volume;
 
@@ -77,6 +80,23 @@ record GuestFileScripts(Cluster cluster, String node, Terminal terminal) {
     }
     LxcLines.replace(guest.config(), text);
     cluster.changed();
+    return 0;
+  }
+
+  /** Lets root map the ranges that follow the VMID, each as {@code u:1000:1000:1}. */
+  int idMap(List<String> words) {
+    HostSystem host = cluster.node(node).host();
+    for (String range : words.subList(1, words.size())) {
+      String[] parts = range.split(":", 3);
+      String file = "/etc/sub" + parts[0] + "id";
+      if (!parts[2].matches("1\\d{5}:.*")) {
+        host.write(
+            file,
+            Stream.concat(host.lines(file), Stream.of("root:" + parts[2]))
+                .distinct()
+                .collect(Collectors.joining("\n", "", "\n")));
+      }
+    }
     return 0;
   }
 

@@ -1,6 +1,5 @@
 package pivm.simulator.command;
 
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -16,6 +15,8 @@ import pivm.simulator.state.Node;
 record HostState(Cluster cluster, Node node, Terminal terminal) {
   private static final String SETTINGS =
       "/etc/(sysctl\\.d/|modprobe\\.d/|modules|kernel/|pve/).*|/var/lib/pivm/.*|/etc/lxc/.*";
+
+  private static final String RECORD = "/var/lib/pivm/system/record";
 
   int run(List<String> words) {
     switch (words.getFirst()) {
@@ -41,8 +42,7 @@ record HostState(Cluster cluster, Node node, Terminal terminal) {
   static String sum(String text) {
     try {
       return HexFormat.of()
-          .formatHex(
-              MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+          .formatHex(MessageDigest.getInstance("SHA-256").digest(HostSystem.File.bytesOf(text)));
     } catch (NoSuchAlgorithmException absent) {
       throw new IllegalStateException(absent);
     }
@@ -82,8 +82,7 @@ record HostState(Cluster cluster, Node node, Terminal terminal) {
                 "text "
                     + path
                     + " "
-                    + Base64.getEncoder()
-                        .encodeToString(file.text().getBytes(StandardCharsets.UTF_8)));
+                    + Base64.getEncoder().encodeToString(HostSystem.File.bytesOf(file.text())));
           }
         });
     host.changes().kept().keySet().forEach(sum -> lines.add("kept " + sum));
@@ -102,6 +101,13 @@ record HostState(Cluster cluster, Node node, Terminal terminal) {
     return lines;
   }
 
+  private List<String> unit(String name) {
+    boolean on = node.host().services().contains(name);
+    return List.of(
+        "unit " + name + " " + name + (on ? " enabled active 0" : " disabled inactive 0"),
+        cluster.nodes().size() > 1 ? "node clustered" : "");
+  }
+
   private List<String> answer(String topic, String name) {
     HostSystem host = node.host();
     if (name.contains(HostSystem.UNKNOWN)) {
@@ -118,6 +124,20 @@ record HostState(Cluster cluster, Node node, Terminal terminal) {
           List.of("module " + name + (host.modules().contains(name) ? " loaded" : " unloaded"));
       case "service" ->
           List.of("service " + name + (host.services().contains(name) ? " on" : " off"));
+      case "unit" -> unit(name);
+      case "units" ->
+          host.lines(RECORD)
+              .filter(line -> line.startsWith("service:"))
+              .flatMap(line -> unit(line.split("[: ]", 3)[1]).stream())
+              .toList();
+      case "check" -> {
+        String[] words = name.split(" ", 2);
+        yield host.lines(RECORD)
+            .filter(("check:" + name)::equals)
+            .map(_ -> new HostWork(cluster, node, terminal).passes(HostWork.decoded(words[1])))
+            .map(passes -> "check " + words[0] + (passes ? " passes" : " fails"))
+            .toList();
+      }
       case "install" ->
           name.equals("ifupdown")
               ? List.of("apt-removes ifupdown ifupdown2 proxmox-ve")

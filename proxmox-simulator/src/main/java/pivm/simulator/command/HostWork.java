@@ -1,6 +1,5 @@
 package pivm.simulator.command;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
@@ -41,9 +40,13 @@ record HostWork(Cluster cluster, Node node, Terminal terminal) {
   private String job(String id, String actions) {
     var result = new StringBuilder("state ended\n");
     try {
+      boolean needless = false;
       for (String line : actions.lines().toList()) {
         List<String> words = List.of(line.split(" ", -1));
-        act(id, words);
+        if (!needless) {
+          act(id, words);
+        }
+        needless = words.getFirst().equals("unless") && passes(decoded(words.getLast()));
         result.append(words.getFirst().equals("packages") ? "= packages changed\n" : "");
       }
       return result + "= outcome done\n";
@@ -98,6 +101,11 @@ record HostWork(Cluster cluster, Node node, Terminal terminal) {
               host.services(),
               known(name),
               rest.equals("start") || (rest.equals("reload") && host.services().contains(name)));
+      case "switch" -> changes.set(host.services(), known(name), rest.endsWith("start"));
+      case "unless" -> {}
+      case "checked" ->
+          require(
+              passes(decoded(rest)), "the script " + name + " has run, but its check ended with 1");
       case "script" -> {
         host.scripts().add(decoded(rest));
         decoded(rest)
@@ -115,6 +123,13 @@ record HostWork(Cluster cluster, Node node, Terminal terminal) {
                   .act(words.getFirst(), name, words.subList(2, words.size())),
               "no such action: " + words.getFirst());
     }
+  }
+
+  /** A check only fails if it tests for a path that the node lacks. */
+  boolean passes(String check) {
+    node.host().checks().add(check);
+    List<String> words = Ssh.unquoted(check);
+    return !words.getFirst().equals("test") || new NodeFiles(cluster, node).has(words.getLast());
   }
 
   private HostSystem.File put(HostSystem.File old, String mode, String owner, String content) {
@@ -138,8 +153,8 @@ record HostWork(Cluster cluster, Node node, Terminal terminal) {
         .forEach(one -> changes.set(one.host().files(), path, file));
   }
 
-  private static String decoded(String text) {
-    return new String(Base64.getDecoder().decode(text), StandardCharsets.UTF_8);
+  static String decoded(String text) {
+    return HostSystem.File.textOf(Base64.getDecoder().decode(text));
   }
 
   private static String known(String name) {

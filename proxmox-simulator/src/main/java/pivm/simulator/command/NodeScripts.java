@@ -63,6 +63,7 @@ final class NodeScripts {
         case "pivm-guest-file" -> new GuestFileScripts(cluster, node.name(), terminal).file(verb);
         case "pivm-raw-lines" ->
             new GuestFileScripts(cluster, node.name(), terminal).rawLines(verb);
+        case "pivm-id-map" -> new GuestFileScripts(cluster, node.name(), terminal).idMap(verb);
         case "pivm-system-state" -> new HostState(cluster, node, terminal).run(verb);
         case "pivm-system-work", "pivm-system" -> new HostWork(cluster, node, terminal).run(verb);
         case "pivm-paths" -> new PathCommands(new NodeFiles(cluster, node)).look(verb, terminal);

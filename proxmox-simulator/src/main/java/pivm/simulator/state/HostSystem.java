@@ -1,6 +1,8 @@
 package pivm.simulator.state;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +29,23 @@ public final class HostSystem {
   /**
    * @param mode in octal, without leading zeros
    */
-  public record File(String text, String mode, String owner) {}
+  public record File(String text, String mode, String owner) {
+    /** Begins the text of a binary file, which has a character for each byte. */
+    private static final String BINARY = "\uFFFF";
+
+    public static String textOf(byte[] content) {
+      String text = new String(content, StandardCharsets.UTF_8);
+      return Arrays.equals(bytesOf(text), content)
+          ? text
+          : BINARY + new String(content, StandardCharsets.ISO_8859_1);
+    }
+
+    public static byte[] bytesOf(String text) {
+      return text.startsWith(BINARY)
+          ? text.substring(1).getBytes(StandardCharsets.ISO_8859_1)
+          : text.getBytes(StandardCharsets.UTF_8);
+    }
+  }
 
   private final SortedMap<String, File> files = new TreeMap<>();
   private final SortedMap<String, Boolean> packages = new TreeMap<>();
@@ -38,6 +56,7 @@ public final class HostSystem {
           Set.of(
               "ssh", "cron", "chrony", "postfix", "pveproxy", "systemd-journald", "smartmontools"));
   private final List<String> scripts = new ArrayList<>();
+  private final List<String> checks = new ArrayList<>();
   private final HostChanges changes = new HostChanges();
   private final HostMounts mounts = new HostMounts(this);
   private final Set<String> folders = new TreeSet<>();
@@ -115,6 +134,11 @@ public final class HostSystem {
   /** The texts of the scripts that were run. */
   public List<String> scripts() {
     return scripts;
+  }
+
+  /** The texts of the scripts' checks that were run. */
+  public List<String> checks() {
+    return checks;
   }
 
   public HostChanges changes() {

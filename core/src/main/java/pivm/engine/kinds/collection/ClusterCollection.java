@@ -153,7 +153,9 @@ public final class ClusterCollection {
   public ClusterCollection withContent() {
     content = true;
     return ownField(
-            DeclaredContent.SOURCE, ValueKind.TEXT, "File in the manifest folder that has its text")
+            DeclaredContent.SOURCE,
+            ValueKind.TEXT,
+            "File in the manifest folder that has its content")
         .format(
             DeclaredContent.SOURCE,
             FieldFormat.matching(

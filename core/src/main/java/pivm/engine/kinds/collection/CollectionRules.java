@@ -63,6 +63,20 @@ public interface CollectionRules {
     return Map.of();
   }
 
+  /**
+   * Returns the settings that a node's own entry takes from the one for every node.
+   *
+   * @param own the settings of the node's entry
+   */
+  default Map<String, Setting> shared(DesiredObject general, Map<String, Setting> own) {
+    return general.settings();
+  }
+
+  /** True if an object's {@link DeclaredContent} may be binary. */
+  default boolean takesBinary() {
+    return false;
+  }
+
   /** Returns the errors in an entry that validating each field on its own doesn't catch. */
   default List<String> faults(DesiredObject entry) {
     return List.of();

@@ -1,6 +1,7 @@
 package pivm.engine.kinds.collection;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -8,11 +9,11 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.read.ManifestContext;
 import pivm.engine.model.manifest.read.ReadManifest;
-import pivm.engine.model.manifest.read.ScriptDigests;
 import pivm.engine.text.UserText;
 
 /**
@@ -44,22 +45,35 @@ public final class DeclaredContent {
   }
 
   /**
-   * Returns the content, with Unix line ends; null if the entry has none.
+   * Returns the content; null if the entry has none. Text gets Unix line ends, and a binary file
+   * stays as it is, if the collection takes one.
    *
    * @throws IOException if its file can't be read; the message is part of a sentence
    */
-  public static @Nullable String of(DesiredObject entry, ManifestContext.NamedFiles folder)
+  private static byte @Nullable [] of(
+      ClusterCollection row, DesiredObject entry, ManifestContext.NamedFiles folder)
       throws IOException {
     String source = entry.value(SOURCE);
-    String text = entry.value(TEXT);
-    return source != null
-        ? UserText.forUnix(folder.text(source))
-        : text == null ? null : text + "\n";
+    if (source == null) {
+      String text = entry.value(TEXT);
+      return text == null ? null : (text + "\n").getBytes(StandardCharsets.UTF_8);
+    }
+    if (!row.rules().takesBinary()) {
+      return UserText.forUnix(folder.text(source)).getBytes(StandardCharsets.UTF_8);
+    }
+    byte[] content = folder.bytes(source);
+    String text = UserText.ifText(content);
+    return text == null ? content : UserText.forUnix(text).getBytes(StandardCharsets.UTF_8);
   }
 
-  public static Stream<String> ifReadable(DesiredObject entry, ManifestContext.NamedFiles folder) {
+  public static String version(byte[] content) {
+    return TextDigest.of(content, 8);
+  }
+
+  public static Stream<byte[]> ifReadable(
+      ClusterCollection row, DesiredObject entry, ManifestContext.NamedFiles folder) {
     try {
-      return Stream.ofNullable(of(entry, folder));
+      return Stream.ofNullable(of(row, entry, folder));
     } catch (IOException gone) {
       return Stream.empty();
     }
@@ -76,14 +90,12 @@ public final class DeclaredContent {
     objects.replaceAll((id, entry) -> {
       try {
         DesiredObject whole = Objects.requireNonNull(read.value().entry(row, id));
-        String content = of(whole, folder);
+        byte[] content = of(row, whole, folder);
         String own = whole.value(VERSION);
         if (own == null) {
-          return content == null
-              ? entry
-              : entry.with(VERSION, Setting.of(ScriptDigests.of(content)));
+          return content == null ? entry : entry.with(VERSION, Setting.of(version(content)));
         }
-        if (content == null || !own.equals(ScriptDigests.of(content))) {
+        if (content == null || !own.equals(version(content))) {
           findings.add(
               new Finding(
                   Finding.Severity.WARNING,

@@ -56,7 +56,9 @@ public record DesiredObjects(
       return own;
     }
     DesiredObject nearest = own == null ? general : own;
-    var settings = new TreeMap<>(general.settings());
+    var settings =
+        new TreeMap<>(
+            own == null ? general.settings() : row.rules().shared(general, own.settings()));
     Predicate<String> content = name -> DeclaredContent.isOrigin(name) || row.isSecret(name);
     if (row.hasContent() && nearest.settings().keySet().stream().anyMatch(content)) {
       settings.keySet().removeIf(content.or(DeclaredContent.VERSION::equals));

@@ -3,6 +3,7 @@ package pivm.engine.kinds.collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.NodeSystem;
+import pivm.engine.text.UserText;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
@@ -17,5 +18,11 @@ public interface NodeSystems {
   @Nullable Json asRoot(ApiCall read, List<String> nodes);
 
   /** Returns the {@link DeclaredContent} with this version; null if no entry has it. */
-  @Nullable String content(String version);
+  byte @Nullable [] bytes(String version);
+
+  /** Like {@link #bytes}, but also null for binary content. */
+  default @Nullable String content(String version) {
+    byte[] content = bytes(version);
+    return content == null ? null : UserText.ifText(content);
+  }
 }

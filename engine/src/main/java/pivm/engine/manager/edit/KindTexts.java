@@ -24,7 +24,6 @@ import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.UpdateEditor;
-import pivm.engine.model.manifest.read.ScriptDigests;
 import pivm.engine.model.reference.Link;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.workspace.ManifestFile;
@@ -127,8 +126,8 @@ final class KindTexts {
         && version != null
         && Files.exists(file(ResourceKinds.of(row)))
         && DeclaredContent.ifReadable(
-                entry, ManifestFile.of(workspace, ResourceKinds.of(row))::named)
-            .map(ScriptDigests::of)
+                row, entry, ManifestFile.of(workspace, ResourceKinds.of(row)).namedFiles())
+            .map(DeclaredContent::version)
             .anyMatch(version::equals)) {
       edit(
           ResourceKinds.of(row),

@@ -86,7 +86,7 @@ record RepositoryGaps(ClusterManager manager, Inventory seen) {
         manager.declared().of(ResourceKinds.of(row)).objects().values().stream()
             .filter(entry ->
                 Stream.ofNullable(entry.value(DeclaredContent.VERSION))
-                    .anyMatch(version -> folder.content(version) == null))
+                    .anyMatch(version -> folder.bytes(version) == null))
             .map(DesiredObject::id),
         "only the node has this version; declare its text");
   }

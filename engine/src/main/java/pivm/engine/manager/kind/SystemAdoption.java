@@ -15,6 +15,7 @@ import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.edit.ObjectAdoption;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.rule.RightsRail;
 import pivm.proxmox.json.Json;
 
@@ -85,7 +86,7 @@ record SystemAdoption(ClusterManager manager, ClusterCollection row, Adoption.Sc
                 : own.value(DeclaredContent.VERSION);
         if (wanted != null
             && (!wanted.equals(entry.text(DeclaredContent.VERSION))
-                || (imports && found.reader().systems().content(wanted) == null))) {
+                || (imports && found.reader().systems().bytes(wanted) == null))) {
           Json.Obj now = copied.apply(entry);
           String field =
               now.has(DeclaredContent.SOURCE) ? DeclaredContent.SOURCE : DeclaredContent.VERSION;
@@ -102,6 +103,17 @@ record SystemAdoption(ClusterManager manager, ClusterCollection row, Adoption.Sc
           }
         }
       }
+    }
+    if (imports && scope.id().isEmpty() && row.equals(SystemRows.FILES)) {
+      manager.workspace().remark("note: " + SystemImport.NOT_LOOKED_AT);
+    }
+    if (!sources.isEmpty()) {
+      manager
+          .workspace()
+          .remark(
+              "note: read the "
+                  + CountedNouns.of(sources.size(), "copied file")
+                  + " in host/ before you commit: which files hold a secret is only a guess");
     }
     sources.forEach((path, text) -> changes.add(new ManifestChange.AddFile(path, text)));
     return changes;

@@ -139,7 +139,8 @@ public record FileDiffs(ClusterManager manager, PlanningResult planned, Actor re
       String node = files.owner(one.id());
       boolean isFile = one.kind().equals(files.kind());
       String name = (isFile ? "/" : "script ") + files.key(one.id());
-      String text = reading.content(one.fields(Map.of()).getOrDefault(DeclaredContent.VERSION, ""));
+      String version = one.fields(Map.of()).getOrDefault(DeclaredContent.VERSION, "");
+      String text = reading.content(version);
       String before =
           !isFile || one.action() == ChangeAction.CREATE
               ? ""
@@ -148,7 +149,12 @@ public record FileDiffs(ClusterManager manager, PlanningResult planned, Actor re
                   : reading.of(node).content(name);
       Diff diff =
           text == null
-              ? new Diff(name, List.of("an earlier version, which only the node has"))
+              ? new Diff(
+                  name,
+                  List.of(
+                      reading.bytes(version) == null
+                          ? "an earlier version, which only the node has"
+                          : "binary content, with the version " + version))
               : new Diff(
                   name + (before != null ? "" : isForPerson() ? " (in full)" : WITHHELD),
                   LineDiff.of(

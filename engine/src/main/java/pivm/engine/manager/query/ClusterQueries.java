@@ -185,9 +185,10 @@ public record ClusterQueries(ClusterManager manager) {
             new SystemReading(
                     connection.shell(),
                     _ -> DesiredObjects.NONE,
-                    path -> {
-                      throw new ManifestContext.NoFolder(path);
-                    })
+                    () ->
+                        path -> {
+                          throw new ManifestContext.NoFolder(path);
+                        })
                 .surveying(List.of(SystemRows.KERNEL_ARGS)),
         store,
         settings,

@@ -21,6 +21,7 @@ import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.RedactedValue;
 
@@ -84,7 +85,20 @@ public record GuestFileWorker(NodeShell shell, ManifestContext.NamedFiles folder
       return WorkEnd.refused("somebody changed its raw lines; plan again");
     }
     if (!RawLines.idMap(present).equals(RawLines.idMap(set.lines()))) {
-      return WorkEnd.refused("its disks were made for another lxc.idmap; plan again");
+      if (set.before() != null
+          || !RawLines.idMap(present).isEmpty()
+          || !BooleanText.isOn(config.value("unprivileged"))) {
+        return WorkEnd.refused("its disks were made for another lxc.idmap; plan again");
+      }
+      try {
+        SnippetShell.output(new IdMapWriter(shell).prepare(guest.node(), set.vmid(), set.lines()));
+      } catch (IOException failed) {
+        return WorkEnd.failed(
+            "it can't get its lxc.idmap: "
+                + failed.getMessage()
+                + "; to try again: pivm guest recreate "
+                + set.vmid());
+      }
     }
     context.changing(
         List.of(

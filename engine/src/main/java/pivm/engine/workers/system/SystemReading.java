@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DeclaredContent;
@@ -25,7 +26,6 @@ import pivm.engine.kinds.datacenter.system.SystemShape;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.read.ManifestContext;
-import pivm.engine.model.manifest.read.ScriptDigests;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.rails.rule.RightsRail;
 import pivm.proxmox.ApiCall;
@@ -38,16 +38,16 @@ import pivm.proxmox.json.JsonText;
 public final class SystemReading implements NodeSystems {
   private final NodeShell shell;
   private final Function<ClusterCollection, DesiredObjects> declared;
-  private final ManifestContext.NamedFiles folder;
+  private final Supplier<ManifestContext.NamedFiles> folder;
   private final List<String> questions = new ArrayList<>();
   private final Map<ClusterCollection, Map<String, Map<String, String>>> further = new HashMap<>();
   private final Map<String, FutureTask<NodeSystem>> nodes = new ConcurrentHashMap<>();
-  private @Nullable Map<String, String> contents;
+  private @Nullable Map<String, byte[]> contents;
 
   public SystemReading(
       NodeShell shell,
       Function<ClusterCollection, DesiredObjects> declared,
-      ManifestContext.NamedFiles folder) {
+      Supplier<ManifestContext.NamedFiles> folder) {
     this.shell = shell;
     this.declared = declared;
     this.folder = folder;
@@ -167,14 +167,15 @@ public final class SystemReading implements NodeSystems {
   }
 
   @Override
-  public synchronized @Nullable String content(String version) {
+  public synchronized byte @Nullable [] bytes(String version) {
     if (contents == null) {
-      var read = new HashMap<String, String>();
+      var read = new HashMap<String, byte[]>();
       SystemRows.ALL.stream()
           .filter(ClusterCollection::hasContent)
-          .flatMap(row -> declared.apply(row).objects().values().stream())
-          .flatMap(entry -> DeclaredContent.ifReadable(entry, folder))
-          .forEach(text -> read.put(ScriptDigests.of(text), text));
+          .flatMap(row ->
+              declared.apply(row).objects().values().stream()
+                  .flatMap(entry -> DeclaredContent.ifReadable(row, entry, folder.get())))
+          .forEach(content -> read.put(DeclaredContent.version(content), content));
       contents = read;
     }
     return contents.get(version);

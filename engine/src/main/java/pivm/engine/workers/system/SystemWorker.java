@@ -1,6 +1,7 @@
 package pivm.engine.workers.system;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -86,7 +87,7 @@ public record SystemWorker(
   /** Drafts what is left to do, from a fresh reading. */
   private SystemDraft draft(SystemChange change) throws IOException, InterruptedException {
     SystemReading reading = readings.get();
-    var hidden = new HashMap<String, String>();
+    var hidden = new HashMap<String, byte[]>();
     for (CommitOperation.Write write : change.writes()) {
       ObjectOperation one = write.operation();
       ClusterCollection row = ClusterCollections.get(one.kind().word());
@@ -97,7 +98,11 @@ public record SystemWorker(
       one.values()
           .forEach((name, value) -> {
             if (value instanceof Setting.Secret(SecretReference reference)) {
-              hidden.put(one.id(), secrets.read(reference, row.secretOf(one.id(), name)));
+              hidden.put(
+                  one.id(),
+                  secrets
+                      .read(reference, row.secretOf(one.id(), name))
+                      .getBytes(StandardCharsets.UTF_8));
             }
           });
     }
@@ -105,7 +110,7 @@ public record SystemWorker(
     var draft =
         new SystemDraft(
             system,
-            name -> hidden.containsKey(name) ? hidden.get(name) : reading.content(name),
+            name -> hidden.containsKey(name) ? hidden.get(name) : reading.bytes(name),
             change.writes().stream().map(CommitOperation.Write::operation).toList());
     for (ClusterCollection row : SystemRows.ALL) {
       Map<String, Json.Obj> objects = SystemShape.of(row).objects(system);

@@ -252,7 +252,48 @@ do_service() {
   finish failed "the service $1 fails; see journalctl -u $1"
 }
 
+# UNIT "STATE start|stop". The state is one of is-enabled, or off: a unit that can't be disabled is masked.
+back_switch() {
+  state=${2% *}
+  [ "$(systemctl is-enabled "$1")" != masked ] || [ "$state" = masked ] || [ "$state" = off ] || systemctl unmask "$1" || return
+  [ "${2#* }" = start ] || timeout 100 systemctl stop "$1" || return
+  case $state in
+    enabled) [ "$(systemctl is-enabled "$1")" = generated ] || systemctl enable "$1" ;;
+    disabled) systemctl disable "$1" ;;
+    masked) systemctl mask "$1" ;;
+    off)
+      systemctl --quiet disable "$1"
+      systemctl is-enabled "$1" | grep -qxE 'disabled|masked' || systemctl mask "$1"
+      ;;
+  esac || return
+  systemctl reset-failed "$1" 2>/dev/null
+  [ "${2#* }" = stop ] || timeout 100 systemctl start "$1"
+}
+
+do_switch() {
+  echo "+ ${2#* } $1"
+  [ "$(systemctl show --value -p LoadState "$1")" != not-found ] || finish failed "there is no unit $1"
+  how=start
+  systemctl --quiet is-active "$1" || how=stop
+  # It is stopped before its files are put back, and started after that.
+  opposite "$(if [ $how = start ]; then echo after; else echo undo; fi)" "switch $1 $(systemctl is-enabled "$1") $how"
+  must "$1 can't be turned on or off" back_switch "$1" "$2"
+  [ "${2#* }" = start ] || return 0
+  sleep 2
+  ! systemctl is-active "$1" | grep -qxE 'failed|activating' || finish failed "the service $1 fails; see journalctl -u $1"
+}
+
+passes() { (cd /root && HOME=/root timeout -s KILL 10 sh -c "$(printf '%s' "$1" | base64 -d)"); }
+
+# NAME CHECK: the next script only runs if this check fails.
+do_unless() { ! passes "$2" || needless=$1; }
+
+do_checked() {
+  passes "$2" || finish failed "the script $1 has run, but its check ended with $?; it must end with 0 within 10 seconds"
+}
+
 do_script() {
+  [ "${needless-}" != "$1" ] || return 0
   echo "+ $1"
   must 'no place for the script' decode "$2" "$dir/script"
   chmod 700 "$dir/script"
@@ -294,7 +335,7 @@ revert() {
   done 3<<END
 $(tac "$back/undo")
 $(grep -xE 'refresh (units|ssh)' "$back/after")
-$(grep '^unit ' "$back/after")
+$(grep -E '^(unit|switch) ' "$back/after")
 $(grep -xE 'refresh (initramfs|grub|systemd-boot)' "$back/after")
 END
   : >"$back/touched"

@@ -5,7 +5,7 @@
 #                          sysctl PATH, module NAME, file PATH, text PATH, service UNIT,
 #                          install PACKAGE, remove PACKAGE, boot, packages, files,
 #                          paths, path PATH, holds FOLDER, covers FOLDER, folders,
-#                          dataset NAME, empty NAME, datasets
+#                          dataset NAME, empty NAME, datasets, unit UNIT, units, check NAME TEXT
 #   failed               the units that have failed
 #   login NODE ADDRESS   says "login" and "tunnel" if these work from here to another node
 #
@@ -123,6 +123,47 @@ services() {
         if (is["LoadState"] != "not-found") print "service", unit, starts && is["ActiveState"] != "failed" ? "on" : "off"
       }'
   done
+}
+
+# Each unit's name, its two states, and whether it ends by itself; then the active units that are tied to it.
+units() {
+  [ $# -gt 0 ] || return 0
+  [ ! -e /etc/pve/corosync.conf ] || echo 'node clustered'
+  ! grep -qs '^[a-z]' /etc/pve/ha/resources.cfg || echo 'node ha'
+  active=$(systemctl list-units --state=active --no-legend --plain --no-pager | awk '{print "Active=" $1}')
+  for unit in "$@"; do
+    {
+      printf '%s\n' "$active"
+      systemctl show -p Id,LoadState,UnitFileState,ActiveState,Type,ConditionResult,ConditionTimestampMonotonic \
+        -p TriggeredBy,RequiredBy,BoundBy "$unit"
+    } | awk -F= -v unit="$unit" '
+      function tied(topic, names,   i, all, found) {
+        for (i = split(names, all, " "); i > 0; i--) if (all[i] in active) found = found " " all[i]
+        if (found != "") print topic, unit found
+      }
+      $1 == "Active" {active[$2]; next}
+      {is[$1] = $2}
+      END {
+        if (is["Id"] == "" || is["LoadState"] == "not-found") exit
+        print "unit", unit, is["Id"], is["UnitFileState"] == "" ? "static" : is["UnitFileState"], is["ActiveState"],
+          is["Type"] == "oneshot" || (is["ConditionResult"] == "no" && is["ConditionTimestampMonotonic"] != 0)
+        tied("started-by", is["TriggeredBy"])
+        tied("needed-by", is["RequiredBy"] " " is["BoundBy"])
+      }'
+  done
+}
+
+# Only a text that root has approved is in the record, and only that text is run.
+checks() {
+  asked check | awk 'FILENAME == "-" {wanted["check:" $0]; next} $0 in wanted {print substr($1, 7), $2}' - $home/record 2>/dev/null | {
+    while read -r name text; do
+      {
+        cd /root && HOME=/root timeout -s KILL 10 sh -c "$(printf '%s' "$text" | base64 -d)" >/dev/null 2>&1 </dev/null
+        case $? in 0) echo "check $name passes" ;; 137) echo "check $name hangs" ;; *) echo "check $name fails" ;; esac
+      } 2>/dev/null &
+    done
+    wait
+  }
 }
 
 simulate() { apt-get -s -q=0 -o APT::Cmd::Pattern-Only=true --allow-change-held-packages install "$@" 2>&1 </dev/null; }
@@ -288,6 +329,8 @@ $(sed -n 's/^folder:\([^ ]*\).*/path \1/p' $home/record 2>/dev/null)"
   awk '$1 == "MemTotal:" {print "node memory", $2}' /proc/meminfo
   modules $(asked module)
   services $(asked service)
+  units $(asked unit) $(! wants units || sed -n 's/^service:\([^ ]*\).*/\1/p' $home/record 2>/dev/null)
+  ! wants 'check .*' || checks
   ! wants boot || boot
   ! wants 'install .*\|remove .*\|packages' || packages
   ! wants packages || added_packages

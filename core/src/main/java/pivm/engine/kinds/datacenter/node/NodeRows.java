@@ -130,6 +130,7 @@ public final class NodeRows {
               SystemRows.MODULES,
               SystemRows.SYSCTLS,
               SystemRows.KERNEL_ARGS,
+              SystemRows.SERVICES,
               SystemRows.ROOT_KEYS,
               SystemRows.SCRIPTS)
           .committedBy(new SystemCommit());

@@ -110,11 +110,20 @@ final class KernelModules extends SystemShape {
   public SortedMap<String, DesiredObject> complete(
       SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
     var all = new TreeMap<>(declared);
-    all.replaceAll((_, entry) ->
-        entry.settings().isEmpty() && entry.ignored().isEmpty()
-            ? entry.with(LOAD, Setting.of("1"))
-            : entry);
+    all.replaceAll((_, entry) -> isBare(entry) ? entry.with(LOAD, Setting.of("1")) : entry);
     return all;
+  }
+
+  private static boolean isBare(DesiredObject entry) {
+    return entry.settings().isEmpty() && entry.ignored().isEmpty();
+  }
+
+  /** A node that adds options still loads it, unlike one that blacklists it. */
+  @Override
+  public Map<String, Setting> shared(DesiredObject general, Map<String, Setting> own) {
+    return isBare(general) && !general.absent() && !Setting.of("1").equals(own.get(BLACKLIST))
+        ? Map.of(LOAD, Setting.of("1"))
+        : general.settings();
   }
 
   private static Map<String, List<Line>> lines(NodeSystem system) {

@@ -98,7 +98,7 @@ final class MountGuard {
     return all;
   }
 
-  private static String script() {
+  static String script() {
     try (InputStream in = MountGuard.class.getResourceAsStream("guard.sh")) {
       return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException unreadable) {

@@ -1,6 +1,7 @@
 package pivm.engine.kinds.datacenter.system;
 
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,6 +28,7 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Comparison;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.UndoRemainder;
+import pivm.engine.text.UserText;
 import pivm.proxmox.json.Json;
 
 /** Files, each with the service that reads it. A key is the path without its first slash. */
@@ -83,6 +85,11 @@ final class NodeFiles extends SystemShape {
       all.add("boot");
     }
     return all;
+  }
+
+  @Override
+  public boolean takesBinary() {
+    return true;
   }
 
   @Override
@@ -266,7 +273,11 @@ final class NodeFiles extends SystemShape {
       if (text.startsWith("#!") && !change.after().containsKey("mode") && !path.endsWith(".conf")) {
         draft.note("it can't be run without \"mode\": \"0755\"");
       }
-      return SecretForm.base64(text);
+      byte[] content = Objects.requireNonNull(draft.bytes(version));
+      if (UserText.ifText(content) == null) {
+        draft.note("it isn't UTF-8 text, so it is copied byte for byte");
+      }
+      return Base64.getEncoder().encodeToString(content);
     }
     if (version == null) {
       if (change.action() == ChangeAction.CREATE && !draft.installsPackages()) {
@@ -299,6 +310,9 @@ final class NodeFiles extends SystemShape {
         || path.matches("/etc/(ssh/sshd_config.*|default/ssh|systemd/system/sshd?\\.service.*)")) {
       draft.run(SystemDraft.Stage.FIRST_CHECK, "check sshd");
       draft.run(SystemDraft.Stage.SERVICES, "refresh ssh");
+    }
+    if (path.matches("/etc/network/if-[\\w-]+\\.d/.*") && !change.removes()) {
+      draft.note("it runs for each interface at the next reboot, or reload of the network");
     }
     if (path.equals("/etc/fstab")) {
       draft.note("it replaces the whole file, with the installer's mounts");

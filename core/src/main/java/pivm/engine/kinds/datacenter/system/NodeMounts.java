@@ -196,7 +196,7 @@ final class NodeMounts extends PathShape {
         "0".equals(wanted(system, key, MOUNTED))
             ? enabled || tree.isMounted(path)
             : enabled
-                && isSameShare(tree.source(path), share)
+                && tree.isMounted(path)
                 && MountGuard.isInstalled(system)
                 && MountGuard.listed(MountGuard.SHARE, system).containsKey(path);
     Json.Builder object = Json.object().put(SHARE, share).put(MOUNTED, mounted ? "1" : "0");
@@ -221,7 +221,6 @@ final class NodeMounts extends PathShape {
     return options.replaceAll("(?i)((^|,)pass(word)?2?=|%).*", "$1…");
   }
 
-  /** The kernel's name for a mounted share may be spelled otherwise. */
   private static boolean isSameShare(String mounted, String declared) {
     return normalShare(mounted.replace("\\134", "/"))
         .replace(":/", ":")
@@ -263,9 +262,11 @@ final class NodeMounts extends PathShape {
     boolean mounts = !"0".equals(after.get(MOUNTED));
     check(key, change, draft);
     List<String> actions = new ArrayList<>();
+    // The kernel may know a share by another name than its unit does.
     boolean own =
-        isSameShare(tree.source(path), change.before().getOrDefault(SHARE, "?"))
-            || isSameShare(tree.source(path), after.getOrDefault(SHARE, "?"));
+        change.action() == ChangeAction.CHANGE
+            ? tree.isMounted(path)
+            : isSameShare(tree.source(path), after.getOrDefault(SHARE, "?"));
     if (!own) {
       NodeTree.checkVacant(path, draft);
     } else if (change.action() == ChangeAction.CREATE && mounts) {

@@ -3,6 +3,7 @@ package pivm.engine.kinds.datacenter.system;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.read.NetworkReader;
 
 /** The files and services that belong to Proxmox, to Debian or to another manifest. */
 final class ReservedPaths {
@@ -20,7 +21,9 @@ final class ReservedPaths {
           new Owner("etc/hosts", "use the list hosts for it"),
           new Owner("etc/resolv\\.conf", "use the list dns for it"),
           new Owner("etc/(timezone|localtime)", "use timezone in the list options for it"),
-          new Owner("etc/network/interfaces.*", "the network manifest owns it"),
+          new Owner(
+              "etc/network/interfaces.*",
+              "the network manifest owns the interfaces; " + NetworkReader.HOOKS),
           new Owner(
               "etc/apt/sources\\.list\\.d/(pve-.*|proxmox|ceph)\\.(list|sources)",
               "use the list package_sources for it"),
@@ -40,9 +43,18 @@ final class ReservedPaths {
               "s?bin|lib(64)?|usr/(?!local/|share/keyrings/).*",
               "it belongs to the packages; use /etc or /usr/local"));
 
+  private static final String SYSTEM_MOUNTS =
+      "(boot|efi|etc|dev|proc|run|sys|tmp|usr|var|root|mnt-pve)(-.*)?\\.(auto)?mount";
+
   private static final Pattern SERVICES =
       Pattern.compile(
-          "(pve-(guests|cluster|ha-.*|container.*|lxc-.*)|corosync|watchdog-mux|networking|ifupdown.*|(openvswitch|ovs).*|lxc.*|qmeventd|ceph.*|open-iscsi|iscsid?|zfs-(import.*|mount)|blk-availability|dbus|rescue|emergency|pivm.*|systemd-(reboot|soft-reboot|poweroff|halt|kexec|exit|suspend.*|hibernate|hybrid-sleep|sysctl)|procps)(\\.\\w+)?|.*\\.(target|slice|scope|device|swap|mount)");
+          "(pve-(guests|cluster|ha-.*|container.*|lxc-.*)|corosync|watchdog-mux|networking|ifupdown.*|(openvswitch|ovs).*|lxc.*|qmeventd|ceph.*|open-iscsi|iscsid?|zfs-(import.*|mount)|blk-availability|dbus|rescue|emergency|pivm.*|systemd-(reboot|soft-reboot|poweroff|halt|kexec|exit|suspend.*|hibernate|hybrid-sleep|sysctl)|procps)(\\.\\w+)?|.*\\.(target|slice|scope|device|swap)|"
+              + SYSTEM_MOUNTS);
+
+  private static final Pattern NEEDED =
+      Pattern.compile(
+          "(sshd?|pve(daemon|proxy|statd|scheduler|netcommit|-(guests|cluster|firewall|container.*|lxc-.*|sdn-commit|firewall-commit))|qmeventd|rrdcached|watchdog-mux|lxc(fs|-monitord|@.*)?|networking|ifupdown.*|(openvswitch|ovs).*|ceph.*|open-iscsi|iscsid?|multipathd|zfs-(import.*|mount|volume-wait)|lvm2-.*|dm-event|blk-availability|dbus|pivm.*|systemd-(?!timesyncd|resolved|networkd).*)(\\.\\w+)?|"
+              + SYSTEM_MOUNTS);
 
   private ReservedPaths() {}
 
@@ -68,6 +80,17 @@ final class ReservedPaths {
     return path.matches("/mnt(/pve(/.*)?)?")
         ? "Proxmox mounts its storages in /mnt/pve; use a folder such as /mnt/photos"
         : path.matches("/(etc/.*)?") ? "the node's own system needs it as it is" : ofFolder(path);
+  }
+
+  /** True for a unit without which Proxmox, its guests or root's login may fail. */
+  static boolean isNeeded(String unit) {
+    return NEEDED.matcher(unit).matches();
+  }
+
+  /** True for a unit that stands for a state of the node, or whose start ends the node's work. */
+  static boolean isEvent(String unit) {
+    return unit.matches(
+        ".*\\.(target|slice|scope|device|swap)|rescue|emergency|debug-shell|systemd-(reboot|soft-reboot|poweroff|halt|kexec|exit|suspend.*|hibernate|hybrid-sleep|sysctl)|procps|pve-container.*");
   }
 
   static @Nullable String ofService(String name) {

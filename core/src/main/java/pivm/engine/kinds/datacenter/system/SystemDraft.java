@@ -1,5 +1,6 @@
 package pivm.engine.kinds.datacenter.system;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -24,7 +25,6 @@ import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.SecretForm;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.inventory.TextDigest;
-import pivm.engine.model.manifest.read.ScriptDigests;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Step;
@@ -46,6 +46,7 @@ public final class SystemDraft {
     FILES,
     FILE_CHECK,
     UNITS,
+    UNITS_OFF,
     MODULES,
     SYSCTLS,
     OLD_PATHS,
@@ -64,24 +65,24 @@ public final class SystemDraft {
 
   private final NodeSystem before;
   private final NodeSystem after;
-  private final Function<String, @Nullable String> contents;
+  private final Function<String, byte @Nullable []> contents;
   private final List<ObjectOperation> beside;
   private final Map<Stage, Set<String>> actions = new EnumMap<>(Stage.class);
   private final Map<Stage, SortedMap<String, List<String>>> byPath = new EnumMap<>(Stage.class);
   private final SortedSet<String> edited = new TreeSet<>();
-  private final SortedMap<String, String> scripts = new TreeMap<>();
+  private final SortedMap<String, NodeScripts.Run> scripts = new TreeMap<>();
   private final Set<String> refusals = new LinkedHashSet<>();
   private final Set<String> notes = new LinkedHashSet<>();
   private final Set<String> lost = new LinkedHashSet<>();
   private boolean reboot;
 
   /**
-   * @param contents returns the text for a version, or for the id of a file that holds a secret
+   * @param contents returns the content for a version, or for the id of an object that has a secret
    * @param beside the other changes that are made on the node
    */
   public SystemDraft(
       NodeSystem before,
-      Function<String, @Nullable String> contents,
+      Function<String, byte @Nullable []> contents,
       List<ObjectOperation> beside) {
     this.before = before;
     this.after = before.copy();
@@ -95,7 +96,7 @@ public final class SystemDraft {
     var draft =
         new SystemDraft(
             system,
-            facts.reader().systems()::content,
+            facts.reader().systems()::bytes,
             facts.steps().stream()
                 .filter(step -> step.node().equals(system.node()))
                 .map(Step::operation)
@@ -136,8 +137,13 @@ public final class SystemDraft {
     return after;
   }
 
-  @Nullable String content(@Nullable String version) {
+  byte @Nullable [] bytes(@Nullable String version) {
     return version == null ? null : contents.apply(version);
+  }
+
+  @Nullable String content(@Nullable String version) {
+    byte[] content = bytes(version);
+    return content == null ? null : new String(content, StandardCharsets.UTF_8);
   }
 
   /**
@@ -208,8 +214,8 @@ public final class SystemDraft {
     return edited.contains(path) && !after.lines(path).equals(before.lines(path));
   }
 
-  void script(String name, String text) {
-    scripts.put(name, text);
+  void script(String name, NodeScripts.Run run) {
+    scripts.put(name, run);
   }
 
   /** Gives a file other lines; without any, it is deleted. */
@@ -359,9 +365,9 @@ public final class SystemDraft {
   public List<String> scripts() {
     var known = new TreeMap<>(after.all("record"));
     List<String> all = new ArrayList<>();
-    scripts.forEach((name, text) -> {
-      known.put(NodeScripts.RAN + name, ScriptDigests.of(text));
-      all.addAll(List.of("script " + name + " " + SecretForm.base64(text), written(known)));
+    scripts.forEach((name, run) -> {
+      all.addAll(run.actions(name, known));
+      all.add(written(known));
     });
     return all;
   }

@@ -24,9 +24,13 @@ import pivm.proxmox.json.Json;
  * differ.
  */
 public final class SystemImport {
+  /** What an import can't find, so that its silence isn't taken for a complete result. */
+  public static final String NOT_LOOKED_AT =
+      "the import doesn't look at /etc/fstab's mounts, folders, services that were turned on or off by hand, Linux accounts, crontabs, programs from installers, or new files outside the usual folders; declare what you need of these";
+
   private static final Pattern SECRET =
       Pattern.compile(
-          "(?i)PRIVATE KEY|://[^\\s/]+:[^\\s/]+@|(pass(word|wd|phrase)?|pwd?|secret|token|(api|access)key|[_-]key|community|bearer|authorization)[\"']?\\h*[=:\\h]\\h*+[\"']?+(?!(yes|no)\\b|\\$)\\S|(?=[a-z_+-]{0,40}\\d)(?=[\\d_+-]{0,40}[a-z])[a-z\\d_+]{24}|\\p{XDigit}{8}-\\p{XDigit}{4}-|^MONITOR |\\h((-u|--user)\\h*\\S+:|-p\\S|(?-i:-P)\\h)|sshpass");
+          "(?i)PRIVATE KEY|://[^\\s/]+:[^\\s/]+@|(pass(word|wd|phrase)?|pwd?|secret|token|(api|access)key|[_-]key|community|bearer|authorization)[\"']?\\h*[=:\\h]\\h*+[\"']?+(?!(yes|no)\\b|\\$)\\S|(?=[a-z_+-]{0,40}\\d)(?=[\\d_+-]{0,40}[a-z])[a-z\\d_+]{24}|\\p{XDigit}{8}-\\p{XDigit}{4}-|^MONITOR |\\h((-u|--user)\\h*\\S+:|-p\\S|(?-i:-P)\\h)|sshpass|(?-i:\\bKEY)=[\"']?+[^\\s$]|/bot\\d+:|/(api/push|api/webhooks|ping)/\\S|hc-ping\\.com/|\\h-U\\h*\\S+%|upscmd.*\\h-p\\h");
   private static final Pattern COMMENT = Pattern.compile("\\s*[#;][^=:]*");
 
   private SystemImport() {}
@@ -35,7 +39,7 @@ public final class SystemImport {
   static @Nullable String whyNotCopied(String path, NodeSystem system) {
     String text = system.content(path);
     if (text == null || !text.equals(UserText.forUnix(text))) {
-      return "it isn't plain text, or is larger than 64 KiB";
+      return "it isn't plain text, or is larger than 64 KiB; copy it to the manifest folder, and declare it yourself";
     }
     if (!new FileVersions(system).isPublic(path) || system.has("private", path)) {
       return "it is private, so it may hold a secret; declare it yourself";

@@ -16,6 +16,7 @@ import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.reference.Link;
+import pivm.engine.text.UserText;
 import pivm.proxmox.schema.ValueKind;
 
 /**
@@ -191,6 +192,18 @@ public final class SystemRows {
                   .normalized(
                       value -> String.join(" ", new LinkedHashSet<>(NodeSystem.words(value)))));
 
+  public static final ClusterCollection SERVICES =
+      onEachNode("node service", new NodeServices())
+          .listedAs("services")
+          .keys("(?!.*@(\\.\\w+)?$)\\w[\\w@.:-]*", "a unit's name, such as postfix or fstrim.timer")
+          .example("pve-1/postfix enabled=false")
+          .ownField(
+              NodeServices.ENABLED,
+              ValueKind.BOOLEAN,
+              "true, the default: it runs, also after a reboot. false: it is stopped and stays off")
+          .unsetMeans(NodeServices.ENABLED, "1")
+          .alwaysSet(NodeServices.ENABLED);
+
   public static final ClusterCollection ROOT_KEYS =
       row("root key", "", new RootKeys())
           .keys("\\w[\\w@.+-]*", "the key's comment, with dashes for spaces")
@@ -218,7 +231,17 @@ public final class SystemRows {
           .listedAs("scripts")
           .keys("\\w[\\w.-]*", "a name; scripts run in the order of their names")
           .example("pve-1/exporter source=host/exporter.sh")
-          .withContent();
+          .withContent()
+          .ownField(
+              NodeScripts.CHECK,
+              ValueKind.TEXT,
+              "Shell command that changes nothing, and succeeds while the script's work is there. Once root has approved it, each plan runs it")
+          .prose(NodeScripts.CHECK, FieldFormat.ANY.normalized(UserText::forUnix))
+          .ownField(
+              NodeScripts.IN_EFFECT,
+              ValueKind.BOOLEAN,
+              "Whether its check passes; declare false to keep it from running again")
+          .unsetMeans(NodeScripts.IN_EFFECT, "1");
 
   public static final List<ClusterCollection> ALL =
       List.of(
@@ -230,6 +253,7 @@ public final class SystemRows {
           MODULES,
           SYSCTLS,
           KERNEL_ARGS,
+          SERVICES,
           ROOT_KEYS,
           SCRIPTS);
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.compare.NewIdMap;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.RawLines;
@@ -46,7 +47,12 @@ public final class FileNotes {
     // A later line overrides an earlier one, so another order needs them all.
     if (present.isEmpty()
         || !staying.equals(set.lines().stream().filter(present::contains).toList())) {
-      return lines("raw line ", set.lines(), List.of());
+      return Stream.concat(
+          lines("raw line ", set.lines(), List.of()),
+          Stream.ofNullable(
+              set.before() == null && RawLines.idMap(present).isEmpty()
+                  ? NewIdMap.note(RawLines.idMap(set.lines()))
+                  : null));
     }
     return Stream.concat(
         lines("new raw line ", set.lines(), staying), lines("removed raw line ", present, staying));

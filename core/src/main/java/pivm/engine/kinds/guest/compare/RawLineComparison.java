@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Finding;
-import pivm.engine.model.manifest.schema.RawKeys;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.GuestFileOperation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
@@ -27,6 +27,11 @@ public final class RawLineComparison {
   /** Returns null if the lines are as declared, or aren't declared. */
   public static @Nullable KeyDifference of(
       DesiredGuest entry, List<String> present, boolean running) {
+    return of(entry, present, running, false);
+  }
+
+  private static @Nullable KeyDifference of(
+      DesiredGuest entry, List<String> present, boolean running, boolean isNew) {
     List<String> wanted = RawLines.declared(entry);
     if (wanted == null || wanted.equals(present)) {
       return null;
@@ -35,12 +40,10 @@ public final class RawLineComparison {
     if (doubt != null) {
       return new KeyDifference.Impossible(GuestConfig.RAW, UnknownValueGuard.sentence(doubt));
     }
-    if (!RawLines.idMap(wanted).equals(RawLines.idMap(present))) {
+    if (!isNew && !RawLines.idMap(wanted).equals(RawLines.idMap(present))) {
       return new KeyDifference.Impossible(
           GuestConfig.RAW,
-          "its lxc.idmap can't be added, changed or removed, because the files on its disks would have the wrong owners; "
-              + RawKeys.alternative("lxc.idmap")
-              + ", or clone or restore a container that has the map");
+          "its lxc.idmap can't be added, changed or removed, because the files on its disks would have the wrong owners; only a container that is made from a template file or an image can get a map. From Proxmox VE 9.2, use idmap= on the mount point instead");
     }
     return new KeyDifference.NeedsStop(
         GuestConfig.RAW,
@@ -99,9 +102,17 @@ public final class RawLineComparison {
   /** Plans the lines of a container that is made from a template file or an image. */
   public static void ofNew(
       DesiredGuest entry, StepChain chain, List<FieldChange> fields, List<Obstacle> obstacles) {
-    KeyDifference difference = of(entry, List.of(), false);
+    KeyDifference difference = of(entry, List.of(), false, true);
+    List<String> map =
+        RawLines.idMap(Objects.requireNonNullElse(RawLines.declared(entry), List.of()));
+    String problem =
+        map.isEmpty()
+            ? null
+            : NewIdMap.problem(map, !Setting.of("0").equals(entry.settings().get("unprivileged")));
     if (difference instanceof KeyDifference.Impossible(_, String message)) {
       obstacles.add(new Obstacle(entry.asSubject(), message));
+    } else if (problem != null) {
+      obstacles.add(new Obstacle(entry.asSubject(), problem));
     } else if (difference != null) {
       fields.addAll(difference.fields());
       write(entry, null, chain);

@@ -76,6 +76,17 @@ final class InterfaceReader {
     return switch (name) {
       case "bond_slaves", "bond-slaves" ->
           name + " is called slaves in Proxmox's API; use that name instead";
+      case "post-up",
+          "post_up",
+          "pre-up",
+          "pre_up",
+          "up",
+          "post-down",
+          "post_down",
+          "pre-down",
+          "pre_down",
+          "down" ->
+          "Proxmox's API can't set " + name + "; " + NetworkReader.HOOKS;
       default ->
           name.startsWith("ovs_")
               ? name + " belongs to Open vSwitch, which PIVM doesn't manage; remove it"

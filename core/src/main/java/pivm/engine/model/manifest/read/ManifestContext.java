@@ -1,6 +1,7 @@
 package pivm.engine.model.manifest.read;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import pivm.engine.model.manifest.schema.KnownKeys;
 
 /**
@@ -18,6 +19,11 @@ public record ManifestContext(KnownKeys keys, NamedFiles files) {
      * @throws IOException if the file can't be read; the message is part of a sentence
      */
     String text(String path) throws IOException;
+
+    /** Like {@link #text}, for a file that may be binary. */
+    default byte[] bytes(String path) throws IOException {
+      return text(path).getBytes(StandardCharsets.UTF_8);
+    }
   }
 
   /** Thrown for each file if a manifest's text is read on its own. */

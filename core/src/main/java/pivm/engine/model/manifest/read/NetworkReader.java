@@ -21,6 +21,10 @@ import pivm.proxmox.config.Subnet;
 
 /** Reads the manifests of the nodes' networks. All errors are reported at once. */
 public final class NetworkReader {
+  /** ifupdown2 runs the scripts in these folders for each interface. */
+  public static final String HOOKS =
+      "for a command such as post-up, declare a script in /etc/network/if-up.d (or if-down.d) among the nodes' files, with mode 0755; it finds the interface's name in $IFACE";
+
   private static final List<String> TOP = List.of("nodes");
   private static final List<String> NODE = List.of("interfaces", "dns", "hosts");
   private static final Pattern NAME = Pattern.compile(SchemaFields.NODE_NAME);

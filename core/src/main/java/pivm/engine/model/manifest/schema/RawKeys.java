@@ -48,7 +48,8 @@ public final class RawKeys {
   /** Names the setting that does the same, and that Proxmox checks; null if there is none. */
   public static @Nullable String alternative(String key) {
     return switch (key) {
-      case "lxc.idmap" -> "use idmap= on the mount point instead";
+      case "lxc.idmap" ->
+          "for a new container, move it to the list \"lxc\"; from Proxmox VE 9.2, idmap= on the mount point also works";
       case "lxc.mount.entry", "lxc.cgroup2.devices.allow" ->
           "use dev0 for a device, or mp0 for a folder";
       default -> null;
