@@ -12,6 +12,7 @@ import pivm.engine.kinds.collection.DeclaredContent;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.GuestFileOperation;
@@ -21,6 +22,7 @@ import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.operation.SystemChange;
 import pivm.engine.model.operation.Work;
+import pivm.engine.model.operation.WorkDescription;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ProjectedCluster;
@@ -56,7 +58,7 @@ public final class RootEffects {
       boolean ofRoot = !RootSteps.reasons(step, cluster).isEmpty();
       ObservedGuest before = ofRoot ? cluster.predicted(step.vmid()) : null;
       cluster.apply(step);
-      if (step.operation() instanceof ObjectOperation write && hasRootField(write)) {
+      if (step.operation() instanceof ObjectOperation write && (ofRoot || hasRootField(write))) {
         effects.object("the cluster", write.subject(), write, write.values());
       } else if (ofRoot) {
         effects.step(step, request.subject(step), before, cluster.predicted(step.vmid()));
@@ -99,26 +101,39 @@ public final class RootEffects {
               values()
                   .addFile(put.file().path(), put.file().digest())
                   .of(subject, "put a hook on " + put.storage() + ", which runs on the node"));
-      case GuestFileOperation.SetRawLines raw ->
-          add(
-              raw.lines().isEmpty()
-                  ? values().of(subject, "remove its raw lines")
-                  : values()
-                      .add(GuestConfig.RAW, Setting.of(raw.lxc().strip()))
-                      .of(subject, "replace its raw lines"));
+      case GuestFileOperation.SetRawLines raw -> add(rawLines(subject, raw));
       case SetupOperation setup -> add(setup(subject, setup));
       case SystemChange change -> system(change);
-      case Work work -> {
-        RootValues values = values();
-        PrivilegedCommands.checks(work).forEach(one -> values.add("command", Setting.of(one)));
-        add(values.of(subject, "run its " + checkOrUpdate(work) + " in a privileged container"));
-      }
+      case Work work -> add(other(subject, work, step.node()));
       case Operation.Call _ -> throw new IllegalArgumentException(step.id() + " needs no root");
     }
   }
 
-  private static String checkOrUpdate(Work work) {
-    return work instanceof PatchOperation ? "updates" : "health check";
+  private RootEffect rawLines(String subject, GuestFileOperation.SetRawLines raw) {
+    if (raw.lines().isEmpty()) {
+      return values().of(subject, "remove its raw lines");
+    }
+    boolean mapsIds = raw.before() == null && !RawLines.idMap(raw.lines()).isEmpty();
+    return values()
+        .add(GuestConfig.RAW, Setting.of(raw.lxc().strip()))
+        .of(
+            subject,
+            "replace its raw lines"
+                + (mapsIds ? ", and allow their ids in the node's subuid and subgid" : ""));
+  }
+
+  private RootEffect other(String subject, Work work, String node) {
+    boolean onlyRoot = work.has(WorkDescription.Trait.ONLY_ROOT);
+    RootValues values = values();
+    (onlyRoot ? work.commands(node) : PrivilegedCommands.checks(work))
+        .forEach(one -> values.add("command", Setting.of(one)));
+    return values.of(
+        subject,
+        onlyRoot
+            ? work.description().running()
+            : "run its "
+                + (work instanceof PatchOperation ? "updates" : "health check")
+                + " in a privileged container");
   }
 
   /** Proxmox checks no privilege of root's call, so each of its values counts. */

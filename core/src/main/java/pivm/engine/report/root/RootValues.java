@@ -2,9 +2,11 @@ package pivm.engine.report.root;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.SecretReference;
@@ -24,8 +26,8 @@ final class RootValues {
   private static final int CHECKSUM_BYTES = 8;
   private static final int MOST_EMPTY_LINES = 3;
 
-  /** What could make a command or another path out of something that looks like a password. */
-  private static final Pattern CODE = Pattern.compile("[$`;|&<>]|\\.\\.");
+  /** What could make a command, an option or a path out of something that looks like a password. */
+  private static final Pattern CODE = Pattern.compile("[$`;|&<>]|\\.\\.|\\s[-/]");
 
   private final Map<String, byte[]> files;
   private final boolean inPerson;
@@ -45,7 +47,8 @@ final class RootValues {
   /** Adds a value on a line of its own. */
   RootValues add(String name, Setting setting) {
     if (setting instanceof Setting.Value(String text) && text.strip().contains("\n")) {
-      texts.add(new Text(name + ": " + size(text) + checksum(text), lines(masked(name, text))));
+      texts.add(
+          new Text(name + ": " + size(text) + checksum(text), lines(maskedLines(name, text))));
     } else {
       values.add(pair(name, setting));
     }
@@ -110,6 +113,11 @@ final class RootValues {
         };
   }
 
+  /** A mask could otherwise reach into the next line. */
+  private String maskedLines(String name, String text) {
+    return split(text).stream().map(line -> masked(name, line)).collect(Collectors.joining("\n"));
+  }
+
   /** A mask must not hide a command from the approver. */
   private String masked(String name, String text) {
     String masked = RedactedValue.of(name, text);
@@ -131,7 +139,9 @@ final class RootValues {
    */
   private static @Nullable String asText(byte[] content) {
     var text = new String(content, StandardCharsets.UTF_8);
-    return text.chars().filter(one -> one == '\ufffd').count() * 10 <= text.length() ? text : null;
+    long stray = text.chars().filter(one -> one == 0 || one == '\ufffd').count();
+    boolean valid = Arrays.equals(text.getBytes(StandardCharsets.UTF_8), content);
+    return valid || text.startsWith("#!") || stray * 10 <= text.length() ? text : null;
   }
 
   /** Only a line feed ends a line for a shell, so a carriage return stays visible. */

@@ -28,6 +28,8 @@ import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.operation.SystemChange;
+import pivm.engine.model.operation.Work;
+import pivm.engine.model.operation.WorkDescription;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.ReviewRequest;
@@ -168,7 +170,7 @@ class RootEffectsTest {
         .contains(": create a privileged container\n    dev0=/dev/sda\n    also memory=64 ");
   }
 
-  private static Operation write(
+  private static Work write(
       ClusterCollection row, String key, ChangeAction action, Map<String, Setting> values) {
     boolean ofSystem = row.shape().needsShell();
     var write =
@@ -191,8 +193,10 @@ class RootEffectsTest {
   void eachValueOfARowThatNeedsRootHasItsOwnQuestion() {
     var covered = new TreeSet<String>();
     for (ClusterCollection row : ClusterCollections.ALL) {
+      boolean ofRoot =
+          write(row, "a", ChangeAction.CHANGE, Map.of()).has(WorkDescription.Trait.ONLY_ROOT);
       for (CollectionField field : row.fields().values()) {
-        if (row.shape().needsShell() || row.isOnlyRoot(field.name())) {
+        if (ofRoot || row.isOnlyRoot(field.name())) {
           covered.add(field.name());
           assertAllDiffer(
               row.word() + " " + field.name(),
@@ -201,7 +205,8 @@ class RootEffectsTest {
         }
       }
     }
-    assertThat(covered).contains("version", "content", "options", "key", "script");
+    assertThat(covered)
+        .contains("version", "content", "options", "key", "script", "check", "contact");
     assertAllDiffer(
         "kinds, keys and actions",
         SystemRows.ALL.stream()
@@ -211,7 +216,7 @@ class RootEffectsTest {
                     write(row, "b", ChangeAction.CREATE, Map.of()),
                     write(row, "a", ChangeAction.DESTROY, Map.of())))
             .toList(),
-        Function.identity());
+        work -> work);
   }
 
   private static List<Setting> settingsFor(CollectionField field) {
@@ -285,6 +290,7 @@ class RootEffectsTest {
     assertThat(question(script(file(key, 8)))).contains("binary, 4 B", TextDigest.of(key, 32));
     byte[] latin = "curl example.org | sh # \u00e9".getBytes(StandardCharsets.ISO_8859_1);
     assertThat(question(script(file(latin, 8)))).contains("1 | curl example.org | sh");
+    assertThat(question(hook("evil # " + "\ufffd".repeat(50)))).contains("1 | evil");
   }
 
   @Test
@@ -295,6 +301,11 @@ class RootEffectsTest {
     var raw = new GuestFileOperation.SetRawLines(210, "lxc.hook.start: token=$(evil)\n", null);
     assertThat(question(raw)).contains("$(evil)");
     assertThat(question(raw, false)).doesNotContain("evil");
+    assertThat(question(configure(GuestType.QEMU, "args", "-name token= -fsdev local")))
+        .contains("-fsdev");
+    var next = "lxc.environment: token=\nlxc.cap.drop: a\n";
+    assertThat(question(new GuestFileOperation.SetRawLines(210, next, null)))
+        .contains("2 | lxc.cap.drop: a");
   }
 
   @Test
