@@ -1,9 +1,14 @@
 package pivm.cli.plan;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
@@ -59,25 +64,36 @@ final class PrivilegeOffer {
    */
   boolean atStart(PlanningResult planned) {
     ReviewedPlan reviewed = planned.reviewed();
-    List<String> missing =
-        missing(reviewed).stream().filter(PivmRole.OPTIONAL::containsKey).toList();
-    if (reviewed.stopped() || !mayOffer(missing, reviewed)) {
+    if (reviewed.stopped() || !reviewed.notPermitted()) {
       return false;
     }
-    List<String> changes =
-        planned.plan().steps().stream()
-            .filter(step ->
-                reviewed.verdicts().stream()
-                    .anyMatch(one ->
-                        step.id().equals(one.step()) && lacking(one).anyMatch(missing::contains)))
-            .map(planned.request()::subject)
-            .distinct()
-            .toList();
+    Map<String, Step> steps = new HashMap<>();
+    planned.plan().steps().forEach(step -> steps.put(step.id(), step));
+    // No privilege helps a change that is also blocked for another reason.
+    Set<String> hopeless =
+        reviewed.verdicts().stream()
+            .filter(one -> one.stopsRun() && lacking(one).findAny().isEmpty())
+            .flatMap(one -> Stream.ofNullable(steps.get(one.step())))
+            .map(Step::unit)
+            .collect(Collectors.toSet());
+    var missing = new TreeSet<String>();
+    var changes = new LinkedHashSet<String>();
+    for (Verdict verdict : reviewed.verdicts()) {
+      Step step = steps.get(verdict.step());
+      List<String> optional = lacking(verdict).filter(PivmRole.OPTIONAL::containsKey).toList();
+      if (step != null && !hopeless.contains(step.unit()) && !optional.isEmpty()) {
+        missing.addAll(optional);
+        changes.add(planned.request().subject(step));
+      }
+    }
+    if (!mayOffer(List.copyOf(missing), reviewed)) {
+      return false;
+    }
     hint(reviewed);
     added =
         offer(
-            missing,
-            changes.isEmpty() ? "" : "PIVM's token may not change " + HeldBack.some(changes) + ". ",
+            List.copyOf(missing),
+            "PIVM's token may not change " + HeldBack.some(List.copyOf(changes)) + ". ",
             reviewed);
     return added;
   }

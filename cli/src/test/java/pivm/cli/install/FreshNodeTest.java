@@ -38,7 +38,7 @@ class FreshNodeTest extends LoginFixture {
         Simulation.start(
             Simulation.Options.standard(),
             SimulatedCluster.builder().nodes("pve-1"),
-            SimulatedTime.following(Instant.now(), 10));
+            SimulatedTime.following(Instant.now(), 50));
     shell = "PIVM_SIMULATOR=" + simulation.offerRoot(home.resolve("sim"));
     done(script(login() + " --limited --folder proxmox"));
   }
@@ -116,7 +116,9 @@ class FreshNodeTest extends LoginFixture {
   private String apply(ExitCode expected, Typist.Line... lines) {
     var person = new Typist(lines);
     InProcess.Result result =
-        new InProcess(home, environment(shell), TERMINAL, "").run(person, "apply");
+        new InProcess(
+                home, environment(shell, "PIVM_PROXMOX_NETWORK_CONFIRM_SECONDS=3600"), TERMINAL, "")
+            .run(person, "apply");
     String screen = result.out() + result.err();
     assertThat(result.exit()).as(screen).isEqualTo(expected);
     return screen.replaceAll("\\s+", " ");

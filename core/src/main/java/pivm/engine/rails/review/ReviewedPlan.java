@@ -11,6 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Plan;
@@ -45,6 +46,7 @@ public final class ReviewedPlan {
   private final boolean stopped;
   private final String grant;
   private final PersonalSteps personal;
+  private final Set<String> measured;
 
   ReviewedPlan(
       ReviewRequest request,
@@ -76,6 +78,11 @@ public final class ReviewedPlan {
     this.stopped =
         verdicts.stream()
             .anyMatch(one -> one.step() == null && one.stopsRun() && one.rail() != Rail.PLAN);
+    this.measured =
+        verdicts.stream()
+            .filter(RamRail::measuresFirst)
+            .flatMap(one -> Stream.ofNullable(one.step()))
+            .collect(Collectors.toSet());
     this.verdicts = withDeclines(verdicts);
   }
 
@@ -303,8 +310,7 @@ public final class ReviewedPlan {
 
   /** True if only the run can tell whether a step's memory fits. */
   public boolean measuresFirst(Step step) {
-    return verdicts.stream()
-        .anyMatch(one -> RamRail.measuresFirst(one) && step.id().equals(one.step()));
+    return measured.contains(step.id());
   }
 
   /** True if a step can run now. */
