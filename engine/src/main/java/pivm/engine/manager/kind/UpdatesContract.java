@@ -76,8 +76,12 @@ record UpdatesContract(boolean nodes) implements KindContract {
     throw onlySettings();
   }
 
+  /** A health check is a command for root on each node, or in each container, privileged or not. */
   @Override
   public boolean mayDeclare(AccessRights rights, Edit edit) {
+    if (edit.set().stream().anyMatch(field -> field.matches("(?is)[^=]*health.?check.*"))) {
+      return rights.everything();
+    }
     return nodes ? rights.has("/nodes", "Sys.Modify") : rights.has("/vms", "VM.Console");
   }
 
