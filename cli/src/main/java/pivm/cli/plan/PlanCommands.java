@@ -51,7 +51,7 @@ public final class PlanCommands {
             "apply",
             "apply the manifests, within the safety rails",
             "Shows the plan and asks for confirmation before applying it. What a safety rail blocks is left out, and the rest only runs with your consent or --yes. To destroy"
-                + " a guest, you have to type its name.",
+                + " a guest, you have to type its name. The nodes' networks are included at a terminal without --yes, or if you name them.",
             ApplyCommand::new,
             "pivm apply",
             "make the cluster match the manifests",
