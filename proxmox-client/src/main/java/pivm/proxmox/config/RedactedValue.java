@@ -56,14 +56,20 @@ public final class RedactedValue {
           .map(Pattern::compile)
           .toList();
 
+  private static final int LONGEST_LINE = 1000;
+
   private static final Pattern PRIVATE_KEY =
       Pattern.compile("(?s)(-----BEGIN [A-Z ]*PRIVATE KEY[A-Z ]*-----).*?(-----END |\\z)");
 
   private RedactedValue() {}
 
-  /** Masks possible secrets in a line of a log, a script or a configuration file. */
+  /**
+   * Masks possible secrets in a line of a log, a script or a configuration file, and the end of a
+   * very long line.
+   */
   public static String ofLine(String line) {
-    String shown = line;
+    // The patterns take quadratic time.
+    String shown = line.length() > LONGEST_LINE ? line.substring(0, LONGEST_LINE) + HIDDEN : line;
     for (Pattern secret : IN_LINES) {
       shown = secret.matcher(shown).replaceAll("$1" + HIDDEN);
     }

@@ -40,7 +40,7 @@ public final class FileTexts {
   private static final String OF_OBJECTS = "text|source";
   private static final String NOTES = "(options\\.)?description|comments?";
   private static final Pattern WITH_LINES =
-      Pattern.compile(String.join("|", OF_GUESTS, OF_OBJECTS, NOTES, "lxc|ssh_keys"));
+      Pattern.compile(String.join("|", OF_GUESTS, OF_OBJECTS, NOTES, "lxc|ssh_keys|check"));
 
   private final DeclaredResources declared;
   private final Workspace workspace;

@@ -42,7 +42,6 @@ public record NodeLog(Proxmox proxmox, Inventory seen, @Nullable String user) {
   private static final String KERNEL = "kernel";
 
   private static final int MOST_READ = 20_000;
-  private static final int LONGEST_LINE = 1000;
   private static final Duration LONGEST_SEARCH = Duration.ofDays(30);
   private static final List<Duration> PERIODS =
       Stream.of("PT6M", "PT1H", "PT8H", "P2D", "P8D", "P30D").map(Duration::parse).toList();
@@ -268,17 +267,12 @@ public record NodeLog(Proxmox proxmox, Inventory seen, @Nullable String user) {
       String line = lines.get(i);
       if (isBoot(line)) {
         found.add(line);
-      } else if (wanted.test(line) && wanted.test(masked(line))) {
-        found.add(masked(line));
+      } else if (wanted.test(line) && wanted.test(RedactedValue.ofLine(line))) {
+        found.add(RedactedValue.ofLine(line));
         entries++;
       }
     }
     return entries == 0 ? List.of() : found.reversed();
-  }
-
-  private static String masked(String line) {
-    return RedactedValue.ofLine(
-        line.length() > LONGEST_LINE ? line.substring(0, LONGEST_LINE) + "…" : line);
   }
 
   private static long entries(List<String> lines) {
