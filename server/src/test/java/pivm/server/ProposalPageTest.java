@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.access.PermissionRows;
+import pivm.engine.workspace.SafeFile;
 import pivm.simulator.LocalRegistry;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.Access;
@@ -248,6 +249,27 @@ class ProposalPageTest {
     assertThat(root.get("/").body()).contains("All changes are held by root@pam, until");
     assertThat(root.post("/hold-all", form + "&with=release").statusCode()).isEqualTo(303);
     assertThat(root.get("/").body()).doesNotContain("All changes are held");
+  }
+
+  @Test
+  void aNewGuestIsProposedWithTheNameOfADeclaredImage() throws Exception {
+    SafeFile.write(
+        repository.resolve(ResourceKinds.IMAGES.path()),
+        "[{\"os\": \"small\", \"source_page\": \"pveam\", \"pattern\": \"alpine-.*\"}]");
+    git("add", "-A");
+    git("commit", "-q", "-m", "An image");
+    follow();
+    Visitor root = site.root();
+    String form =
+        root.form("/new")
+            + "&what=add&of=420&hostname=registry&storage=local-lvm&disk=2&bridge=vmbr0&template="
+            + Site.encoded(
+                root.get("/new")
+                    .body()
+                    .replaceFirst("(?s).*<option value=\"([^\"]*)\">small, container.*", "$1"));
+    assertThat(root.post("/new", form).body()).contains("created", "alpine-");
+    assertProposes(root.post("/propose", form));
+    assertThat(proposed()).contains("\"template\": \"small\"", "\"lxc\"");
   }
 
   @Test

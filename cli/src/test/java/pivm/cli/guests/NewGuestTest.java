@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -125,6 +126,11 @@ class NewGuestTest {
     assertThat(Files.readString(manifest())).doesNotContain("vztmpl", "\"template\": 9");
     assertThat(here().run("guest", "recreate", "web-1", "--dry-run").out())
         .contains("1 guest to re-create");
+    simulation
+        .cluster()
+        .change(all -> Objects.requireNonNull(all.findGuest(901)).config().put("hostname", "gold"));
+    here().run("import", "901");
+    assertThat(Files.readString(manifest())).contains("\"template\": \"gold\"");
     assertThat(here().run("images", "remove", "small", "--no-apply").toString())
         .contains("still has small as its template");
   }

@@ -2,6 +2,7 @@ package pivm.engine.manager;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -241,7 +242,10 @@ final class RequestPlanner {
   private PlanRenewal holds(SortedSet<Integer> vmids, @Nullable String target) {
     return target == null
         ? PlanRenewal.none()
-        : new RollbackHolds(parts.context(), declared.guests().only(vmids), target);
+        : new RollbackHolds(
+            parts.context(),
+            parts.images().templates(declared).sketched(declared.guests(), Map.of()).only(vmids),
+            target);
   }
 
   private Plan plan(GuestActionPlanner action, ObservedGuest guest, Inventory inventory) {

@@ -445,7 +445,7 @@ public final class ManifestTexts {
   private @Nullable DesiredGuest source(ManifestChange.AddGuest added) throws IOException {
     String template = field(added, "template");
     if (Origin.Named.is(template)) {
-      TemplateNames names = templates();
+      TemplateNames names = templates(Map.of());
       GuestType type = field(added, "type").equals("vm") ? GuestType.QEMU : GuestType.LXC;
       template = names.find(template, names.typeOf(template, type), field(added, "node")).sample();
     }
@@ -462,17 +462,21 @@ public final class ManifestTexts {
         .orElse(added.entry().text(name, ""));
   }
 
-  private TemplateNames templates() throws IOException {
+  private TemplateNames templates(Map<Integer, ObservedGuest> existing) throws IOException {
     return new TemplateNames(
         entries.desired(),
         kinds.current(ResourceKinds.IMAGES).orElse(DesiredImages.NONE),
-        Map.of());
+        existing);
   }
 
   /** Returns the {@link #guests}, {@linkplain TemplateNames#sketched with their templates}. */
   public DesiredState sketched() throws IOException {
+    return sketched(Map.of());
+  }
+
+  private DesiredState sketched(Map<Integer, ObservedGuest> existing) throws IOException {
     DesiredState declared = entries.desired();
-    return TemplateNames.areUsed(declared) ? templates().sketched() : declared;
+    return TemplateNames.areUsed(declared) ? templates(existing).sketched() : declared;
   }
 
   private void removeImage(String os) throws IOException {
@@ -523,7 +527,7 @@ public final class ManifestTexts {
             declared
                 ? ObservationRequest.of(vmids)
                 : new ObservationRequest(new TreeSet<>(places.keySet()), true, null));
-    DesiredState before = entries.desired();
+    DesiredState before = sketched(inventory.guests());
     Map<FirewallScope, List<String>> rules =
         inventory.firewall() == null
             ? Map.of()
@@ -544,7 +548,12 @@ public final class ManifestTexts {
       } else {
         EntryUpdate.Result result =
             new EntryUpdate(
-                    guest, inventory, keys, UserFiles.of(workspace)::text, fields.ofGuest(vmid))
+                    guest,
+                    inventory,
+                    keys,
+                    UserFiles.of(workspace)::text,
+                    fields.ofGuest(vmid),
+                    before.guest(vmid) instanceof DesiredGuest entry ? entry.origin() : null)
                 .in(texts.text(declaring));
         updates.put(
             vmid,
@@ -571,7 +580,10 @@ public final class ManifestTexts {
     }
   }
 
-  /** Lets {@code needs} follow those of some entries that have got another name. */
+  /**
+   * Lets {@code needs} and {@code template} follow those of some entries that have got another
+   * name.
+   */
   private void followNames(DesiredState some, DesiredState before) throws IOException {
     if (some.guests().isEmpty()) {
       return;
@@ -585,7 +597,15 @@ public final class ManifestTexts {
             was.vmid(), Objects.requireNonNullElse(now.hostname(), Integer.toString(was.vmid())));
       }
     }
-    List<EntryEdit> edits = RenamedNeeds.following(renamed, before);
+    List<EntryEdit> edits = new ArrayList<>(RenamedNeeds.following(renamed, before));
+    for (DesiredGuest guest : before.guests()) {
+      if (guest.named() != null
+          && guest.origin() instanceof Origin.Clone clone
+          && renamed.get(clone.source()) instanceof String name) {
+        String template = Origin.Named.is(name) ? name : Integer.toString(clone.source());
+        edits.add(new EntryEdit(guest.vmid(), List.of("template"), Json.of(template)));
+      }
+    }
     if (!edits.isEmpty()) {
       edit(edits);
       edits.forEach(one ->

@@ -75,6 +75,7 @@ public final class EntryUpdate {
   private final KnownKeys keys;
   private final ManifestContext.NamedFiles files;
   private final Json.Obj present;
+  private final @Nullable Origin meant;
 
   /**
    * @param changed the updated fields: {@code memory 4096 → 6144}
@@ -97,16 +98,23 @@ public final class EntryUpdate {
         path -> {
           throw new IOException("there is no file " + path);
         },
-        ImportedFields.OfObject.ALL);
+        ImportedFields.OfObject.ALL,
+        null);
   }
 
-  /** Variant for an entry that may name files, and only takes some fields. */
+  /**
+   * Variant for an entry that may name files, and only takes some fields.
+   *
+   * @param meant what the entry's template means if it is a name; null if that isn't known
+   */
   public EntryUpdate(
       ObservedGuest guest,
       Inventory inventory,
       KnownKeys keys,
       ManifestContext.NamedFiles files,
-      ImportedFields.OfObject adopted) {
+      ImportedFields.OfObject adopted,
+      @Nullable Origin meant) {
+    this.meant = meant;
     this.adopted = adopted;
     this.files = files;
     this.guest = guest;
@@ -216,7 +224,7 @@ public final class EntryUpdate {
       throw new IllegalArgumentException(
           guest.subject() + " has no valid entry: " + read.findings());
     }
-    return entry;
+    return entry.named() == null || meant == null ? entry : entry.from(meant);
   }
 
   private List<FieldChange> differing(DesiredGuest entry) {

@@ -50,7 +50,12 @@ final class EntryUpdateTest {
 
     EntryUpdate.Result result =
         new EntryUpdate(
-                Objects.requireNonNull(seen.guest(210)), seen, KnownKeys.builtIn(), _ -> "", fields)
+                Objects.requireNonNull(seen.guest(210)),
+                seen,
+                KnownKeys.builtIn(),
+                _ -> "",
+                fields,
+                null)
             .in(manifest(defaults, entry));
 
     assertThat(result.text()).isEqualToIgnoringWhitespace(manifest(defaults, afterwards));
