@@ -258,6 +258,9 @@ class ProposalPageTest {
         "[{\"os\": \"small\", \"source_page\": \"pveam\", \"pattern\": \"alpine-.*\"}]");
     git("add", "-A");
     git("commit", "-q", "-m", "An image");
+    site.write(
+        ResourceKinds.IMAGES.path(),
+        Files.readString(repository.resolve(ResourceKinds.IMAGES.path())));
     follow();
     Visitor root = site.root();
     String form =

@@ -430,7 +430,7 @@ final class NewGuest {
 
   private ExitCode apply(int vmid, FoundImage image) throws InterruptedException {
     var resources = new TreeSet<ResourceKind<?>>(List.of(ResourceKinds.GUESTS));
-    if (image.declaration() != null || image.name() != null) {
+    if (image.declaration() != null) {
       resources.add(ResourceKinds.IMAGES);
     }
     boolean withSdn = isOnNewVnet(vmid);

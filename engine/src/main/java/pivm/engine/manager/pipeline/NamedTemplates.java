@@ -8,15 +8,17 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.kinds.guest.create.TemplateNames;
 import pivm.engine.kinds.image.ImagePlanner;
 import pivm.engine.kinds.image.NamedImage;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredImage;
 import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
@@ -52,10 +54,47 @@ public record NamedTemplates(
   }
 
   /**
+   * Adds a planner for the images that new guests name, unless the plan has them anyway. So a guest
+   * gets the newest version, whichever kinds its request names.
+   *
    * @param created the entries whose guests will be created
-   * @param planners those of the same plan, whose downloads the guests can wait for
    */
-  public DesiredState resolved(
+  List<KindPlanner> withImages(
+      List<KindPlanner> planners,
+      DesiredState all,
+      Predicate<DesiredGuest> created,
+      Inventory inventory) {
+    List<DesiredImage> missing =
+        needed(all, created, inventory).stream()
+            .filter(image -> covering(planners, image) == null)
+            .flatMap(image -> image.entries().stream())
+            .toList();
+    return missing.isEmpty()
+        ? planners
+        : Stream.<KindPlanner>concat(Stream.of(read(missing, inventory)), planners.stream())
+            .toList();
+  }
+
+  private List<NamedImage> needed(
+      DesiredState all, Predicate<DesiredGuest> created, Inventory inventory) {
+    return TemplateNames.areUsed(all)
+        ? new TemplateNames(all, images.get(), inventory.guests()).imagesOf(created)
+        : List.of();
+  }
+
+  private static @Nullable ImagePlanner covering(List<KindPlanner> planners, NamedImage image) {
+    for (KindPlanner planner : planners) {
+      if (planner instanceof ImagePlanner downloads && downloads.covers(image)) {
+        return downloads;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * @param planners those of the same plan; an image that none of them downloads must be stored
+   */
+  DesiredState resolved(
       DesiredState all,
       Predicate<DesiredGuest> created,
       Inventory inventory,
@@ -63,36 +102,18 @@ public record NamedTemplates(
     if (!TemplateNames.areUsed(all)) {
       return all;
     }
-    Map<NamedImage, ImagePlanner> stored = new HashMap<>();
-    Inventory planned =
-        all.guests().stream().anyMatch(created) ? withStorages(inventory, planners) : inventory;
     return new TemplateNames(all, images.get(), inventory.guests())
         .resolved(
             created,
-            (image, node) -> {
-              for (KindPlanner planner : planners) {
-                if (planner instanceof ImagePlanner downloads && downloads.covers(image)) {
-                  return downloads.newest(image, node, true, planned);
-                }
-              }
-              return stored
-                  .computeIfAbsent(image, _ -> read(image, inventory))
-                  .newest(image, node, false, inventory);
-            });
+            (image, node) ->
+                covering(planners, image) instanceof ImagePlanner downloads
+                    ? downloads.newest(image, node, true, inventory)
+                    : read(image.entries(), inventory).newest(image, node, false, inventory));
   }
 
-  /** An image may go to a storage that the same plan adds. */
-  private static Inventory withStorages(Inventory inventory, List<KindPlanner> planners) {
-    return planners.stream()
-        .filter(planner -> planner.kind().equals(StorageRows.STORAGES.kind()))
-        .findFirst()
-        .map(storages -> storages.provide(inventory))
-        .orElse(inventory);
-  }
-
-  private ImagePlanner read(NamedImage image, Inventory inventory) {
+  private ImagePlanner read(List<DesiredImage> entries, Inventory inventory) {
     try {
-      return kind.apply(images.get().only(image.entries()::contains)).observe(inventory);
+      return kind.apply(images.get().only(entries::contains)).observe(inventory);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new PivmException(

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -262,13 +263,16 @@ public final class Pipeline {
   private PlanningResult plan(
       DesiredState declared, Scope scope, ReviewInput input, BackgroundObservation.Result first)
       throws InterruptedException {
+    Predicate<DesiredGuest> created = one -> scope.creates(one, first.inventory());
     List<KindPlanner> others =
-        scope.kinds().isEmpty()
-            ? List.of()
-            : new KindReading(scope.kinds()).planners(first.inventory());
-    DesiredState all =
-        templates.resolved(
-            declared, one -> scope.creates(one, first.inventory()), first.inventory(), others);
+        templates.withImages(
+            scope.kinds().isEmpty()
+                ? List.of()
+                : new KindReading(scope.kinds()).planners(first.inventory()),
+            declared,
+            created,
+            first.inventory());
+    DesiredState all = templates.resolved(declared, created, first.inventory(), others);
     DesiredState desired = all.only(scope.guests());
     BackgroundObservation.Result observed =
         scope.withGuests() ? withSources(desired, first) : first;
@@ -396,7 +400,7 @@ public final class Pipeline {
 
   /** Creates the planner that handles all kinds of resources. */
   private Planner planner(Scope scope, List<KindPlanner> others) {
-    if (scope.withGuests() && scope.kinds().isEmpty()) {
+    if (scope.withGuests() && others.isEmpty()) {
       return guests;
     }
     List<KindPlanner> planners = new ArrayList<>();

@@ -211,6 +211,20 @@ public final class TemplateNames {
             : sketched(entry));
   }
 
+  /** Returns the declared images that some entries name. */
+  public List<NamedImage> imagesOf(Predicate<DesiredGuest> wanted) {
+    List<NamedImage> named = new ArrayList<>();
+    for (DesiredGuest entry : declared.guests()) {
+      if (entry.origin() instanceof Origin.Named origin
+          && wanted.test(entry)
+          && find(entry, origin.name()) instanceof Image(NamedImage image)
+          && !named.contains(image)) {
+        named.add(image);
+      }
+    }
+    return named;
+  }
+
   private DesiredState each(UnaryOperator<DesiredGuest> change) {
     return new DesiredState(declared.guests().stream().map(change).toList(), declared.promises());
   }
