@@ -88,6 +88,7 @@ class SecretMarkerTest extends CollectionsFixture {
       realm sso type=openid issuer-url=https://a.example client-id=c client-key=env:TEXT
       user eva@pve password=env:TEXT
       node-file pve-1/etc/login content=env:TEXT
+      node-mount pve-1/mnt/scans share=//nas/scans username=me password=env:TEXT
       acme-account ca contact=a@b.org directory=https://a.example eab-kid=k eab-hmac-key=env:TEXT
       acme-plugin dns type=dns api=cf data=env:LINES
       """

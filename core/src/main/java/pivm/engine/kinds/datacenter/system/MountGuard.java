@@ -95,7 +95,7 @@ final class MountGuard {
     if (!all.isEmpty()) {
       all.add("refresh units");
     }
-    return all;
+    return List.copyOf(all);
   }
 
   static String script() {

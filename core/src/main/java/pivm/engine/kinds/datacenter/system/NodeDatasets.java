@@ -221,7 +221,7 @@ final class NodeDatasets extends PathShape {
         parent != null && !datasets.exists(parent);
         parent = DatasetTree.parent(parent)) {
       if (!asked(draft.before()).containsKey(parent)) {
-        draft.note("it also creates " + parent);
+        draft.note("it also creates " + parent + ", which an undo leaves");
         draft.run(SystemDraft.Stage.DATASETS, parent, creation(parent, List.of(), draft));
       }
     }
