@@ -68,7 +68,11 @@ public final class KeepFlow {
 
   private void use(KeepScreen next) {
     screen = next;
-    named = new NamedChanges(call, asks ? next.byName() : List.of());
+    named = named.renewed(asks ? next.byName() : List.of());
+  }
+
+  private List<ProxmoxChange> toWrite() {
+    return Stream.concat(screen.toWrite().stream(), named.chosen().stream()).toList();
   }
 
   static CommandOptions declare(CommandOptions options) {
@@ -126,9 +130,9 @@ public final class KeepFlow {
       if (!confirm()) {
         return end(ExitCode.UNCONFIRMED);
       }
-      write(List.of());
+      write(toWrite(), List.of());
     } else if (flow.outcome().run() == null && exit != ExitCode.UNCONFIRMED) {
-      named.offer();
+      offerNamed();
     }
     return end(exit);
   }
@@ -187,11 +191,18 @@ public final class KeepFlow {
       if (!confirm()) {
         return ExitCode.UNCONFIRMED;
       }
-      write(List.of());
+      write(toWrite(), List.of());
     } else {
-      named.offer();
+      offerNamed();
     }
     return end(exit);
+  }
+
+  private void offerNamed() throws InterruptedException {
+    named.offer();
+    if (!named.chosen().isEmpty()) {
+      write(named.chosen(), List.of());
+    }
   }
 
   /**
@@ -268,10 +279,11 @@ public final class KeepFlow {
    */
   @Nullable PlanningResult after(ApplyOutcome outcome, RunResult run) throws InterruptedException {
     PlanningResult left = outcome.left();
-    if (!run.interrupted() && !screen.toWrite().isEmpty()) {
+    if (!run.interrupted() && !toWrite().isEmpty()) {
       try {
         left =
             write(
+                toWrite(),
                 outcome.prepared().planned().plan().differences().stream()
                     .filter(one -> !one.spared())
                     .toList());
@@ -304,9 +316,9 @@ public final class KeepFlow {
     return named.confirm(question);
   }
 
-  private PlanningResult write(List<Difference> applied) throws InterruptedException {
-    ChangeAdoption.Result result =
-        new ChangeAdoption(manager, request).write(screen.toWrite(), applied);
+  private PlanningResult write(List<ProxmoxChange> changes, List<Difference> applied)
+      throws InterruptedException {
+    ChangeAdoption.Result result = new ChangeAdoption(manager, request).write(changes, applied);
     adopted = result;
     incomplete = !result.problems().isEmpty();
     if (!result.written().isEmpty()) {
@@ -348,9 +360,7 @@ public final class KeepFlow {
               + REVERT
               + ".");
     }
-    ExitCode imported = declined ? ExitCode.DONE : named.importChosen(manager);
-    return exit == ExitCode.DONE
-            && (screen.hasConflicts() || incomplete || imported != ExitCode.DONE)
+    return exit == ExitCode.DONE && (screen.hasConflicts() || incomplete)
         ? ExitCode.PARTLY_DONE
         : exit;
   }

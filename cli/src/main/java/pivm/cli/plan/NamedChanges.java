@@ -1,6 +1,5 @@
 package pivm.cli.plan;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -8,12 +7,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.cli.CommandLineInterface;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
-import pivm.engine.ExitCode;
 import pivm.engine.kinds.keep.ProxmoxChange;
-import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.RandomId;
 import pivm.engine.report.PrintableText;
 
@@ -104,18 +100,20 @@ final class NamedChanges {
         .collect(Collectors.toSet());
   }
 
-  /** Imports what was named, as {@code pivm import NAME} does. */
-  ExitCode importChosen(ClusterManager manager) {
-    if (chosen.isEmpty()) {
-      return ExitCode.DONE;
-    }
-    // Otherwise, the import's commit would take the rest for applied edits.
-    manager.commit();
-    var line = new ArrayList<>(List.of("import"));
-    call.parsed().places().entrySet().stream()
-        .filter(one -> !one.getKey().equals("--parallel"))
-        .forEach(one -> line.add(one.getKey() + "=" + one.getValue()));
-    line.addAll(chosen);
-    return new CommandLineInterface(call.shell()).run(line.toArray(String[]::new));
+  /** Returns the changes of the objects that were named. */
+  List<ProxmoxChange> chosen() {
+    return waiting.stream().filter(one -> chosen.contains(one.name())).toList();
+  }
+
+  /**
+   * Goes on with a later plan's changes. A name still counts if its object hasn't changed again.
+   */
+  NamedChanges renewed(List<ProxmoxChange> later) {
+    var next = new NamedChanges(call, later);
+    next.chosen.addAll(chosen);
+    later.stream()
+        .filter(one -> waiting.stream().noneMatch(shown -> shown.isStill(one, List.of())))
+        .forEach(one -> next.chosen.remove(one.name()));
+    return next;
   }
 }

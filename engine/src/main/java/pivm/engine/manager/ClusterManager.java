@@ -650,14 +650,9 @@ public final class ClusterManager implements AutoCloseable {
       if (parts != null && !forPower) {
         changes.record();
       }
-      commit();
+      base.settle();
+      Optional.ofNullable(commits.commit())
+          .ifPresent(id -> workspace.remark("Committed as " + id + "."));
     }
-  }
-
-  /** Commits what has been applied or adopted so far, if the folder asks for that. */
-  public void commit() {
-    base.settle();
-    Optional.ofNullable(commits.commit())
-        .ifPresent(id -> workspace.remark("Committed as " + id + "."));
   }
 }

@@ -324,6 +324,9 @@ public final class ChangeSurvey {
                 .guest(entry.vmid());
         String lines = guest == null ? null : RawLines.undeclared(entry, guest);
         if (guest != null && lines != null) {
+          var guests = new TreeMap<>(inventory.guests());
+          guests.put(guest.vmid(), guest);
+          inventory = inventory.withGuests(guests);
           add(
               new Difference(
                   guest.asSubject(),
