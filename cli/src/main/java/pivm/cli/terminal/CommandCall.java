@@ -78,10 +78,8 @@ public final class CommandCall {
             shell.environment(),
             parsed.places(),
             this::printRemark);
-    if (Actors.of(shell) instanceof Actor.Human
-        && !SERVICES.contains(parsed.command())
-        && !Schedulers.started(shell)) {
-      local = local.personal();
+    if (Actors.of(shell) instanceof Actor.Human && !SERVICES.contains(parsed.command())) {
+      local = local.personalIf(() -> !Schedulers.started(shell));
     }
     this.workspace =
         ManagedClusters.chosen(

@@ -54,7 +54,7 @@ public record CommandEnvironment(
         directory,
         home,
         property("pivm.shipped", home),
-        Schedulers.marked(environment, terminal),
+        environment,
         new FileInputStream(FileDescriptor.in),
         stream(new PipedOutput(new FileOutputStream(FileDescriptor.out))),
         stream(new FileOutputStream(FileDescriptor.err)),

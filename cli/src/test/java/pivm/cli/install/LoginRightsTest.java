@@ -67,11 +67,12 @@ class LoginRightsTest extends LoginFixture {
     done(script(login()));
     var plain = new Workspace(home, home, home, environment(), Map.of(), _ -> {});
     var person = new Actor.Human("anna");
-    assertThat(user(plain.personal().at(home, Map.of()), person)).startsWith("root@pam!");
+    assertThat(user(plain.personalIf(() -> true).at(home, Map.of()), person))
+        .startsWith("root@pam!");
     assertThat(user(plain, person)).startsWith("pivm@pve!");
     for (Actor other :
         List.of(new Actor.Timer("page"), new Actor.Commit("9c41e7a"), new Actor.Assistant("any"))) {
-      try (ClusterManager manager = open(plain.personal(), other)) {
+      try (ClusterManager manager = open(plain.personalIf(() -> true), other)) {
         assertThat(manager.connection().user()).startsWith("pivm@pve!");
         assertThat(user(manager.workspace(), person)).startsWith("pivm@pve!");
       }

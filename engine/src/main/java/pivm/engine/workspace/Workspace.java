@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
@@ -45,7 +46,7 @@ public final class Workspace {
   private @Nullable Settings settings;
   private @Nullable SavedLogin login;
   private boolean loginRead;
-  private boolean personal;
+  private @Nullable BooleanSupplier personal;
   private SupposedFiles supposed = SupposedFiles.NONE;
 
   /**
@@ -107,16 +108,18 @@ public final class Workspace {
   /**
    * Returns a workspace that may use the personal token of the saved login, as may those derived
    * from it. Only a command that a person has started asks for one.
+   *
+   * @param started tells whether a person has; only asked if there is a saved login
    */
-  public Workspace personal() {
+  public Workspace personalIf(BooleanSupplier started) {
     Workspace other = with(directory, environment, options);
-    other.personal = true;
+    other.personal = started;
     return other;
   }
 
   /** Returns a workspace that can't use the personal token. */
   public Workspace limited() {
-    if (!personal) {
+    if (personal == null) {
       return this;
     }
     var other = new Workspace(directory, home, shipped, environment, options, remarks);
@@ -129,7 +132,7 @@ public final class Workspace {
   }
 
   boolean isPersonal() {
-    return personal;
+    return personal != null && personal.getAsBoolean();
   }
 
   /** Returns a workspace that has the same settings but takes its manifests from another folder. */

@@ -73,7 +73,9 @@ public record GuestIdentity(
   private static GuestIdentity of(GuestConfig config, String name, @Nullable Instant seen) {
     var macs = new TreeSet<String>();
     config.values().subMap("net0", "net:").values().forEach(card -> addMac(card, macs));
-    config.pending().subMap("net0", "net:").values().forEach(card -> addMac(card.value(), macs));
+    if (!config.pending().isEmpty()) {
+      config.pending().subMap("net0", "net:").values().forEach(card -> addMac(card.value(), macs));
+    }
     return new GuestIdentity(
         config.type(),
         name,
@@ -86,21 +88,30 @@ public record GuestIdentity(
 
   /** Every plan does this for every guest, and parsing the whole card takes much longer. */
   private static void addMac(@Nullable String card, Set<String> macs) {
-    for (String part : Objects.toString(card, "").split(",", -1)) {
-      String value = part.substring(part.indexOf('=') + 1);
-      if (value.length() == MAC_LENGTH && value.charAt(2) == ':' && value.charAt(14) == ':') {
-        macs.add(value.toLowerCase(Locale.ROOT));
+    if (card == null) {
+      return;
+    }
+    for (int at = card.indexOf('=') + 1; at > 0; at = card.indexOf('=', at) + 1) {
+      if (end(card, at) - at == MAC_LENGTH
+          && card.charAt(at + 2) == ':'
+          && card.charAt(at + 14) == ':') {
+        macs.add(card.substring(at, at + MAC_LENGTH).toLowerCase(Locale.ROOT));
       }
     }
   }
 
   private static String part(@Nullable String value, String prefix) {
-    for (String part : Objects.toString(value, "").split(",", -1)) {
-      if (part.startsWith(prefix)) {
-        return part.substring(prefix.length()).toLowerCase(Locale.ROOT);
+    for (int at = 0; value != null && at < value.length(); at = end(value, at) + 1) {
+      if (value.startsWith(prefix, at)) {
+        return value.substring(at + prefix.length(), end(value, at)).toLowerCase(Locale.ROOT);
       }
     }
     return "";
+  }
+
+  private static int end(String parts, int from) {
+    int comma = parts.indexOf(',', from);
+    return comma < 0 ? parts.length() : comma;
   }
 
   /** True if a change of this config key may change the UUID or a MAC address. */

@@ -6,10 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.lockout.Approver;
+import pivm.engine.workspace.ParentProcesses;
 
 /** Finds the SSH connection through which PIVM was started. */
 public final class SshSession {
@@ -31,11 +31,7 @@ public final class SshSession {
 
   /** sudo removes the variable, but the processes above it still have it. */
   private static String inherited() {
-    return Stream.iterate(
-            ProcessHandle.current().parent(),
-            Optional::isPresent,
-            one -> one.flatMap(ProcessHandle::parent))
-        .flatMap(Optional::stream)
+    return ParentProcesses.all()
         .flatMap(SshSession::variables)
         .filter(one -> one.startsWith(VARIABLE + "="))
         .map(one -> one.substring(VARIABLE.length() + 1))
