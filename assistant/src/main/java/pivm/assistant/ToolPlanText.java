@@ -139,8 +139,8 @@ final class ToolPlanText {
     }
     if (why.isEmpty()
         && draft.order().edits().stream().anyMatch(edit -> edit.verb() == Edit.Verb.UPDATE_GIT)) {
-      return "Nothing to do: the manifests lack no change from Proxmox. Edits that aren't applied"
-          + " yet stay as they are.";
+      return "Nothing to do: there is no change from Proxmox that can be written to the manifests."
+          + " Edits that aren't applied yet stay as they are.";
     }
     return "Nothing to do: "
         + (why.isEmpty() ? "already in the desired state" : String.join("; ", why))

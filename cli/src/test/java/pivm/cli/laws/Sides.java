@@ -123,13 +123,13 @@ final class Sides {
   }
 
   private Set<String> inDrift(String name, String field) {
-    String cell = field.equals("state") ? "" : "  " + Pattern.quote(field) + "[ .]";
+    String cell = field.equals("state") ? "" : "  " + Pattern.quote(field) + "[ .\\[]";
     return Words.all(
             "(?m)^.*"
                 + Pattern.quote(name)
                 + ".*"
                 + cell
-                + ".*  (manifest|Proxmox|both|unknown)\\b",
+                + ".*  (manifest|Proxmox|both|unknown)(?:  |$)",
             drift)
         .stream()
         .map(word -> word.toLowerCase(Locale.ROOT))

@@ -47,11 +47,11 @@ record GuestArguments(
     }
     DesiredState desired = entries.get();
     try {
-      var listed = withCurrentNames(words, desired);
-      SortedSet<Integer> vmids = GuestChoice.of(words, desired, listed);
+      Choice choice = choose(words, desired);
+      SortedSet<Integer> vmids = choice.vmids();
       List<GuestSelector> selectors = words.stream().map(GuestSelector::of).toList();
       List<DesiredGuest> byEntry =
-          listed.stream()
+          choice.among().stream()
               .filter(one -> vmids.contains(one.vmid()) && !GuestChoice.any(selectors, one))
               .flatMap(one -> Stream.ofNullable(desired.guest(one.vmid())))
               .toList();
@@ -69,16 +69,19 @@ record GuestArguments(
     }
   }
 
+  private record Choice(SortedSet<Integer> vmids, Collection<ObservedGuest> among) {}
+
   /** Proxmox's list lags behind a rename, so the configurations decide before a name is refused. */
-  private Collection<ObservedGuest> withCurrentNames(List<String> words, DesiredState desired) {
+  private Choice choose(List<String> words, DesiredState desired) {
     Collection<ObservedGuest> listed = connection.observer().listed();
     try {
-      GuestChoice.of(words, desired, listed);
-      return listed;
+      return new Choice(GuestChoice.of(words, desired, listed), listed);
     } catch (GuestChoice.NoSuchGuest unknown) {
-      return listed.size() > MOST_READ
-          ? listed
-          : connection.observer().observe(ObservationRequest.everything()).guests().values();
+      if (listed.size() > MOST_READ) {
+        throw unknown;
+      }
+      var read = connection.observer().observe(ObservationRequest.everything()).guests().values();
+      return new Choice(GuestChoice.of(words, desired, read), read);
     }
   }
 

@@ -130,7 +130,7 @@ public final class Checkout {
 
   /**
    * True if a commit is known to be another one or its descendant, also after a rebase, or to have
-   * the same manifests.
+   * the same files apart from documents.
    */
   public boolean descends(String commit, String earlier) {
     return earlier.isEmpty()
@@ -139,7 +139,7 @@ public final class Checkout {
             commit + earlier,
             both ->
                 both.matches("[0-9a-f]{80,}")
-                    && (lacking(commit, earlier).equals("0") || hasSameManifests(commit, earlier)));
+                    && (lacking(commit, earlier).equals("0") || hasSameFiles(commit, earlier)));
   }
 
   /** Counts the commits of an earlier history whose changes a later one doesn't have. */
@@ -147,13 +147,13 @@ public final class Checkout {
     return git("rev-list", "--count", "--cherry-pick", "--right-only", commit + "..." + earlier);
   }
 
-  private boolean hasSameManifests(String commit, String other) {
-    List<String> files = manifests(commit);
-    return !files.isEmpty() && files.equals(manifests(other));
+  private boolean hasSameFiles(String commit, String other) {
+    List<String> files = files(commit);
+    return !files.isEmpty() && files.equals(files(other));
   }
 
-  private List<String> manifests(String commit) {
-    return git("ls-tree", "-r", commit).lines().filter(one -> one.contains(".json")).toList();
+  private List<String> files(String commit) {
+    return git("ls-tree", "-r", commit).lines().filter(one -> !one.endsWith(".md")).toList();
   }
 
   /** True if a committed manifest has edits that git couldn't bring back. */

@@ -245,9 +245,7 @@ public final class EntryUpdate {
           new FieldChange(Origin.Image.FIELD, runs.brief(), named.brief(), ChangeEffect.NONE, ""));
     }
     fields.addAll(placement(entry));
-    fields.removeIf(field ->
-        !adopted.takes(
-            field.path().equals("state") ? GuestValues.POWER : GuestValues.field(field.path())));
+    fields.removeIf(field -> !adopted.takes(GuestValues.field(field.path())));
     return fields;
   }
 
@@ -287,7 +285,7 @@ public final class EntryUpdate {
     if (guest.template()
         && Set.of(DesiredGuest.Power.RUNNING, DesiredGuest.Power.STOPPED).contains(entry.power())) {
       String declared = entry.power().name().toLowerCase(Locale.ROOT);
-      fields.add(new FieldChange("state", "template", declared, ChangeEffect.NONE, ""));
+      fields.add(new FieldChange(GuestValues.POWER, "template", declared, ChangeEffect.NONE, ""));
     }
     var diff =
         new GuestDiff(
@@ -401,7 +399,7 @@ public final class EntryUpdate {
   /** Returns the path of the entry field that corresponds to a config key. */
   private List<String> path(String key, String fieldPath) {
     return switch (key) {
-      case "power", "state" -> List.of("state");
+      case "power" -> List.of("state");
       case Origin.Image.FIELD -> List.of("template");
       case "name" -> List.of("hostname");
       // An ha without a state would ask HA to start the guest.
