@@ -35,6 +35,7 @@ import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Change;
+import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.notice.NoticeSender;
 import pivm.engine.observe.trouble.TroubleReader;
@@ -177,7 +178,13 @@ public final class StatusCommand implements Command {
     PlanReport report = PlanPrinter.report(planned);
     List<ClusterHealth.Risk> risks = health.pressing(call.settings().railPolicy()).risks();
     var text = new TroubleText(output.dates());
-    var rows = new StatusRows(output.screen(), planned, commit, followed.declaredIn(call));
+    var rows =
+        new StatusRows(
+            output.screen(),
+            planned,
+            commit,
+            followed.declaredIn(call),
+            FolderKeys.keeps(call.settings()));
     rows.offline(seen);
     rows.some("Broken", health.broken().stream().map(text::line).toList());
     rows.states(planned.desired().guests().size());

@@ -149,6 +149,7 @@ class KeepFlowTest {
     done("guest add 130 type=vm hostname=blog memory=128 storage=local-lvm:1 state=stopped");
     done("apply --yes");
     proxmox("DELETE /nodes/pve-1/qemu/130");
+    assertThat(done("status")).contains("1 guest differs", "blog").doesNotContain("locked");
     done("guest set vpn cores=2");
 
     assertThat(typed(ExitCode.DONE, "apply", yes()))
