@@ -63,7 +63,13 @@ record HostWork(Cluster cluster, Node node, Terminal terminal) {
     HostSystem.File file = host.files().get(name);
     switch (words.getFirst()) {
       case "arm" -> changes.arm(cluster.time(), Long.parseLong(name), id);
-      case "expect", "unclaimed" ->
+      case "unclaimed" -> {
+        String sum = file == null ? "none" : HostState.sum(file.text());
+        require(
+            sum.equals(words.get(2)) || sum.startsWith(words.get(3)),
+            "the mounted folder has " + name + " already");
+      }
+      case "expect" ->
           require(
               rest.equals(file == null ? "none" : HostState.sum(file.text())),
               "somebody else has just changed " + name);

@@ -12,9 +12,13 @@ do_vacant() {
   [ ! -e "$1" ] || is_empty "$1" || finish failed "$1 holds files, which mounting would hide"
 }
 
-# PATH SUM: a share that was just mounted may have a file that no plan has shown.
+# PATH "SUM VERSION": a share that was just mounted may have a file that no plan has shown. That does
+# no harm if it has the declared version.
 do_unclaimed() {
-  [ "$(sum "$1")" = "$2" ] || finish failed "the mounted folder has $1 already; apply its mount alone first"
+  case $(sum "$1") in
+    "${2% *}" | "${2#* }"*) ;;
+    *) finish failed "the mounted folder has $1 already; run pivm apply node-mounts first" ;;
+  esac
 }
 
 # PATH "MODE OWNER"

@@ -198,7 +198,13 @@ final class NodeFiles extends SystemShape {
     draft.run(SystemDraft.Stage.CHECK, draft.expectation(path));
     if (stage == SystemDraft.Stage.INNER_FILES) {
       draft.run(
-          stage, "unclaimed " + path + " " + draft.before().all("sum").getOrDefault(path, "none"));
+          stage,
+          String.join(
+              " ",
+              "unclaimed",
+              path,
+              draft.before().all("sum").getOrDefault(path, "none"),
+              change.after().getOrDefault(DeclaredContent.VERSION, "none")));
     }
     draft.run(
         stage,
