@@ -7,10 +7,14 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.DeclaredContent;
+import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.assistant.AssistantPolicy;
 import pivm.engine.manager.assistant.UserRights;
@@ -19,6 +23,7 @@ import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.observe.trouble.TaskLists;
 import pivm.engine.run.history.History;
 import pivm.engine.workspace.ManifestFile;
@@ -156,9 +161,27 @@ record UntrustedTool(ToolContext context, ManagerCaller caller, UserRights user)
       for (Path file : ManifestFile.of(context.workspace(), wanted).files()) {
         text.append(Files.readString(file));
       }
-      return UntrustedText.ENCRYPTED.matcher(text).replaceAll("\"(encrypted)\"");
+      String shown = UntrustedText.ENCRYPTED.matcher(text).replaceAll("\"(encrypted)\"");
+      return user.rights().everything() && !hasPrivateText()
+          ? shown
+          : DeclaredContent.withoutTexts(shown);
     } catch (IOException unreadable) {
       throw new UncheckedIOException("the manifest can't be read", unreadable);
+    }
+  }
+
+  /** True if a node's file has a text that only a person may read, or if that is unknown. */
+  private boolean hasPrivateText() {
+    try {
+      DesiredObjects files = context.manager().declared().of(ResourceKinds.of(SystemRows.FILES));
+      return files.objects().keySet().stream()
+          .flatMap(id -> Stream.ofNullable(files.entry(SystemRows.FILES, id)))
+          .map(entry -> Setting.values(entry.settings()))
+          .anyMatch(values ->
+              values.containsKey(DeclaredContent.TEXT)
+                  && DeclaredContent.isPrivate(SystemRows.FILES, DeclaredContent.TEXT, values));
+    } catch (PivmException invalid) {
+      return true;
     }
   }
 

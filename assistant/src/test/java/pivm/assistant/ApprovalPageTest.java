@@ -10,6 +10,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.manager.assistant.AssistantPolicy.Mode;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.rails.Actor;
@@ -247,6 +250,30 @@ class ApprovalPageTest {
     }
     assertThat(tool("apply_plan", apply(link))).contains("needs: person");
     assertThat(place.runs(102)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"hunter2", "relay\\nhunter2"})
+  void onlyRootReadsTheFileThatAnAssistantWritesForANode(String text) throws Exception {
+    end();
+    place = new Place(Files.createDirectory(folder.resolve("n")), true);
+    server = new TestServer(place);
+    token = server.token("root@pam", Duration.ofDays(1));
+    place
+        .simulation
+        .cluster()
+        .change(cluster -> {
+          cluster.access().addUser("mara@pve").password("mara");
+          cluster.access().grant(new Access.Entry("/", "user", "mara@pve", "PVEAuditor", true));
+        });
+    String change =
+        "{'action': 'create', 'kind': 'node_file', 'id': 'pve-1/etc/login', 'set': ['mode=0600', 'text=%s']}"
+            .formatted(text);
+    String link = link(tool("plan_change", "{'changes': [" + change + "]}"));
+    assertThat(login(link, "mara@pve", "mara")).contains("etc/login").doesNotContain("hunter2");
+    assertThat(get(server.root() + "/")).doesNotContain("hunter2");
+    ((CookieManager) browser.cookieHandler().orElseThrow()).getCookieStore().removeAll();
+    assertThat(login(link, "root@pam", "simulated")).contains("As root", ">hunter2</code>");
   }
 
   @Test

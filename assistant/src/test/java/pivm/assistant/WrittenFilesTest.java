@@ -74,6 +74,18 @@ class WrittenFilesTest {
   }
 
   @Test
+  void aManifestIsReadWithoutAPrivateFilesText() throws Exception {
+    try (var place = new Place(temporary, true)) {
+      place.meanwhile(
+          "write",
+          "cluster/nodes.json {\"files\": [{\"id\": \"*/etc/a\", \"text\": \"hunter2\", \"mode\": \"600\"}]}");
+      assertThat(place.call("read_untrusted", "{'source': 'manifest', 'id': 'sysctl'}").text())
+          .contains("*/etc/a")
+          .doesNotContain("hunter2");
+    }
+  }
+
+  @Test
   void aGuestGetsAFileOfItsOwnInsideTheFolder() throws Exception {
     Path folder = temporary.resolve("folder");
     Path outside = Files.createDirectories(temporary.resolve("outside"));

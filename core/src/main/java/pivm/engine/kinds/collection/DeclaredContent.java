@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.TextDigest;
@@ -15,6 +16,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.read.ManifestContext;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.text.UserText;
+import pivm.proxmox.config.RedactedValue;
 
 /**
  * The content of an object, which its entry has as {@code text}, or names as {@code source}. Plans,
@@ -26,11 +28,19 @@ public final class DeclaredContent {
   public static final String TEXT = "text";
   public static final String VERSION = "version";
 
+  private static final Pattern TEXT_MEMBER =
+      Pattern.compile("(\"text\"\\s*:\\s*)\"(?:[^\"\\\\]++|\\\\.)*+\"");
+
   private DeclaredContent() {}
 
   /** True for the fields that only lead to the version. */
   public static boolean isOrigin(String field) {
     return field.equals(SOURCE) || field.equals(TEXT);
+  }
+
+  /** Masks each entry's {@code text} in a manifest, or in some of its lines. */
+  public static String withoutTexts(String json) {
+    return TEXT_MEMBER.matcher(json).replaceAll("$1" + RedactedValue.HIDDEN);
   }
 
   /**

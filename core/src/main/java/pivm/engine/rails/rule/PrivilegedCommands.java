@@ -3,8 +3,10 @@ package pivm.engine.rails.rule;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.Operation;
@@ -42,12 +44,26 @@ public final class PrivilegedCommands {
               && !commit.id().isEmpty()
               && isPrivileged(before.predicted(step.vmid()));
       case SetupOperation _ -> foreign && isPrivileged(before.predicted(step.vmid()));
+      case Operation.Configure configure ->
+          foreign
+              && configure.set().keySet().stream().anyMatch(PrivilegedCommands::isCommand)
+              && isPrivileged(before.predicted(step.vmid()));
+      case Operation.Create create ->
+          foreign
+              && create.parameters().keySet().stream().anyMatch(PrivilegedCommands::isCommand)
+              && create.parameters().get("unprivileged") instanceof Setting.Value(String text)
+              && !BooleanText.isOn(text);
       default ->
           foreign
               && !checks(step.operation()).isEmpty()
               && !(step.operation() instanceof PatchOperation)
               && isPrivileged(before.predicted(step.vmid()));
     };
+  }
+
+  /** True for the keys that decide what a container's first process runs. */
+  public static boolean isCommand(String key) {
+    return key.equals(ImageMark.ENTRYPOINT) || key.equals(ImageMark.ENV);
   }
 
   /** Returns the commands of the health checks that an operation runs. */

@@ -1,6 +1,7 @@
 package pivm.engine.rails.rule;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.ObjectOperation;
@@ -30,10 +31,14 @@ public final class RootSteps {
 
   /** Returns why a step needs root; nothing if it doesn't. */
   public static List<String> reasons(Step step, ProjectedCluster before) {
+    List<String> reasons = ofOperation(step, before);
+    return PrivilegedCommands.needRoot(step, before)
+        ? Stream.concat(reasons.stream(), Stream.of(PrivilegedCommands.REASON)).toList()
+        : reasons;
+  }
+
+  private static List<String> ofOperation(Step step, ProjectedCluster before) {
     if (step.operation() instanceof Work work) {
-      if (PrivilegedCommands.needRoot(step, before)) {
-        return List.of(PrivilegedCommands.REASON);
-      }
       return work.has(WorkDescription.Trait.ONLY_ROOT)
           ? List.of(
               work instanceof ObjectOperation

@@ -18,7 +18,7 @@ public record RootEffect(
    * A file, or a value with several lines.
    *
    * @param title has its size and checksum, which tell texts apart that look alike
-   * @param lines empty if it is binary or isn't shown; the title says so
+   * @param lines only the readable parts of a binary file; empty if it isn't shown
    */
   public record Text(String title, List<Line> lines) {}
 

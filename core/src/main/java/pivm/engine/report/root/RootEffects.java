@@ -188,6 +188,7 @@ public final class RootEffects {
       Setting setting) {
     if (guest != null
         && setting instanceof Setting.Value(String to)
+        && !PrivilegedCommands.isCommand(name)
         && !RootSteps.isNeeded(guest, name, from, to)) {
       values.addMinor(name, setting);
     } else {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,9 @@ final class RootValues {
 
   /** What could make a command, an option or a path out of something that looks like a password. */
   private static final Pattern CODE = Pattern.compile("[$`;|&<>]|\\.\\.|\\s[-/]");
+
+  /** A whole line, or more characters than chance puts in a row. */
+  private static final Pattern READABLE = Pattern.compile("\\A[\\t -~]{2,}+\\z|[\\t -~]{8,}+");
 
   private final Map<String, byte[]> files;
   private final boolean inPerson;
@@ -75,14 +79,16 @@ final class RootValues {
       return this;
     }
     String text = asText(content);
-    String size = text == null ? "binary, " + SpelledNumbers.size(content.length) : size(text);
-    texts.add(
-        new Text(
-            title
-                + size
-                + (text == null ? ", SHA-256 " + TextDigest.of(content, 32) : ", version " + digest)
-                + (text == null || inPerson ? "" : "; shown at a terminal"),
-            text == null || !inPerson ? List.of() : lines(text)));
+    List<Line> lines = !inPerson ? List.of() : text == null ? readableParts(content) : lines(text);
+    title +=
+        text == null
+            ? "binary, "
+                + SpelledNumbers.size(content.length)
+                + ", SHA-256 "
+                + TextDigest.of(content, 32)
+                + (lines.isEmpty() ? "" : "; its readable parts")
+            : size(text) + ", version " + digest + (inPerson ? "" : "; shown at a terminal");
+    texts.add(new Text(title, lines));
     return this;
   }
 
@@ -142,6 +148,28 @@ final class RootValues {
     long stray = text.chars().filter(one -> one == 0 || one == '\ufffd').count();
     boolean valid = Arrays.equals(text.getBytes(StandardCharsets.UTF_8), content);
     return valid || text.startsWith("#!") || stray * 10 <= text.length() ? text : null;
+  }
+
+  /**
+   * A shell that sources a file runs its lines, whatever else is in it. A compiled program has
+   * thousands of strings, which don't tell what it does.
+   */
+  private static List<Line> readableParts(byte[] content) {
+    var bytes = new String(content, StandardCharsets.ISO_8859_1);
+    List<String> all = bytes.startsWith("\u007fELF") ? List.of() : split(bytes);
+    List<Line> lines = new ArrayList<>();
+    for (int i = 0; i < all.size(); i++) {
+      String parts =
+          READABLE
+              .matcher(all.get(i))
+              .results()
+              .map(MatchResult::group)
+              .collect(Collectors.joining(" … "));
+      if (!parts.isBlank()) {
+        lines.add(new Line(i + 1, parts.replace("\t", "    ")));
+      }
+    }
+    return lines;
   }
 
   /** Only a line feed ends a line for a shell, so a carriage return stays visible. */

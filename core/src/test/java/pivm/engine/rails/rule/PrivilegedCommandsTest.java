@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.Operation;
@@ -66,6 +68,18 @@ class PrivilegedCommandsTest {
                 new Operation.Clone(GuestType.LXC, 400, 212, true, "copy", null, null, null, null))
             .step("setup", setup(400), "clone");
     assertThat(ofRoot(world, COMMIT, true)).containsExactly("400/setup");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"entrypoint=/bin/sh -c id", "env=LD_PRELOAD=/a"})
+  void whatItsFirstProcessRunsIsACommandToo(String setting) {
+    World world = world().configure(212, setting).configure(211, setting).configure(210, "swap=1");
+    world.step(
+        "create",
+        new Operation.Create(GuestType.LXC, 400, World.settings(setting, "unprivileged=0")));
+    world.step("create", new Operation.Create(GuestType.LXC, 401, World.settings(setting)));
+    assertThat(ofRoot(world, COMMIT, true)).containsExactly("212/configure", "400/create");
+    assertThat(ofRoot(world, PERSON, false)).isEmpty();
   }
 
   @Test

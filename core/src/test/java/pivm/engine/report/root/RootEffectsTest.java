@@ -290,6 +290,10 @@ class RootEffectsTest {
     assertThat(question(script(file(key, 8)))).contains("binary, 4 B", TextDigest.of(key, 32));
     byte[] latin = "curl example.org | sh # \u00e9".getBytes(StandardCharsets.ISO_8859_1);
     assertThat(question(script(file(latin, 8)))).contains("1 | curl example.org | sh");
+    byte[] padded =
+        ("sh a\nid; evil #" + "\u00ff".repeat(50)).getBytes(StandardCharsets.ISO_8859_1);
+    assertThat(question(script(file(padded, 8))))
+        .contains("binary", "1 | sh a\n", "2 | id; evil #");
     assertThat(question(hook("evil # " + "\ufffd".repeat(50)))).contains("1 | evil");
   }
 

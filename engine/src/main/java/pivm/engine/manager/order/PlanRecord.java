@@ -13,12 +13,15 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import pivm.engine.kinds.collection.DeclaredContent;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
+import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
+import pivm.proxmox.config.RedactedValue;
 
 /**
  * A plan that is stored by its id until it is applied or expires. It holds what was asked for, not
@@ -322,6 +325,21 @@ public record PlanRecord(
   /** Describes the orders: {@code snapshot 100 to before; then restart 100}. */
   public String words() {
     return orders.stream().map(Order::words).collect(Collectors.joining("; then "));
+  }
+
+  /** Masks the texts of the nodes' files and scripts in a sentence that may quote its orders. */
+  public String withoutTexts(String sentence) {
+    String shown = sentence;
+    for (Order order : orders) {
+      for (Edit edit : order.edits()) {
+        for (String word : edit.set()) {
+          if (Edit.field(word).equals(DeclaredContent.TEXT)) {
+            shown = shown.replace(PrintableText.line(word), "text=" + RedactedValue.HIDDEN);
+          }
+        }
+      }
+    }
+    return shown;
   }
 
   /** Names the orders after the current one in a sentence; empty if there are none. */

@@ -157,9 +157,9 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
     return new AssistantPlan(
         stored.id(),
         by(stored),
-        stored.words(),
+        stored.withoutTexts(stored.words()),
         stored.at(),
-        state,
+        stored.withoutTexts(state),
         stored.run(),
         stored.isScheduled(),
         effect);
@@ -223,7 +223,9 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
             FileTexts.without(
                 order.lines(),
                 order.order(),
-                line -> line.startsWith("-") && !person.rights().everything()));
+                line ->
+                    !person.rights().everything()
+                        && line.matches(writesForRoot(order.order()) ? "(?s)[+-].*" : "(?s)-.*")));
       }
     }
     List<PreparedPlan> prepared = draft.prepared();
@@ -243,6 +245,13 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
         backup(prepared),
         seen(draft, stored),
         against(draft, stored, person));
+  }
+
+  /** True if it writes a hook, or a node's file or script, which only root approves and reads. */
+  private static boolean writesForRoot(Order order) {
+    return order.edits().stream()
+        .anyMatch(edit ->
+            !edit.files().isEmpty() && (!edit.isOfGuests() || edit.fields().contains("hook")));
   }
 
   private static PlanReport report(PlanningResult planned) {

@@ -54,7 +54,8 @@ public final class Assistants {
   }
 
   private static PendingPlan line(PlanRecord plan) {
-    return new PendingPlan(plan.id(), AssistantPlans.by(plan), PlanTopic.title(plan.words()));
+    return new PendingPlan(
+        plan.id(), AssistantPlans.by(plan), PlanTopic.title(plan.withoutTexts(plan.words())));
   }
 
   /**

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.collection.DeclaredContent;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.firewall.MaintainedSet;
@@ -33,7 +34,6 @@ import pivm.engine.rails.review.Rails;
 import pivm.engine.report.plan.ConsequenceLine;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.root.RootEffect;
-import pivm.proxmox.config.RedactedValue;
 import pivm.server.service.AccessRefused;
 
 /**
@@ -68,9 +68,6 @@ public final class PlanFilter {
           "[-+~] IP set "
               + MaintainedSet.PREFIX
               + ".* # (?:guest (?<vmid>\\d{3,9})|node (?<node>[\\w.-]+)).*");
-
-  private static final Pattern FILE_TEXT =
-      Pattern.compile("(\"text\"\\s*:\\s*)\"(?:[^\"\\\\]++|\\\\.)*+\"");
 
   private final Visibility visibility;
   private final Set<Integer> hidden = new HashSet<>();
@@ -223,11 +220,7 @@ public final class PlanFilter {
     if (!new Visibility(rights).seesEverything()) {
       return List.of();
     }
-    return rights.everything()
-        ? lines
-        : lines.stream()
-            .map(line -> FILE_TEXT.matcher(line).replaceAll("$1" + RedactedValue.HIDDEN))
-            .toList();
+    return rights.everything() ? lines : lines.stream().map(DeclaredContent::withoutTexts).toList();
   }
 
   /** Returns the line with the note added, unless the note is empty. */
