@@ -34,14 +34,14 @@ own_group() {
     getent passwd | awk -F: -v number="$number" -v user="$user" '$4 == number && $1 != user { exit 1 }'
 }
 
-# Whether the file and every folder above it belong to root or to this user (also under sudo), and
-# only they can write them: else anybody may have laid it there. A sticky folder such as /tmp keeps
-# what is in it.
+# Whether the file and every folder above it belong to root, to this user or to the owner of this
+# script, and only they can write them: else anybody may have laid it there. A sticky folder such as
+# /tmp keeps what is in it.
 ours() {
   local path=$1 owner mode user group number
   while :; do
     read -r owner mode user group number < <(stat -c '%u %a %U %G %g' -- "$path") || return 1
-    ((owner == 0 || owner == EUID)) || [[ $EUID == 0 && $owner == "${SUDO_UID-}" ]] || return 1
+    ((owner == 0 || owner == EUID || owner == author)) || return 1
     (((8#$mode & 8#1000) != 0 || (8#$mode & 8#002) == 0)) || return 1
     (((8#$mode & 8#1020) != 8#020)) || own_group "$user" "$group" "$number" || return 1
     [[ $path != / ]] || return 0
@@ -75,6 +75,7 @@ build_package() {
 
 self=$(readlink -f -- "${BASH_SOURCE[0]}")
 here=${self%/*}
+author=$(stat -c %u -- "$self")
 deb=
 build=
 dry=
@@ -104,11 +105,26 @@ done
 
 if [[ -z $build && -z $deb ]]; then
   deb=$(ls -t "$here"/pivm_*.deb "$here"/target/pivm_*.deb 2>/dev/null | head -n 1 || true)
+  [[ -z $deb ]] || ours "$(readlink -f -- "$deb")" ||
+    die "somebody else could have put $deb there; to install it all the same: setup.sh --deb $deb" 77
   if [[ -x $here/packaging/make-deb.sh ]] &&
     { [[ -z $deb ]] || { [[ $deb == "$here"/target/* ]] && outdated "$deb"; }; }; then
-    build=yes
-  elif [[ -n $deb ]] && ! ours "$(readlink -f -- "$deb")"; then
-    die "somebody else could have put $deb there; to install it all the same: setup.sh --deb $deb" 77
+    for part in packaging/make-deb.sh pivm target; do
+      [[ ! -e $here/$part ]] || ours "$(readlink -f -- "$here/$part")" ||
+        die "somebody else could have put $here/$part there; to build all the same: setup.sh --build" 77
+    done
+    if [[ -z $dry ]]; then
+      build=yes
+    elif [[ -n $deb ]]; then
+      printf 'The sources are newer than the package, so it would be built again first\n'
+    else
+      needed=$(PIVM_SHOW=missing "$here/pivm")
+      if [[ -n $needed ]]; then
+        printf 'Would install %s, build the package, install it, and run pivm setup\n' "$needed"
+        exit 0
+      fi
+      build=yes
+    fi
   fi
 fi
 if [[ -n $build ]]; then

@@ -32,7 +32,6 @@ class SetupScriptTest {
   private String setup(int code) throws IOException, InterruptedException {
     var builder = new ProcessBuilder("bash", folder.resolve("setup.sh").toString(), "--dry-run");
     builder.environment().put(InstallLayout.ROOT, folder.resolve("machine").toString());
-    builder.environment().put("SUDO_UID", Integer.toString(NOBODY));
     builder.environment().merge("PATH", ":/usr/sbin:/sbin", String::concat);
     Process process = builder.redirectErrorStream(true).start();
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -53,7 +52,7 @@ class SetupScriptTest {
   }
 
   @Test
-  void inTheSourcesThePackageIsBuiltByTheirOwnerWheneverItIsOutdated() throws Exception {
+  void inTheSourcesThePackageIsBuiltByTheirOwner() throws Exception {
     Files.copy(Path.of("../setup.sh"), folder.resolve("setup.sh"));
     standIn("pivm", "");
     standIn(
@@ -62,13 +61,21 @@ class SetupScriptTest {
     if (ThisUser.isRoot()) {
       Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
       Files.setAttribute(folder, "unix:uid", NOBODY);
+      Files.setAttribute(folder.resolve("setup.sh"), "unix:uid", NOBODY);
     }
+    Path script = folder.resolve("packaging/make-deb.sh");
+    Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxrwxrwx"));
+    assertThat(setup(77)).contains("somebody else could have put").doesNotContain("building");
+    Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
+    standIn("pivm", "printf maven");
+    assertThat(setup(0)).contains("Would install maven").doesNotContain("building");
+    standIn("pivm", "");
     Path deb = folder.resolve("target/pivm_1.0.0_amd64.deb");
     assertThat(setup(2)).contains("building", "Would install " + deb);
     assertThat(Files.getOwner(deb)).isEqualTo(Files.getOwner(folder));
     assertThat(setup(2)).doesNotContain("building");
     Files.setLastModifiedTime(deb, FileTime.fromMillis(0));
-    assertThat(setup(2)).contains("building");
+    assertThat(setup(2)).contains("would be built again");
   }
 
   private void standIn(String name, String script) throws IOException {
