@@ -30,11 +30,17 @@ public final class OutdatedUnits {
    * A unit that differs.
    *
    * @param field {@code schedule}; empty for anything else
+   * @param overridden true if root has chosen it to be so, which doesn't count as drift
    */
   public record Difference(
-      String unit, String field, String actual, String declared, String sentence) {
+      String unit,
+      String field,
+      String actual,
+      String declared,
+      String sentence,
+      boolean overridden) {
     private static Difference of(String unit, String problem) {
-      return new Difference(unit, "", "", "", unit + " " + problem + CURE);
+      return new Difference(unit, "", "", "", unit + " " + problem + CURE, false);
     }
   }
 
@@ -57,7 +63,8 @@ public final class OutdatedUnits {
               "",
               "not known",
               "",
-              "The timers can't be compared: " + reason.replaceFirst("\\.$", "")));
+              "The timers can't be compared: " + reason.replaceFirst("\\.$", ""),
+              false));
     }
   }
 
@@ -78,6 +85,7 @@ public final class OutdatedUnits {
         call.settings().text(SettingKeys.INSTALL_DIR) == null ? found.in(timers.folder()) : found;
     InstallLayout layout = machine.layout();
     List<ScheduledJob> jobs = Jobs.of(call, layout);
+    List<InstallPart> parts = new SetupParts(call, machine, jobs).written();
     List<Difference> differences = new ArrayList<>();
     Set<String> skipped = new HashSet<>();
     for (ScheduledJob job : jobs) {
@@ -85,6 +93,8 @@ public final class OutdatedUnits {
       if (TimerPart.isOn(layout, job)) {
         String calendar = timers.calendar(job.timer());
         if (!calendar.equals(job.calendar())) {
+          boolean overridden =
+              timers.hasOwnCalendar(job.timer()) || isEdited(parts, layout.unit(job.timer()));
           differences.add(
               new Difference(
                   job.timer(),
@@ -92,9 +102,8 @@ public final class OutdatedUnits {
                   calendar,
                   job.calendar(),
                   InstalledTimers.differs(job.timer(), calendar, job.calendar())
-                      + (timers.hasOwnCalendar(job.timer())
-                          ? "; a drop-in sets that: systemctl cat " + job.timer()
-                          : CURE)));
+                      + (overridden ? "; " + timers.overridden(job.timer()) : CURE),
+                  overridden));
         }
         continue;
       }
@@ -103,7 +112,7 @@ public final class OutdatedUnits {
         differences.add(Difference.of(job.timer(), "isn't installed"));
       }
     }
-    for (InstallPart part : new SetupParts(call, machine, jobs).written()) {
+    for (InstallPart part : parts) {
       if (!skipped.contains(part.name()) && part.inspect().state() == InstallPart.State.OTHER) {
         differences.add(
             Difference.of(
@@ -111,6 +120,15 @@ public final class OutdatedUnits {
       }
     }
     return differences;
+  }
+
+  private static boolean isEdited(List<InstallPart> parts, String path) throws IOException {
+    for (InstallPart part : parts) {
+      if (part.name().equals(path) && part.inspect().state() == InstallPart.State.BARRED) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** A timer that is off by default, and that only a newer version has, isn't missed. */

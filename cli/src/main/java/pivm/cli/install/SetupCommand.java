@@ -3,7 +3,6 @@ package pivm.cli.install;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -203,26 +202,31 @@ public final class SetupCommand implements Command {
     }
   }
 
-  /** The timers whose units change stand still meanwhile, and go on even if a step fails. */
+  /**
+   * The timers whose units change stand still meanwhile, and those that ran go on even if a step
+   * fails.
+   */
   private static void carryOut(
       CommandCall call, Machine machine, PartInstaller installer, List<Intent> plan)
       throws IOException {
-    Path units = machine.layout().at(InstallLayout.UNITS);
-    List<TimerPart> changing =
-        plan.stream()
-            .filter(intent -> intent.changes() && intent.part() instanceof FilePart)
-            .map(intent -> intent.part().name())
-            .filter(path -> path.endsWith(".timer"))
-            .map(path -> new TimerPart(units, path.replaceFirst(".*/", ""), machine.systemd()))
-            .toList();
+    List<String> paused = new ArrayList<>();
     try {
-      for (TimerPart timer : changing) {
-        machine.pause(timer.name());
+      for (Intent intent : plan) {
+        String name = intent.part().name().replaceFirst(".*/", "");
+        if (intent.changes() && intent.part() instanceof FilePart && name.endsWith(".timer")) {
+          if (machine.systemd().isActive(name)) {
+            paused.add(name);
+          }
+          machine.pause(name);
+        }
       }
       carryOut(call, installer, plan);
     } finally {
-      if (!changing.isEmpty()) {
-        start(machine, changing);
+      if (!paused.isEmpty()) {
+        machine.systemd().reload();
+      }
+      for (String timer : paused) {
+        machine.systemd().start(timer);
       }
     }
   }

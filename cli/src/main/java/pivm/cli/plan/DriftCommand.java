@@ -79,6 +79,7 @@ public final class DriftCommand implements Command {
     PromiseReport promises;
     List<OutdatedUnits.Difference> units = OutdatedUnits.of(call);
     List<String> ofUnits = units.stream().map(one -> one.sentence() + ".").toList();
+    boolean outdated = units.stream().anyMatch(one -> !one.overridden());
     DeclaredIn source = followed.declaredIn(call);
     try (ClusterManager manager = followed.manager(call)) {
       watched = GitSource.of(manager.context().store()) != null;
@@ -96,7 +97,7 @@ public final class DriftCommand implements Command {
             call,
             answer(planned.plan(), source),
             Stream.concat(fields(planned.plan()).stream(), ofUnits.stream()).toList());
-      } else if (manager.context().actor() instanceof Actor.Timer && !units.isEmpty()) {
+      } else if (manager.context().actor() instanceof Actor.Timer && outdated) {
         TimerNotices.drift(call, "This machine's timers differ from what is declared.", ofUnits);
       }
       if (manager.context().actor() instanceof Actor.Timer) {
@@ -133,8 +134,7 @@ public final class DriftCommand implements Command {
             plan.coverage().complete() && promises.isComplete()
                 ? ExitCode.DONE
                 : ExitCode.PARTLY_DONE,
-            (none && !promises.isBroken() && units.isEmpty())
-                    || !call.parsed().has("--detailed-exitcode")
+            (none && !promises.isBroken() && !outdated) || !call.parsed().has("--detailed-exitcode")
                 ? ExitCode.DONE
                 : ExitCode.DIFFERENCES));
   }

@@ -58,11 +58,13 @@ public final class SelectedResources {
             : ResourceKinds.applied());
   }
 
-  /** Names the declared values that this machine's units lack; returns true if there are any. */
+  /** Names the declared values that this machine's units lack; returns true if any is drift. */
   static boolean warnOfUnits(CommandCall call) {
     List<OutdatedUnits.Difference> units = OutdatedUnits.of(call);
-    units.forEach(one -> call.workspace().remark("warning: " + one.sentence() + "."));
-    return !units.isEmpty();
+    units.forEach(one ->
+        call.workspace()
+            .remark((one.overridden() ? "note: " : "warning: ") + one.sentence() + "."));
+    return units.stream().anyMatch(one -> !one.overridden());
   }
 
   /** Any word that doesn't name a resource kind is treated as a guest's name. */

@@ -13,10 +13,6 @@ import pivm.engine.ExitCode;
 import pivm.engine.install.InstallLayout;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.workspace.SafeFile;
-import pivm.engine.workspace.Workspace;
-import pivm.gitops.cluster.ManagedCluster;
-import pivm.gitops.cluster.ManagedClusters;
-import pivm.proxmox.json.Json;
 
 class CommittedSchedulesTest extends FollowedScene {
   private static final String HOSTS = ResourceKinds.HOST_UPDATES.path();
@@ -60,41 +56,13 @@ class CommittedSchedulesTest extends FollowedScene {
     git.write(HOSTS, "{\"schedule\": \"Fri 02:00\"}");
     git.write("variables.json", "{}");
     git.commit("Fridays");
-    assertThat(pivm().run("gitops", "run", "--once").toString())
-        .contains("waits for root", "was edited", "variables.json has no effect");
+    assertThat(look(ExitCode.DONE).toString())
+        .contains("waits for root", "edited its unit", "variables.json has no effect");
     assertThat(timer).content().contains("OnCalendar=Sat 02:00\n", "# mine");
 
     Files.delete(timer);
     installed("setup --yes --no-proxmox");
     assertThat(timer).content().contains("OnCalendar=Fri 02:00\n");
     assertThat(look(ExitCode.DONE).toString()).doesNotContain("waits for root");
-  }
-
-  @Test
-  void imagesAreFetchedOnTheirSchedule() throws Exception {
-    git.write(
-        ResourceKinds.IMAGES.path(),
-        """
-        {"schedule": "2026-01-01 03:00", "images": [
-          {"os": "small", "source_page": "pveam", "pattern": "alpine-.*", "node": "pve-1"}]}
-        """);
-    commit("Follow me", memory(100, 640));
-    follow();
-    look(ExitCode.DONE);
-    String volume =
-        run(ExitCode.DONE, "images", "list")
-            .out()
-            .replaceFirst("(?s).*(local:vztmpl/alpine\\S+).*", "$1");
-    simulation.cluster().removeVolume("pve-1", volume);
-    assertThat(pivm().run("gitops", "run", "--once").toString()).contains("differs");
-
-    ManagedCluster cluster =
-        new ManagedClusters(new Workspace(folder, folder, folder, environment(), Map.of(), _ -> {}))
-            .one();
-    cluster.store().change("gitops-images", _ -> Json.of("2025-12-31T00:00:00Z"));
-    look(ExitCode.DONE);
-    assertThat(run(ExitCode.DONE, "images", "list").out())
-        .contains(volume)
-        .doesNotContain("missing");
   }
 }

@@ -76,7 +76,9 @@ class OutdatedUnitsTest {
     SafeFile.write(
         root.resolve("etc/systemd/system/pivm-hosts.timer.d/override.conf"),
         "[Timer]\nOnCalendar=\nOnCalendar=Mon 03:00\n");
-    assertThat(run("drift").out()).contains("runs at \"Mon 03:00\"", "a drop-in");
+    InProcess.Result overridden = run("drift --detailed-exitcode");
+    assertThat(overridden.out()).contains("runs at \"Mon 03:00\"", "systemctl edit");
+    assertThat(overridden.exit()).isEqualTo(ExitCode.DONE);
   }
 
   @Test

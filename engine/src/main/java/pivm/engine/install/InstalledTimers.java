@@ -65,6 +65,14 @@ public record InstalledTimers(Workspace workspace) {
     return !droppedIn(timer).isEmpty();
   }
 
+  /** Says how root ends its own choice of a timer's schedule: a drop-in, or else an edited unit. */
+  public String overridden(String timer) {
+    return "that waits for root, who has "
+        + (hasOwnCalendar(timer)
+            ? "overridden it: systemctl edit " + timer
+            : "edited its unit: rm %s/%s && pivm setup".formatted(InstallLayout.UNITS, timer));
+  }
+
   private List<String> droppedIn(String timer) {
     try (Stream<Path> files = Files.list(at(InstallLayout.UNITS).resolve(timer + ".d"))) {
       return files

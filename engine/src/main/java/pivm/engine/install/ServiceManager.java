@@ -35,6 +35,11 @@ public final class ServiceManager implements Systemd {
   }
 
   @Override
+  public boolean isActive(String unit) throws IOException {
+    return result("is-active", "--quiet", unit).exitCode() == 0;
+  }
+
+  @Override
   public void stop(String unit) throws IOException {
     CommandRunner.Result result = result("stop", unit);
     boolean unknown = result.errors().contains("not loaded");

@@ -15,6 +15,9 @@ public interface Systemd {
    */
   void start(String unit) throws IOException;
 
+  /** Returns true if a unit is started. */
+  boolean isActive(String unit) throws IOException;
+
   /** Stops a unit; does nothing if it isn't running. */
   void stop(String unit) throws IOException;
 
@@ -29,6 +32,11 @@ public interface Systemd {
 
       @Override
       public void start(String unit) {}
+
+      @Override
+      public boolean isActive(String unit) {
+        return false;
+      }
 
       @Override
       public void stop(String unit) {}

@@ -47,7 +47,7 @@ public record TimerMove(InstallLayout layout, CommandRunner commands) {
   }
 
   /**
-   * Does nothing if the unit has that schedule.
+   * Does nothing if the unit has that schedule, or root has edited it.
    *
    * @param calendar a {@linkplain JobSchedules#checked checked} expression
    * @throws IOException with the reason, as part of a sentence
@@ -65,7 +65,7 @@ public record TimerMove(InstallLayout layout, CommandRunner commands) {
       SetupRecord.Entry known = setupRecord.find(unit(path, moved, ""));
       FilePart unit = unit(path, moved, known == null ? "" : known.detail());
       if (known == null || unit.inspect().state() == InstallPart.State.BARRED) {
-        throw new IOException(path + " was edited; to have it written again, delete it");
+        return;
       }
       if (!known.detail().isEmpty()) {
         // If this is interrupted, neither text looks like a person's edit.

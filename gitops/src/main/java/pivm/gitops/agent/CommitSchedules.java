@@ -2,8 +2,6 @@ package pivm.gitops.agent;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Instant;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,30 +14,30 @@ import pivm.engine.install.JobSchedules;
 import pivm.engine.install.TimerMove;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.UnitKeys;
-import pivm.engine.store.Store;
-import pivm.engine.text.calendar.CalendarExpression;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
 import pivm.gitops.git.GitException;
 import pivm.proxmox.command.CommandRunner;
-import pivm.proxmox.json.Json;
 
 /**
  * Puts the applied commit's schedules into effect. This machine's timers already take all else from
  * that commit; whether they run at all stays root's choice.
  */
 final class CommitSchedules {
-  private static final String IMAGES = "gitops-images";
+  /**
+   * The commit's schedules that aren't in effect.
+   *
+   * @param failed false if root has chosen each of them to be so
+   */
+  record Left(List<String> notes, boolean failed) {}
 
   private final Workspace settings;
-  private final Store store;
   private String commit = "";
   private Map<SettingKey, String> committed = Map.of();
 
-  CommitSchedules(Workspace settings, Store store) {
+  CommitSchedules(Workspace settings) {
     this.settings = settings;
-    this.store = store;
   }
 
   /** Reads the applied commit's schedules, unless they are known. */
@@ -59,29 +57,11 @@ final class CommitSchedules {
     }
   }
 
-  /** True once each time that the images' declared schedule has come. */
-  boolean takeImages(Instant now) {
-    String schedule = committed.get(UnitKeys.ISO);
-    if (schedule == null) {
-      return false;
-    }
-    String last = store.read(IMAGES).asText();
-    Instant next =
-        last == null
-            ? null
-            : CalendarExpression.parse(schedule, ZoneId.systemDefault()).next(Instant.parse(last));
-    boolean due = next != null && !next.isAfter(now);
-    if (due || last == null || Instant.parse(last).isAfter(now)) {
-      store.change(IMAGES, _ -> Json.of(now.toString()));
-    }
-    return due;
-  }
-
-  /** Moves the timers, and returns a sentence for each enabled one that keeps another schedule. */
-  List<String> moveTimers(@Nullable String applied) throws InterruptedException {
+  /** Gives this machine's timers the schedules that are in force. */
+  Left moveTimers(@Nullable String applied) throws InterruptedException {
     InstalledTimers timers = commit.equals(applied) ? timers() : null;
     if (timers == null) {
-      return List.of();
+      return new Left(List.of(), false);
     }
     InstallLayout layout = timers.layout();
     Map<SettingKey, String> wanted;
@@ -92,34 +72,49 @@ final class CommitSchedules {
     } catch (IOException | IllegalArgumentException localManifest) {
       wanted = committed;
     }
-    List<String> left = new ArrayList<>();
+    List<String> notes = new ArrayList<>();
+    boolean failed = false;
     for (JobSchedules.Timer timer : JobSchedules.ALL) {
       SettingKey unit = timer.unit();
+      String name = timers.name(unit);
       String calendar = wanted.get(unit);
-      if (calendar != null && !timers.calendar(unit).isEmpty()) {
-        String reason = "a drop-in in " + layout.unit(timers.name(unit)) + ".d sets that";
-        try {
-          new TimerMove(layout, CommandRunner.local(null)).to(timers.name(unit), calendar);
-        } catch (IOException | UncheckedIOException failed) {
-          reason = failed.getMessage();
-        }
-        if (timers.isOn(unit) && !timers.calendar(unit).equals(calendar)) {
-          left.add(
-              InstalledTimers.differs(timers.name(unit), timers.calendar(unit), calendar)
-                  + ": "
-                  + reason);
-        }
+      if (calendar == null || timers.calendar(name).isEmpty()) {
+        continue;
+      }
+      String failure = null;
+      try {
+        new TimerMove(layout, CommandRunner.local(null)).to(name, calendar);
+      } catch (IOException | UncheckedIOException unwritten) {
+        failure = String.valueOf(unwritten.getMessage());
+      }
+      if (committed.containsKey(unit)
+          && timers.isOn(unit)
+          && !timers.calendar(name).equals(calendar)) {
+        failed |= failure != null;
+        notes.add(
+            InstalledTimers.differs(name, timers.calendar(name), calendar)
+                + "; "
+                + (failure == null ? timers.overridden(name) : failure));
       }
     }
-    return left;
+    // The agent turns this timer off when it begins, but never asks for new versions itself.
+    if (committed.containsKey(UnitKeys.ISO) && !timers.isOn(UnitKeys.ISO)) {
+      notes.add(off(timers, UnitKeys.ISO));
+    }
+    return new Left(notes, failed);
   }
 
-  /** Returns a sentence for each changed schedule of updates that nothing here runs on. */
+  private static String off(InstalledTimers timers, SettingKey unit) {
+    return "%s is off, so nothing runs on its schedule until root runs: systemctl enable --now %<s"
+        .formatted(timers.name(unit));
+  }
+
+  /** Returns a sentence for each changed schedule that nothing here runs on. */
   List<String> unused(CommitTree before, CommitTree next) {
     Map<SettingKey, String> was = of(before);
     Map<SettingKey, String> now = of(next);
     List<String> notes = new ArrayList<>();
-    for (SettingKey unit : List.of(UnitKeys.HOST_UP, UnitKeys.LXC_UP)) {
+    for (SettingKey unit : List.of(UnitKeys.HOST_UP, UnitKeys.LXC_UP, UnitKeys.ISO)) {
       if (now.containsKey(unit) && !Objects.equals(was.get(unit), now.get(unit))) {
         InstalledTimers timers = timers();
         if (timers == null) {
@@ -127,9 +122,7 @@ final class CommitSchedules {
               "this machine has no %s for this cluster; on one that has, root runs: pivm setup"
                   .formatted(new InstalledTimers(settings).name(unit)));
         } else if (!timers.isOn(unit)) {
-          notes.add(
-              "%s is off, so nothing runs on that schedule until root runs: systemctl enable --now %<s"
-                  .formatted(timers.name(unit)));
+          notes.add(off(timers, unit));
         }
       }
     }

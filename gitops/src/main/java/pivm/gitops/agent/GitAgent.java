@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.approval.TakenApprovals;
 import pivm.engine.manager.books.GitSource;
@@ -80,7 +79,7 @@ public final class GitAgent {
         new CommitRun(
             settings, version, time, events, atOnce, commit -> waited -> beforeRun(commit, waited));
     this.drift = new DriftWatch(runs, store);
-    this.schedules = new CommitSchedules(settings, store);
+    this.schedules = new CommitSchedules(settings);
   }
 
   /**
@@ -123,8 +122,8 @@ public final class GitAgent {
   /** A status about a newer commit, or about the repository, gets none. */
   private AgentState withNotes(AgentState state, SyncStatus earlier) throws InterruptedException {
     String applied = state.applied();
-    List<String> timers = schedules.moveTimers(applied);
-    List<String> notes = new ArrayList<>(timers);
+    CommitSchedules.Left timers = schedules.moveTimers(applied);
+    List<String> notes = new ArrayList<>(timers.notes());
     notes.addAll(new CommitNotes(store).of(applied));
     if (applied == null
         || notes.isEmpty()
@@ -132,7 +131,7 @@ public final class GitAgent {
       return state;
     }
     SyncStatus status =
-        timers.isEmpty() || state.status().state() != SyncStatus.State.APPLIED
+        !timers.failed() || state.status().state() != SyncStatus.State.APPLIED
             ? state.status()
             : status(
                     SyncStatus.State.WAITS,
@@ -140,7 +139,7 @@ public final class GitAgent {
                         + Commit.shortId(applied)
                         + " is applied except for a schedule, which waits for root. As root: pivm setup")
                 .and(state.status().details());
-    return state.with(status.and(notes).after(earlier));
+    return state.with(status.and(notes.stream().distinct().toList()).after(earlier));
   }
 
   private AgentState after(AgentState before, ShutdownSignal shutdown) throws InterruptedException {
@@ -375,12 +374,11 @@ public final class GitAgent {
 
   /**
    * Continues work on the applied commit: applies the remaining changes if a retry is due or they
-   * have been approved, fetches images on their schedule, and checks for manual changes.
+   * have been approved, and checks for manual changes.
    */
   private AgentState rest(AgentState state, CommitChecks checks, ShutdownSignal shutdown)
       throws GitException, InterruptedException {
     schedules.read(state, checks);
-    boolean images = schedules.takeImages(time.now());
     var answers = new AnswerStore(store);
     boolean approved =
         answers.approvals().stream().anyMatch(one -> one.at().isAfter(state.tried()))
@@ -388,12 +386,8 @@ public final class GitAgent {
                 .all().stream().anyMatch(one -> one.at().isAfter(state.tried()))
             || state.isAnswered(answers.declines());
     boolean again =
-        images
-            || (!state.left().isEmpty()
-                && (approved
-                    || worked(state)
-                    || runs.opened(state.tried())
-                    || state.due(time.now())));
+        !state.left().isEmpty()
+            && (approved || worked(state) || runs.opened(state.tried()) || state.due(time.now()));
     if (!again && !drift.due(state, time.now()) && !new OpenRequests(store, time).owesChecks()) {
       return state;
     }
@@ -404,11 +398,7 @@ public final class GitAgent {
     if (new OpenRequests(store, time).owesChecks()) {
       runs.settle(applied, shutdown);
     }
-    RequestedFields wanted =
-        images
-            ? state.requested().and(RequestedFields.allOf(ResourceKinds.IMAGES.object()))
-            : state.requested();
-    AgentState retried = again ? runs.apply(applied, wanted, state, shutdown) : state;
+    AgentState retried = again ? runs.apply(applied, state.requested(), state, shutdown) : state;
     if (again
         && (shutdown.asked() || !retried.stillWaits(state) || !drift.due(retried, time.now()))) {
       return retried;
