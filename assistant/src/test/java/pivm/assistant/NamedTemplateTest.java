@@ -18,6 +18,8 @@ class NamedTemplateTest {
           .cluster()
           .change(cluster ->
               Objects.requireNonNull(cluster.findGuest(101)).config().put("name", "golden"));
+      place.declare(
+          "[{\"type\": \"vm\", \"vmid\": 101, \"hostname\": \"golden\", \"template\": \"EXISTING\"}]");
       String plan =
           Place.plan(
               place.call(

@@ -179,7 +179,9 @@ final class NewGuest {
       name = byAssistant ? AutoName.closest(name, vmid) : name;
       String template = like == null ? file : copy(manager, like);
       FoundImage named =
-          source == null ? named(manager, seen, image == null ? template : word, workspace) : null;
+          source == null
+              ? named(manager, seen, image == null ? template : word, image != null, workspace)
+              : null;
       if (named != null && NewGuestDefaults.isClone(named.volume())) {
         source = named.volume();
       }
@@ -238,18 +240,40 @@ final class NewGuest {
     return exit;
   }
 
-  /** Returns null unless the word names a guest or a declared image, which then sets the type. */
+  /**
+   * Returns null unless the word names a guest or a declared image, which then sets the type.
+   *
+   * @param asImage true if a stored or well-known image goes before all but a declared template
+   */
   private @Nullable FoundImage named(
-      ClusterManager manager, Inventory seen, @Nullable String word, Workspace workspace)
+      ClusterManager manager,
+      Inventory seen,
+      @Nullable String word,
+      boolean asImage,
+      Workspace workspace)
       throws IOException {
     if (word == null || !Origin.Named.is(word)) {
       return null;
     }
     TemplateNames names = manager.declared().templates(seen.guests());
-    if (type == GuestType.LXC && !fields().contains("type=lxc")) {
-      type = names.typeOf(word, type);
+    GuestType suited =
+        type == GuestType.LXC && !fields().contains("type=lxc") ? names.typeOf(word, type) : type;
+    TemplateNames.Meaning meaning = names.find(word, suited, node(workspace));
+    boolean declared =
+        suited == type
+            && (meaning instanceof TemplateNames.Image
+                || (meaning instanceof TemplateNames.Source source
+                    && source.declared()
+                    && source.template()));
+    if (asImage && !declared && !(meaning instanceof TemplateNames.Unknown)) {
+      try {
+        return manager.image(word, type, node(workspace));
+      } catch (PivmException noSuchImage) {
+        // Then the name has no other meaning.
+      }
     }
-    return FoundImage.named(word, names.find(word, type, node(workspace)));
+    type = suited;
+    return FoundImage.named(word, meaning);
   }
 
   private ExitCode create(List<ManifestChange> changes, int vmid, FoundImage found)

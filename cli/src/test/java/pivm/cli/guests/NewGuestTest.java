@@ -66,6 +66,15 @@ class NewGuestTest {
   }
 
   @Test
+  void aKnownImageGoesBeforeAGuestOfItsName() throws IOException {
+    SafeFile.write(
+        manifest(),
+        "[{\"type\": \"vm\", \"vmid\": 101, \"hostname\": \"debian-13\", \"template\": \"EXISTING\"}]");
+    assertThat(here().run("guest", "add", "web-1", "template=debian-13", "--dry-run").out())
+        .contains("debian-13-standard");
+  }
+
+  @Test
   void anImageMayBeNamedByItsVolume() throws IOException {
     String volume = "local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst";
     InProcess.Result made = here().run("guest", "add", "web-1", "--image", volume, "--yes");

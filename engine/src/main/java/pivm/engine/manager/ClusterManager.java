@@ -30,6 +30,7 @@ import pivm.engine.manager.keep.OfferLog;
 import pivm.engine.manager.observed.ClusterChanges;
 import pivm.engine.manager.observed.Readings;
 import pivm.engine.manager.pipeline.BackgroundObservation;
+import pivm.engine.manager.pipeline.NamedTemplates;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.rebuild.RebuildRecord;
 import pivm.engine.memory.Owed;
@@ -556,6 +557,11 @@ public final class ClusterManager implements AutoCloseable {
   /** Returns the next free VMID, without reserving it. */
   public int freeId(Inventory seen) {
     return planner().recovery().spare(seen);
+  }
+
+  /** Looks up the names in entries' {@code template} among this manager's images. */
+  public NamedTemplates templates() {
+    return parts().images().templates(declared);
   }
 
   /** Returns the state of each declared image. */

@@ -3,7 +3,6 @@ package pivm.gitops.agent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.compare.GuestValues;
-import pivm.engine.kinds.guest.create.TemplateNames;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.TrialReport;
@@ -24,7 +22,6 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.plan.ImageOffers;
@@ -176,9 +173,14 @@ public record MergePreview(
                       fields,
                       Objects.requireNonNullElse(
                           base.workspace().settings().text(SettingKeys.IMAGE_STORAGE), "local")));
-      DesiredState changed =
-          new TemplateNames(now, DesiredImages.NONE, Map.of()).sketched().only(guests);
       Inventory first = context.observer().observe(ObservationRequest.of(seen));
+      // Only the images that were declared before count, so the commit chooses no source.
+      DesiredState changed =
+          manager
+              .templates()
+              .resolved(
+                  now, one -> guests.contains(one.vmid()) && first.guest(one.vmid()) == null, first)
+              .only(guests);
       // The safety rails need the snapshots and storages.
       Inventory inventory =
           context.observer().details(first, planner.draft(changed, first, options).needs());

@@ -553,7 +553,7 @@ public final class ManifestTexts {
                     keys,
                     UserFiles.of(workspace)::text,
                     fields.ofGuest(vmid),
-                    before.guest(vmid) instanceof DesiredGuest entry ? entry.origin() : null)
+                    Optional.ofNullable(before.guest(vmid)).map(DesiredGuest::origin).orElse(null))
                 .in(texts.text(declaring));
         updates.put(
             vmid,
@@ -597,15 +597,7 @@ public final class ManifestTexts {
             was.vmid(), Objects.requireNonNullElse(now.hostname(), Integer.toString(was.vmid())));
       }
     }
-    List<EntryEdit> edits = new ArrayList<>(RenamedNeeds.following(renamed, before));
-    for (DesiredGuest guest : before.guests()) {
-      if (guest.named() != null
-          && guest.origin() instanceof Origin.Clone clone
-          && renamed.get(clone.source()) instanceof String name) {
-        String template = Origin.Named.is(name) ? name : Integer.toString(clone.source());
-        edits.add(new EntryEdit(guest.vmid(), List.of("template"), Json.of(template)));
-      }
-    }
+    List<EntryEdit> edits = RenamedNeeds.following(renamed, before);
     if (!edits.isEmpty()) {
       edit(edits);
       edits.forEach(one ->

@@ -43,13 +43,15 @@ public record NamedTemplates(
 
   /** Returns entries from which no guest may be created. */
   public DesiredState sketched(DesiredState all, Map<Integer, ObservedGuest> existing) {
+    return TemplateNames.areUsed(all) ? names(all, existing).sketched() : all;
+  }
+
+  /** An error in the images' manifest only holds up the guests that may need an image. */
+  private TemplateNames names(DesiredState all, Map<Integer, ObservedGuest> existing) {
     try {
-      return TemplateNames.areUsed(all)
-          ? new TemplateNames(all, images.get(), existing).sketched()
-          : all;
-    } catch (PivmException invalidImages) {
-      // An action on a guest doesn't depend on the images' manifest.
-      return all;
+      return new TemplateNames(all, images.get(), existing);
+    } catch (PivmException invalid) {
+      return new TemplateNames(all, null, existing);
     }
   }
 
@@ -78,7 +80,7 @@ public record NamedTemplates(
   private List<NamedImage> needed(
       DesiredState all, Predicate<DesiredGuest> created, Inventory inventory) {
     return TemplateNames.areUsed(all)
-        ? new TemplateNames(all, images.get(), inventory.guests()).imagesOf(created)
+        ? names(all, inventory.guests()).imagesOf(created)
         : List.of();
   }
 
@@ -89,6 +91,12 @@ public record NamedTemplates(
       }
     }
     return null;
+  }
+
+  /** Returns entries from which guests can be created, as far as their images are stored. */
+  public DesiredState resolved(
+      DesiredState all, Predicate<DesiredGuest> created, Inventory inventory) {
+    return resolved(all, created, inventory, List.of());
   }
 
   /**
@@ -102,13 +110,15 @@ public record NamedTemplates(
     if (!TemplateNames.areUsed(all)) {
       return all;
     }
-    return new TemplateNames(all, images.get(), inventory.guests())
+    return names(all, inventory.guests())
         .resolved(
             created,
-            (image, node) ->
-                covering(planners, image) instanceof ImagePlanner downloads
-                    ? downloads.newest(image, node, true, inventory)
-                    : read(image.entries(), inventory).newest(image, node, false, inventory));
+            (image, node) -> {
+              ImagePlanner downloads = covering(planners, image);
+              return downloads == null
+                  ? read(image.entries(), inventory).newest(image, node, false, inventory)
+                  : downloads.newest(image, node, true, inventory);
+            });
   }
 
   private ImagePlanner read(List<DesiredImage> entries, Inventory inventory) {
@@ -125,13 +135,13 @@ public record NamedTemplates(
   static Inventory withSources(DesiredState entries, Inventory inventory, Observer observer) {
     Map<Integer, ObservedGuest> sources = new HashMap<>();
     for (DesiredGuest entry : entries.guests()) {
-      if (entry.named() != null
-          && entry.origin() instanceof Origin.Clone clone
-          && inventory.guest(clone.source()) instanceof ObservedGuest listed
-          && listed.config() == null
-          && inventory.online(listed.node())) {
+      ObservedGuest listed =
+          entry.named() != null && entry.origin() instanceof Origin.Clone clone
+              ? inventory.guest(clone.source())
+              : null;
+      if (listed != null && listed.config() == null && inventory.online(listed.node())) {
         sources.computeIfAbsent(
-            clone.source(), vmid -> Objects.requireNonNullElse(observer.guest(vmid), listed));
+            listed.vmid(), vmid -> Objects.requireNonNullElse(observer.guest(vmid), listed));
       }
     }
     if (sources.isEmpty()) {

@@ -135,7 +135,7 @@ public final class Pipeline {
 
   /** Returns the entries with what their templates' names mean, to create one guest anew. */
   public DesiredState toCreate(int vmid, DesiredState all, Inventory inventory) {
-    return templates.resolved(all, one -> one.vmid() == vmid, inventory, List.of());
+    return templates.resolved(all, one -> one.vmid() == vmid, inventory);
   }
 
   /**

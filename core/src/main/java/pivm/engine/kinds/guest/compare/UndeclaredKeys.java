@@ -111,8 +111,8 @@ final class UndeclaredKeys {
     SortedMap<String, String> next = own.pending().isEmpty() ? own.values() : own.nextValues();
     next.forEach((name, value) -> {
       if (isOther(name, value)) {
-        // Without its source, nobody can tell what the guest has inherited.
-        boolean known = !(desired.origin() instanceof Origin.Named);
+        // A name may have meant another source when the guest inherited its settings.
+        boolean known = desired.named() == null || !desired.origin().mayBringSettings();
         found.put(name, desired.others() == Others.REMOVE && known && removable(name));
       }
     });

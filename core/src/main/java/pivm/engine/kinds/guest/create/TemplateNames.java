@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -31,13 +32,18 @@ import pivm.proxmox.GuestType;
 /**
  * Finds what a name in {@code template} means. The first of these that has the name and suits the
  * guest's type counts: a declared template, a declared image, another declared guest, an undeclared
- * template, another undeclared guest. So nobody can take over a declared name in Proxmox.
+ * template. So nobody can take over a declared name in Proxmox, or have a guest's data cloned by
+ * naming it.
  */
 public final class TemplateNames {
   private final DesiredState declared;
   private final DesiredImages images;
+  private final boolean imagesKnown;
   private final Map<Integer, ObservedGuest> existing;
   private final Map<String, List<Source>> byName = new HashMap<>();
+
+  /** Many entries share a name, and each answer looks at all names. */
+  private final Map<List<Object>, Optional<String>> problems = new HashMap<>();
 
   /** What a name means. */
   public sealed interface Meaning {
@@ -73,18 +79,20 @@ public final class TemplateNames {
   }
 
   /**
+   * @param images null if their manifest has errors; then only declared templates are found
    * @param existing the cluster's guests; empty if it hasn't been read
    */
   public TemplateNames(
-      DesiredState declared, DesiredImages images, Map<Integer, ObservedGuest> existing) {
+      DesiredState declared, @Nullable DesiredImages images, Map<Integer, ObservedGuest> existing) {
     this.declared = declared;
-    this.images = images;
+    this.images = images == null ? DesiredImages.NONE : images;
+    this.imagesKnown = images != null;
     this.existing = existing;
     declared.guests().stream().filter(one -> one.power() != Power.ABSENT).forEach(this::add);
     existing.values().stream()
-        .filter(one -> declared.guest(one.vmid()) == null && !one.rehearsalCopy())
-        .forEach(one ->
-            add(one.name(), new Source(one.vmid(), one.type(), one.node(), one.template(), false)));
+        .filter(one -> declared.guest(one.vmid()) == null && one.template())
+        .forEach(
+            one -> add(one.name(), new Source(one.vmid(), one.type(), one.node(), true, false)));
   }
 
   private void add(DesiredGuest entry) {
@@ -145,6 +153,12 @@ public final class TemplateNames {
     List<Source> sources =
         named(name).stream().filter(one -> one.type() == type).filter(possible).toList();
     int best = sources.stream().mapToInt(Source::rank).min().orElse(Integer.MAX_VALUE);
+    if (best != 0 && !imagesKnown) {
+      return new Unclear(
+          "its template "
+              + name
+              + " may be an image, and their manifest has errors: pivm validate");
+    }
     NamedImage image = best == 0 ? null : NamedImage.find(images, name, type);
     if (image != null) {
       return image.isAmbiguous()
@@ -271,8 +285,15 @@ public final class TemplateNames {
 
   /** Returns why an unknown name is likely a mistake; null if nothing suggests so. */
   private @Nullable String problem(DesiredGuest entry, String name) {
+    return problems
+        .computeIfAbsent(
+            List.of(name, entry.type()), _ -> Optional.ofNullable(problem(entry.type(), name)))
+        .orElse(null);
+  }
+
+  private @Nullable String problem(GuestType type, String name) {
     String start = "its template " + name + " ";
-    GuestType other = other(entry.type());
+    GuestType other = other(type);
     if (!(find(name, other, null) instanceof Unknown)) {
       return start
           + (other == GuestType.LXC ? "only suits containers" : "only suits VMs")
@@ -282,12 +303,17 @@ public final class TemplateNames {
         .anyMatch(one -> one.power() == Power.ABSENT && name.equalsIgnoreCase(one.hostname()))) {
       return start + "is declared as absent; name another one";
     }
+    for (ObservedGuest guest : existing.values()) {
+      if (declared.guest(guest.vmid()) == null && guest.name().equalsIgnoreCase(name)) {
+        return start
+            + "is neither declared nor a template; to clone it anyway, write its VMID "
+            + guest.vmid();
+      }
+    }
     var names = new TreeSet<String>();
     images.images().forEach(one -> names.add(one.os()));
     names.addAll(byName.keySet());
-    names.removeIf(one ->
-        one.equalsIgnoreCase(entry.hostname())
-            && NamedImage.find(images, one, entry.type()) == null);
+    names.removeIf(name::equalsIgnoreCase);
     String hint = NearestName.hint(name, names);
     return hint.isEmpty()
         ? null
@@ -306,7 +332,9 @@ public final class TemplateNames {
     var seen = new TreeSet<String>();
     return declared.guests().stream()
         .filter(one -> one.power() != Power.ABSENT)
-        .filter(one -> one.named() != null && seen.add(one.place() + one.named().name()))
+        .filter(one ->
+            one.named() != null
+                && seen.add(one.place().file() + one.type() + one.node() + one.named().name()))
         .flatMap(one ->
             Stream.ofNullable(doubt(one))
                 .map(text ->

@@ -9,7 +9,9 @@ import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.RenamedNeeds;
 import pivm.proxmox.json.Json;
 
-/** Keeps the {@code needs} of other entries valid when an undo renames a guest. */
+/**
+ * Keeps the {@code needs} and {@code template} of other entries valid when an undo renames a guest.
+ */
 public final class FormerNeeds {
   private static final List<String> NAME = List.of("hostname");
 
@@ -35,10 +37,15 @@ public final class FormerNeeds {
    * @param left the guests that the undo hasn't changed
    */
   public static boolean isEarly(EntryEdit edit, List<EntryEdit> all, Set<Integer> left) {
-    return edit.path().equals(RenamedNeeds.PATH)
-        && edit.value() instanceof Json.Arr names
-        && all.stream()
-            .filter(one -> one.path().equals(NAME) && left.contains(one.vmid()))
-            .anyMatch(one -> one.value() != null && names.elements().contains(one.value()));
+    Json value = edit.value();
+    List<Json> names =
+        edit.path().equals(RenamedNeeds.PATH) && value instanceof Json.Arr list
+            ? list.elements()
+            : edit.path().equals(RenamedNeeds.TEMPLATE) && value != null
+                ? List.of(value)
+                : List.of();
+    return all.stream()
+        .filter(one -> one.path().equals(NAME) && left.contains(one.vmid()))
+        .anyMatch(one -> one.value() != null && names.contains(one.value()));
   }
 }

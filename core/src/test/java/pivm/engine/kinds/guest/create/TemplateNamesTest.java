@@ -13,10 +13,13 @@ import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.manifest.edit.EntryEdit;
+import pivm.engine.model.manifest.edit.RenamedNeeds;
 import pivm.engine.model.manifest.read.ImageReader;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Plan;
+import pivm.proxmox.json.Json;
 
 class TemplateNamesTest {
   private static final String FILE = "local:import/debian-2.qcow2";
@@ -93,6 +96,37 @@ class TemplateNamesTest {
         resolved(vm(310, "a", "'template': 'base'"), vm(311, "b", "'template': 'debian'"));
     assertThat(entry(all, 310).origin()).isEqualTo(new Origin.Clone(900, false));
     assertThat(entry(all, 311).origin()).isEqualTo(new Origin.DiskImage(FILE));
+  }
+
+  @Test
+  void anUndeclaredGuestThatIsNoTemplateTakesItsVmid() {
+    world.stoppedVm(900, BASE.replace("template: 1\n", ""));
+    assertThat(refusal(vm(310, "a", "'template': 'base'"))).endsWith("write its VMID 900");
+  }
+
+  @Test
+  void aCloneLosesNothingWhenItsTemplateIsBuiltAnew() {
+    world
+        .stoppedVm(900, BASE)
+        .stoppedVm(310, "name: a\nscsi0: local-lvm:vm-310-disk-0,size=8G\nserial0: socket");
+    assertThat(world.plan(resolved(vm(310, "a", "'template': 'base', 'others': 'remove'"))).steps())
+        .isEmpty();
+  }
+
+  @Test
+  void withoutTheImagesOnlyDeclaredTemplatesAreFoundAndFollowANewName() {
+    DesiredState all =
+        new TemplateNames(
+                read(
+                    vm(900, "base", "'state': 'template'"),
+                    vm(310, "a", "'template': 'base'"),
+                    vm(311, "b", "'template': 'a'")),
+                null,
+                Map.of())
+            .sketched();
+    assertThat(entry(all, 311).origin()).isInstanceOf(Origin.Named.class);
+    assertThat(RenamedNeeds.following(Map.of(900, "gold"), all))
+        .containsExactly(new EntryEdit(310, RenamedNeeds.TEMPLATE, Json.of("gold")));
   }
 
   @Test
