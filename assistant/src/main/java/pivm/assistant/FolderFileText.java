@@ -5,13 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DesiredObject;
-import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.system.SystemImport;
+import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.assistant.UserRights;
@@ -20,6 +23,7 @@ import pivm.engine.manager.order.FileUses;
 import pivm.engine.manager.order.Order;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.manager.query.ObjectListing;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.report.NameList;
 import pivm.engine.workspace.SafeFile;
@@ -29,6 +33,11 @@ import pivm.proxmox.config.RedactedValue;
 /** Reads the files that entries name, and the texts that an assistant's plans write. */
 record FolderFileText(ToolContext context, ManagerCaller caller, UserRights user) {
   private static final int MOST_NAMED = 20;
+
+  /** A line that is only {@code USER:PASSWORD}, as chpasswd and cloud-init take it. */
+  private static final Pattern LOGIN = Pattern.compile("[\\s\"'-]*[a-z_][\\w.-]*:(?!//)\\S+\\s*");
+
+  private static final Pattern NAMED = Pattern.compile("\\s*(?:[\\w.-]{1,20} ?[=:] ?(?=[^=\\s]))?");
 
   /**
    * Returns text that this client has written itself; null if it isn't that.
@@ -98,15 +107,18 @@ record FolderFileText(ToolContext context, ManagerCaller caller, UserRights user
                           files.keySet().stream().map(UntrustedText::value).toList(), MOST_NAMED)
                       + "."));
     }
-    if (uses.stream().anyMatch(use -> isPrivate(use, declared))) {
-      throw new PivmException(
-          ExitCode.NOT_PERMITTED,
-          UntrustedText.value(path) + " is private by its mode, so only a person reads it.");
-    }
     try {
-      return new UntrustedTool.Found(
-          RedactedValue.ofLines(UserFiles.of(context.workspace()).text(path).stripTrailing()),
-          List.of());
+      UserFiles folder = UserFiles.of(context.workspace());
+      String text = folder.text(path);
+      // Git doesn't keep such modes.
+      if ((context.manager().source() == null && folder.isPrivate(path))
+          || uses.stream().anyMatch(use -> mayBePrivate(use, declared))) {
+        throw new PivmException(
+            ExitCode.NOT_PERMITTED,
+            UntrustedText.value(path)
+                + " isn't known to be readable by all users, here and on its nodes, so only a person reads it.");
+      }
+      return new UntrustedTool.Found(masked(text.stripTrailing()), List.of());
     } catch (IOException unreadable) {
       throw new PivmException(
           ExitCode.FAILED,
@@ -120,11 +132,41 @@ record FolderFileText(ToolContext context, ManagerCaller caller, UserRights user
     return edit.object().contract().mayDeclare(user.rights(), edit);
   }
 
-  private static boolean isPrivate(FileUses.Use use, DeclaredResources declared) {
-    ClusterCollection row = ClusterCollections.ofEntry(use.kind());
-    DesiredObject entry =
-        row == null ? null : declared.of(ResourceKinds.of(row)).entry(row, use.id());
+  /** Also hides all of each line that would keep an import from copying the file. */
+  static String masked(String text) {
+    return RedactedValue.ofLines(text)
+        .lines()
+        .map(line ->
+            SystemImport.seemsSecret(line) || LOGIN.matcher(line).matches()
+                ? NAMED.matcher(line).results().findFirst().orElseThrow().group()
+                    + RedactedValue.HIDDEN
+                : line)
+        .collect(Collectors.joining("\n"));
+  }
+
+  /** A node's file without a declared mode keeps the one that it has. */
+  private boolean mayBePrivate(FileUses.Use use, DeclaredResources declared) {
+    ClusterCollection row = SystemRows.FILES;
+    if (!use.kind().equals(row.kind().entry())) {
+      return false;
+    }
+    DesiredObject entry = declared.of(ResourceKinds.of(row)).entry(row, use.id());
     String mode = entry == null ? null : entry.value("mode");
-    return mode != null && mode.matches("\\d*[0-3]");
+    if (mode != null) {
+      return isPrivate(mode);
+    }
+    ObjectListing listing = ObjectListing.read(context.manager(), ResourceKinds.of(row));
+    List<String> modes =
+        listing.existing().entrySet().stream()
+            .filter(one -> row.key(one.getKey()).equals(row.key(use.id())))
+            .map(one -> one.getValue().getOrDefault("mode", ""))
+            .toList();
+    return modes.isEmpty()
+        || !listing.unread().isEmpty()
+        || modes.stream().anyMatch(FolderFileText::isPrivate);
+  }
+
+  private static boolean isPrivate(String mode) {
+    return !mode.matches("\\d*[4-7]");
   }
 }

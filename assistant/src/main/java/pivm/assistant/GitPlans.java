@@ -9,6 +9,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.assistant.UserRights;
+import pivm.engine.manager.order.FileTexts;
 import pivm.engine.manager.order.Order;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecord.Needs;
@@ -64,7 +65,7 @@ record GitPlans(ToolContext context, ManagerCaller caller, PlanRecords records, 
               PlanData.with(
                   data(proposed.planRecord(), "proposed", Needs.PERSON),
                   proposed.planned() == null ? List.of() : List.of(proposed.planned()),
-                  WrittenFiles.omitted(proposed.lines(), resolved)));
+                  FileTexts.without(proposed.lines(), resolved)));
     } catch (PivmException refused) {
       if (refused.exit() == ExitCode.NOT_PERMITTED) {
         return PlanTools.right(String.join("\n", refused.lines()));
@@ -118,7 +119,9 @@ record GitPlans(ToolContext context, ManagerCaller caller, PlanRecords records, 
       List<String> lines = new ArrayList<>();
       UnmetChanges.now(storedPlan.order(), applied.manager())
           .forEach(one -> lines.add(UntrustedText.sentence(one, applied.seen())));
+      lines.addAll(applied.schedules().unmet(storedPlan.order()));
       boolean inEffect = lines.isEmpty();
+      lines.addAll(applied.schedules().timers(storedPlan.order().kinds()));
       lines.addFirst(
           "Plan "
               + storedPlan.id()

@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.assistant.ApprovalNeed;
 import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manager.order.FileTexts;
 import pivm.engine.manager.order.OrderDraft;
 import pivm.engine.manager.order.PlanDraft;
 import pivm.engine.manager.order.PlanRecord;
@@ -85,23 +85,7 @@ final class PlanStatus {
     return switch (storedPlan.state()) {
       case OPEN -> open(storedPlan, head);
       case RUNNING -> running(storedPlan, head);
-      case DONE ->
-          ToolAnswer.of(
-                  head
-                      + (UnmetChanges.areIn(storedPlan.resultText())
-                          ? "saved, but " + UNMET
-                          : "done")
-                      + "\n"
-                      + storedPlan.resultText()
-                      + new NextSteps(context)
-                          .done(storedPlan.orders()).stream()
-                              .map(line -> "\n" + line)
-                              .collect(Collectors.joining())
-                      + (canUndo(storedPlan) ? "\nUndo: plan_task undo " + storedPlan.id() : ""))
-              .with(
-                  PlanData.inEffect(
-                      data(storedPlan, Needs.NOTHING),
-                      !UnmetChanges.areIn(storedPlan.resultText())));
+      case DONE -> done(storedPlan, head);
       case FAILED ->
           ToolAnswer.error(
                   head
@@ -131,6 +115,19 @@ final class PlanStatus {
                       + " Nothing was done. Ask the user what they want instead.")
               .with(PlanData.of(storedPlan, Needs.PERSON, ""));
     };
+  }
+
+  /** Timers are compared now, since a person may have enabled them after the run. */
+  private ToolAnswer done(PlanRecord storedPlan, String head) throws InterruptedException {
+    List<String> lines = new ArrayList<>(List.of(storedPlan.resultText()));
+    storedPlan.orders().forEach(order -> lines.addAll(context.schedules().unmet(order)));
+    boolean inEffect = lines.stream().noneMatch(UnmetChanges::areIn);
+    lines.addFirst(head + (inEffect ? "done" : "saved, but " + UNMET));
+    lines.addAll(new NextSteps(context).done(storedPlan.orders()));
+    if (canUndo(storedPlan)) {
+      lines.add("Undo: plan_task undo " + storedPlan.id());
+    }
+    return ToolAnswer.of(lines).with(PlanData.inEffect(data(storedPlan, Needs.NOTHING), inEffect));
   }
 
   /** Shows a run, identified by the last part of its id as printed by {@code list_changes}. */
@@ -302,7 +299,7 @@ final class PlanStatus {
             data(storedPlan, verdict.needs()),
             draft.prepared().stream().map(PreparedPlan::planned).toList(),
             draft.orders().stream()
-                .flatMap(order -> WrittenFiles.omitted(order.lines(), order.order()).stream())
+                .flatMap(order -> FileTexts.without(order.lines(), order.order()).stream())
                 .toList()));
   }
 

@@ -14,6 +14,7 @@ import pivm.engine.kinds.datacenter.backup.BackupJobMembers;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.assistant.ApprovalNeed;
 import pivm.engine.manager.order.Edit;
+import pivm.engine.manager.order.FileTexts;
 import pivm.engine.manager.order.Order;
 import pivm.engine.manager.order.OrderDraft;
 import pivm.engine.manager.order.PlanDraft;
@@ -70,7 +71,7 @@ final class ToolPlanText {
       PreparedPlan prepared = one.prepared();
       if (!one.order().edits().isEmpty()
           && (prepared == null || prepared.planned().plan().isEmpty())) {
-        lines.addAll(settings(WrittenFiles.omitted(one.lines(), one.order())));
+        lines.addAll(settings(FileTexts.without(one.lines(), one.order())));
       } else if (prepared != null) {
         lines.addAll(
             changes(
@@ -181,7 +182,7 @@ final class ToolPlanText {
     Order order = proposed.planRecord().order();
     lines.addAll(
         planned == null || planned.plan().isEmpty()
-            ? settings(WrittenFiles.omitted(proposed.lines(), order))
+            ? settings(FileTexts.without(proposed.lines(), order))
             : changes(planned, order, EMPTY, List.of()));
     lines.addAll(WrittenFiles.lines(order, proposed.planRecord().id()));
     if (planned != null) {

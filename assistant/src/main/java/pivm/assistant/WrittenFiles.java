@@ -1,7 +1,6 @@
 package pivm.assistant;
 
 import java.util.List;
-import pivm.engine.manager.order.FileTexts;
 import pivm.engine.manager.order.Order;
 import pivm.engine.model.plan.CountedNouns;
 
@@ -20,10 +19,5 @@ final class WrittenFiles {
                 + plan
                 + ")")
         .toList();
-  }
-
-  /** Leaves these files out of a plan's removed and added lines. */
-  static List<String> omitted(List<String> lines, Order order) {
-    return FileTexts.without(lines, order, _ -> true);
   }
 }

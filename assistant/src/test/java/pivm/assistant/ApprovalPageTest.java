@@ -337,6 +337,24 @@ class ApprovalPageTest {
   }
 
   @Test
+  void aGuestsOwnerReadsTheScriptThatTheyApprove() throws Exception {
+    place
+        .simulation
+        .cluster()
+        .change(cluster -> {
+          cluster.access().addUser("mara@pve").password("mara");
+          cluster
+              .access()
+              .grant(new Access.Entry("/vms/102", "user", "mara@pve", "PVEVMAdmin", true));
+        });
+    String change =
+        "{'action': 'change', 'kind': 'guest', 'id': '102', 'set': ['setup.script=cd /\\necho hello']}";
+    assertThat(
+            login(link(tool("plan_change", "{'changes': [" + change + "]}")), "mara@pve", "mara"))
+        .contains("echo hello");
+  }
+
+  @Test
   void whoApprovesThatDataIsLostTypesWhose() throws Exception {
     String remove = "{'changes': [{'action': 'remove', 'kind': 'guest', 'id': '102'}]}";
     String link = link(tool("plan_change", remove));

@@ -78,7 +78,7 @@ class BriefTest {
               "{'changes': [{'action': 'change', 'kind': 'host_updates', 'set': ['schedule=Sat"
                   + " 02:00']}]}");
       place.approve(Place.plan(plan));
-      assertThat(place.apply(Place.plan(plan)).text()).contains(": done");
+      assertThat(place.apply(Place.plan(plan)).text()).contains(": saved", "no timer is known");
       assertThat(place.call("show_infrastructure", "{'kind': 'host_updates'}").text())
           .contains("schedule=Sat 02:00");
     }

@@ -78,7 +78,8 @@ class TranscriptTest {
     said.append("\nThe user reviews the plan and types `yes` after running `pivm approve ")
         .append(shown(id.group(1)))
         .append("`\n");
-    assertThat(call(client, "apply_plan", "{'plan': '" + id.group(1) + "'}")).contains(": done");
+    assertThat(call(client, "apply_plan", "{'plan': '" + id.group(1) + "'}"))
+        .contains(arguments.contains("schedule=") ? "no timer is known" : ": done");
   }
 
   private String call(SdkClient client, String tool, String arguments) throws Exception {

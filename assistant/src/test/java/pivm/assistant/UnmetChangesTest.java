@@ -51,6 +51,9 @@ class UnmetChangesTest {
               .doesNotContain("desired state");
         }
       }
+      String weekly = change("change", "host_updates", "", "schedule=Sat 02:00");
+      assertThat(applied(place, place.call("plan_change", weekly)).text())
+          .contains("not all of it is in effect", "no timer is known");
       String reset = "{'changes': [{'action': 'reset_to_git', 'kind': 'guest', 'id': '104'}]}";
       assertThat(place.call("plan_change", reset).text())
           .contains("plan_task restart 104")

@@ -5,6 +5,7 @@ import static pivm.assistant.UnmetChangesTest.applied;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,10 @@ class WrittenFilesTest {
       assertThat(again.toString()).doesNotContain("a b");
       assertThat(applied(place, again).text()).contains("Verified");
       assertThat(file).hasContent(SCRIPT + "echo 2\n");
+
+      Files.writeString(file, "private\n");
+      Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+      assertThat(read(place, "host/hello")).contains("only a person reads it");
     }
   }
 
@@ -83,6 +88,23 @@ class WrittenFilesTest {
           .contains("*/etc/a")
           .doesNotContain("hunter2");
     }
+  }
+
+  @Test
+  void othersFilesLoseEachLineThatMayHoldASecret() {
+    String file =
+        """
+        #cloud-config
+        chpasswd:
+          list: |
+            root:s3cret
+        MONITOR ups@localhost 1 mon s3cret primary
+        s3cretlXXJte14tji3zlMNq0hd2rYUIgJBgB3fBmk=
+        packages: [git]
+        """;
+    assertThat(FolderFileText.masked(file))
+        .doesNotContain("s3cret")
+        .contains("#cloud-config", "packages: [git]");
   }
 
   @Test
@@ -126,6 +148,8 @@ class WrittenFilesTest {
       assertThat(plan(place, "change", "guest", "100", "hook=hooks/other.sh").text())
           .contains("is outside the manifest folder");
       assertThat(read(place, "hooks/other.sh")).doesNotContain("echo one");
+
+      assertThat(plan(place, "change", "guest", "100", "description=On \\\\nas").error()).isFalse();
 
       Files.delete(folder.resolve("hooks"));
       assertThat(plan(place, "change", "guest", "100", "hook=" + SCRIPT).text())

@@ -119,6 +119,12 @@ class AssistantProposalsTest {
     pivm("gitops", "run", "--once");
     assertThat(call("show_plan", "{'plan': '" + found("Plan ([0-9a-f]{12})", script) + "'}"))
         .contains("merged, but not all of it is in effect", "only runs in a new guest");
+
+    git.write(MANIFEST, ONE);
+    git.commit("Back");
+    pivm("gitops", "run", "--once");
+    assertThat(call("show_plan", "{'plan': '" + found("Plan ([0-9a-f]{12})", script) + "'}"))
+        .contains("a later commit has changed it");
   }
 
   private String memory(int vmid) {

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.text.UserText;
@@ -62,6 +63,11 @@ public final class UserFiles {
   /** Returns the text of a file as it is stored, so that writing it gives the same bytes. */
   public String exactText(String path) throws IOException {
     return Files.readString(checked(path));
+  }
+
+  /** True if other users can't read the file. */
+  public boolean isPrivate(String path) throws IOException {
+    return !Files.getPosixFilePermissions(checked(path)).contains(PosixFilePermission.OTHERS_READ);
   }
 
   /** True if anything has this path, even a link that leads nowhere. */

@@ -46,6 +46,10 @@ public final class RedactedValue {
   private static final List<Pattern> IN_LINES =
       Stream.of(
               "(?i)((?:pass(?:w(?:or)?d|phrase)?|secret|token|credentials?|key|_pwd?)[\"']?\\s*=\\s*)(?:\"[^\"]*\"|'[^']*')",
+              "(?i)(\\w(?:[_-]?key|psk)[\"']?\\h*[=:]\\h*|\\bpsk\\h*[=:]\\h*)(?!(?:yes|no|true|false)\\b)\\S+",
+              "(\\w:)[^\\s|]+(?=.*\\|\\s*(?:sudo )?chpasswd)",
+              "(chpasswd\\s*<<<\\s*)\\S.*",
+              "(\\s[\\w.+-]+@[\\w.-]+:)(?![/\\d])\\S+$",
               "(?i)(" + NAME + "[\"']?:\\s+)\\S.*",
               "(?i)(\\b(?:bearer|authorization: basic)\\s+)\\S{8,}",
               "(\\s(?:-u|-U|--user)\\s*[\"']?[^\\s:%]+[:%])\\S+",

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,6 +16,7 @@ import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.DeclaredResources;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.read.ScriptDigests;
@@ -69,12 +69,12 @@ public final class FileTexts {
   }
 
   /**
-   * Leaves lines of an order's files out of its removed and added lines. A file's earlier text is
-   * somebody else's, and may hold secrets.
+   * Leaves an order's files out of its removed and added lines. A file's earlier text is somebody
+   * else's, and may hold secrets.
    *
    * @param lines each file's begin with {@code PATH:}, or with {@code +++ PATH} if git made them
    */
-  public static List<String> without(List<String> lines, Order order, Predicate<String> omitted) {
+  public static List<String> without(List<String> lines, Order order) {
     List<String> kept = new ArrayList<>();
     boolean written = false;
     for (String line : lines) {
@@ -84,11 +84,25 @@ public final class FileTexts {
             order.files().stream()
                 .anyMatch(file -> path.equals(file.path()) || path.endsWith("/" + file.path()));
       }
-      if (!written || !omitted.test(line)) {
+      if (!written) {
         kept.add(line);
       }
     }
     return kept;
+  }
+
+  /** Returns the new texts of the files of the guests that a person may change, and so approve. */
+  public static List<String> ofGuests(Order order, AccessRights rights) {
+    List<String> lines = new ArrayList<>();
+    for (Edit edit : order.edits()) {
+      if (edit.isOfGuests() && edit.object().contract().mayDeclare(rights, edit)) {
+        for (ManifestChange.WriteFile file : edit.files()) {
+          lines.add(file.path() + ":");
+          file.text().lines().forEach(line -> lines.add("+ " + line));
+        }
+      }
+    }
+    return lines;
   }
 
   /**
@@ -110,7 +124,7 @@ public final class FileTexts {
       String field = Edit.field(word);
       String text = word.substring(Math.min(word.length(), field.length() + 1));
       boolean isFile = !names.isEmpty() && field.matches(names);
-      if (takesLines(word) && hasFalseBreak(text)) {
+      if (isFile && hasFalseBreak(text)) {
         throw Order.refused(
             field
                 + " has a backslash and an n where a line break seems to be meant. Send real line"

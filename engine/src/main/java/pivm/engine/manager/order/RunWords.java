@@ -128,7 +128,8 @@ record RunWords(State state, String run, String told, boolean untouched, Set<Int
         ? this
         : with(
             List.of(
-                "Left out, because they are gone or offline, were replaced or weren't approved: "
+                UnmetChanges.MARK
+                    + "some guests. Left out, because they are gone or offline, were replaced or weren't approved: "
                     + NameList.some(guests.stream().map(String::valueOf).toList(), MOST_STEPS)
                     + "."));
   }
@@ -240,7 +241,9 @@ record RunWords(State state, String run, String told, boolean untouched, Set<Int
       return String.join("\n", unmet);
     }
     return result.succeeded()
-        ? delayed.isEmpty() ? "Verified: these changes are in effect." : delayed.text()
+        ? delayed.isEmpty()
+            ? "Verified: these changes are in effect."
+            : UnmetChanges.MARK + "a part of it. " + delayed.text()
         : "The configuration is as asked, so don't repeat the change; tell the user what failed.";
   }
 }

@@ -168,6 +168,26 @@ public record ScheduleNotes(Workspace workspace, DeclaredResources declared) {
     return lines;
   }
 
+  /** Compares the schedules that an order sets with this machine's timers. */
+  public List<String> unmet(Order order) {
+    var timers = new InstalledTimers(workspace);
+    List<String> kinds =
+        order.edits().stream()
+            .filter(edit -> edit.fields().contains("schedule") || edit.fields().contains("vms"))
+            .map(Edit::kind)
+            .toList();
+    List<String> lines = new ArrayList<>();
+    needed(kinds)
+        .forEach((unit, schedule) -> {
+          if (timers.isUnknown(unit) || !timers.isOn(unit)) {
+            lines.add(UnmetChanges.UNKNOWN + "no timer is known to run this schedule.");
+          } else if (!timers.calendar(unit).equals(JobSchedules.checked(schedule))) {
+            lines.add(UnmetChanges.MARK + timer(unit) + " still has another schedule.");
+          }
+        });
+    return lines.stream().distinct().toList();
+  }
+
   private String timer(SettingKey unit) {
     return PrintableText.line(new InstalledTimers(workspace).name(unit));
   }

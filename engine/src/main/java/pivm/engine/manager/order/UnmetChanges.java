@@ -1,13 +1,17 @@
 package pivm.engine.manager.order;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.pipeline.WaitingLines;
 import pivm.engine.model.action.Action;
@@ -34,8 +38,8 @@ import pivm.proxmox.GuestType;
  * @param compared a plan for the order, made from the reading that is to be judged
  */
 public record UnmetChanges(Order order, PlanningResult compared) {
-  private static final String MARK = "Not in effect: ";
-  private static final String UNKNOWN = "Not verified: ";
+  static final String MARK = "Not in effect: ";
+  static final String UNKNOWN = "Not verified: ";
   private static final int MOST = 8;
 
   /** Returns what a drafted order would leave undone, even if all of its steps succeed. */
@@ -55,6 +59,9 @@ public record UnmetChanges(Order order, PlanningResult compared) {
   /** Compares the fields that an order's edits name with the cluster, as it is now. */
   public static List<String> now(Order order, ClusterManager manager) throws InterruptedException {
     try {
+      if (!isDeclared(order, manager)) {
+        return List.of(MARK + "a later commit has changed it again.");
+      }
       if (!(OrderRequests.of(order, manager) instanceof Request.Reconcile apply)) {
         return List.of();
       }
@@ -73,6 +80,37 @@ public record UnmetChanges(Order order, PlanningResult compared) {
           : new UnmetChanges(order, manager.plan(apply.only(named)).planned()).all();
     } catch (PivmException unread) {
       return List.of(UNKNOWN + PrintableText.line(unread.lines().getFirst()));
+    }
+  }
+
+  /** True if writing the order's values again would leave the manifests as they are. */
+  private static boolean isDeclared(Order order, ClusterManager manager) {
+    List<Edit> again = new ArrayList<>();
+    for (Edit edit : order.edits()) {
+      if (edit.createsGuest()) {
+        if (manager.declared().guests().guest(edit.guests().first()) == null) {
+          return false;
+        }
+      } else if ((edit.verb() == Edit.Verb.CHANGE || edit.verb() == Edit.Verb.CREATE)
+          && !edit.removes()
+          && !edit.kind().equals(ResourceKinds.FIREWALL.entry())) {
+        // Adding to a list, or taking from it, can't be repeated.
+        List<String> values =
+            edit.set().stream()
+                .filter(word -> !word.matches("(?s)firewall\\..*|[^=]*=[+-].*"))
+                .toList();
+        again.add(edit.with(Edit.Verb.CHANGE).with(values));
+      }
+    }
+    try {
+      return new ManifestTexts(manager.workspace())
+          .apply(EditChanges.of(again, manager))
+          .changed()
+          .isEmpty();
+    } catch (PivmException gone) {
+      return false;
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException("the manifests can't be read", unreadable);
     }
   }
 

@@ -201,6 +201,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
     List<String> questions = new ArrayList<>();
     List<String> notes = new ArrayList<>();
     List<String> lines = new ArrayList<>();
+    List<String> ofGuests = new ArrayList<>();
     for (OrderDraft order : draft.orders()) {
       List<String> own = new ArrayList<>(PlanNotes.of(order));
       PreparedPlan prepared = order.prepared();
@@ -220,12 +221,12 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
       // A line of a manifest may name any guest.
       if (new Visibility(person.rights()).seesEverything()) {
         lines.addAll(
-            FileTexts.without(
-                order.lines(),
-                order.order(),
-                line ->
-                    !person.rights().everything()
-                        && line.matches(writesForRoot(order.order()) ? "(?s)[+-].*" : "(?s)-.*")));
+            person.rights().everything()
+                ? order.lines()
+                : FileTexts.without(order.lines(), order.order()));
+      }
+      if (!person.rights().everything() && !writesForRoot(order.order())) {
+        ofGuests.addAll(FileTexts.ofGuests(order.order(), person.rights()));
       }
     }
     List<PreparedPlan> prepared = draft.prepared();
@@ -234,7 +235,8 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
         consequences,
         prepared.stream().map(one -> PlanPicture.of(one.planned(), person.rights())).toList(),
         asRoot,
-        PlanFilter.manifestLines(lines, person.rights()),
+        Stream.concat(PlanFilter.manifestLines(lines, person.rights()).stream(), ofGuests.stream())
+            .toList(),
         PlanNotes.permanent(draft),
         notes,
         LoginNeed.of(manager, prepared).sendsChanges()

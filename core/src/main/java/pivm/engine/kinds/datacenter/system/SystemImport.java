@@ -35,6 +35,11 @@ public final class SystemImport {
 
   private SystemImport() {}
 
+  /** True if a line of a file or script seems to hold a secret. */
+  public static boolean seemsSecret(String line) {
+    return !COMMENT.matcher(line).matches() && SECRET.matcher(line).find();
+  }
+
   /** Returns why a file's text stays on its node; null if it may go into git. */
   static @Nullable String whyNotCopied(String path, NodeSystem system) {
     String text = system.content(path);
@@ -45,8 +50,7 @@ public final class SystemImport {
       return "it is private, so it may hold a secret; declare it yourself";
     }
     return !text.startsWith("-----BEGIN PGP PUBLIC KEY")
-            && text.lines()
-                .anyMatch(line -> !COMMENT.matcher(line).matches() && SECRET.matcher(line).find())
+            && text.lines().anyMatch(SystemImport::seemsSecret)
         ? "it seems to hold a secret; declare it yourself"
         : null;
   }
