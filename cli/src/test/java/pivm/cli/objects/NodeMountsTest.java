@@ -65,6 +65,25 @@ class NodeMountsTest extends NodeSystemFixture {
     assertThat(pivm("plan")).contains("gallery uses /mnt/photos");
   }
 
+  @Test
+  void anExistingDatasetGetsItsGuardAndThoseWhoWouldMissAShareAreNamed() throws IOException {
+    host(1).mounts().datasets().put("rpool/old", Map.of());
+    simulation
+        .cluster()
+        .addGuest(Kind.LXC, 210, "pve-1", "hostname: gallery\nmp0: /mnt,mp=/all\n", false);
+    declare("node-mounts", "'datasets': [{'id': 'pve-1/rpool/old'}], ", PHOTOS);
+    assertThat(run("apply")).contains("gallery only gets an empty folder", "Verified");
+    assertThat(host(1).lines("/etc/lxc/zz-pivm.mounts")).contains("/rpool/old dataset rpool/old");
+  }
+
+  @Test
+  void aFolderOfANewShareKeepsItsOwnerUntilAPlanHasShownIt() throws IOException {
+    declare("node-mounts", "'folders': [{'id': 'pve-1/mnt/photos', 'owner': 101000}], ", PHOTOS);
+    assertThat(run("apply")).contains("with another owner or mode", "is as it was before");
+    here().confirmed("apply", "node-mounts", "--yes");
+    assertThat(run("apply")).contains("0:0 → 101000:101000", "Verified");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -90,6 +90,18 @@ record HostPaths(Cluster cluster, Node node) {
     HostMounts mounts = mounts();
     HostChanges changes = node.host().changes();
     switch (action) {
+      case "newfolder" -> {
+        String[] old = mounts.owners().getOrDefault(name, PLAIN).split(" ", 2);
+        require(
+            !files().isFolder(name)
+                || mounts.shares().keySet().stream()
+                    .noneMatch(one -> (name + "/").startsWith(one + "/"))
+                || (rest.getFirst().matches("same|0?" + old[0])
+                    && List.of("same", old[1]).contains(rest.getLast())),
+            "the share has " + name + " already, with another owner or mode");
+        act("folder", name, rest);
+      }
+      case "leave", "attach" -> {}
       case "folder" -> {
         make(name);
         String[] old = mounts.owners().getOrDefault(name, PLAIN).split(" ", 2);
@@ -103,8 +115,8 @@ record HostPaths(Cluster cluster, Node node) {
                 + " "
                 + (rest.getLast().equals("same") ? old[1] : rest.getLast()));
       }
-      case "rmdir", "unseal" -> {
-        require(action.equals("unseal") || files().names(name).isEmpty(), name + " stays");
+      case "rmdir", "unseal", "vacate" -> {
+        require(!action.equals("rmdir") || files().names(name).isEmpty(), name + " stays");
         changes.set(node.host().folders(), name, false);
         changes.set(mounts.owners(), name, null);
       }

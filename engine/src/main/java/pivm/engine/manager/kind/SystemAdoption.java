@@ -107,6 +107,15 @@ record SystemAdoption(ClusterManager manager, ClusterCollection row, Adoption.Sc
     if (imports && scope.id().isEmpty() && row.equals(SystemRows.FILES)) {
       manager.workspace().remark("note: " + SystemImport.NOT_LOOKED_AT);
     }
+    if (row.equals(SystemRows.DATASETS)
+        && found.changes().stream()
+            .flatMap(some -> some.entries().stream())
+            .anyMatch(entry -> entry.has("guarded"))) {
+      manager
+          .workspace()
+          .remark(
+              "note: containers also start while a dataset with \"guarded\": false isn't mounted; delete that field to prevent it");
+    }
     if (!sources.isEmpty()) {
       manager
           .workspace()

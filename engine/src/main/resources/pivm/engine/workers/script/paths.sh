@@ -5,11 +5,32 @@
 # The kernel's table answers even if a share's server doesn't.
 mounted_at() { awk -v path="$1" '$2 == path && $3 != "autofs" {source = $1} END {printf "%s", source}' /proc/self/mounts; }
 
+# Prints the folder of the share that has a path.
+share_of() {
+  awk -v path="$1/" '$1 ~ /^\/\/|:\// && index(path, $2 "/") == 1 {folder = $2} END {printf "%s", folder}' /proc/self/mounts
+}
+
+answers() { timeout -s KILL 10 stat -f "$1" >/dev/null 2>&1; }
+
+# ACTION PATH: whether it would wait for a share's server without end.
+waits() {
+  case $1 in
+    expect | unclaimed | put | delete | file | folder | newfolder | rmdir | mkdir | owner) ;;
+    *) return 1 ;;
+  esac
+  share=$(share_of "$2")
+  [ -n "$share" ] || return 1
+  [ "$share" = "${silent-}" ] || ! answers "$share" || return 1
+  silent=$share
+}
+
 is_empty() { first_name=$(find "$1" -mindepth 1 -maxdepth 1 -print -quit) && [ -z "$first_name" ]; }
 
+# Makes the folder for a mount, unless that would hide something.
 do_vacant() {
   [ -z "$(mounted_at "$1")" ] || finish failed "$(mounted_at "$1") is mounted at $1"
   [ ! -e "$1" ] || is_empty "$1" || finish failed "$1 holds files, which mounting would hide"
+  folder "$1"
 }
 
 # PATH "SUM VERSION": a share that was just mounted may have a file that no plan has shown. That does
@@ -21,6 +42,17 @@ do_unclaimed() {
   esac
 }
 
+has_owner() { [ "$2" = same ] || stat --printf '%u:%g\n%U:%G\n%u:%G\n%U:%g\n' "$1" | grep -qxF "$2"; }
+
+has_mode() { [ "$2" = same ] || [ "$(stat -c %04a "$1")" = "$2" ]; }
+
+# A share that was just mounted may have the folder already, with an owner that no plan has shown.
+do_newfolder() {
+  [ ! -d "$1" ] || [ -z "$(share_of "$1")" ] || { has_mode "$1" "${2% *}" && has_owner "$1" "${2#* }"; } ||
+    finish failed "the share has $1 already, with another owner or mode; run pivm apply node-mounts first, and then see the plan"
+  do_folder "$1" "$2"
+}
+
 # PATH "MODE OWNER"
 do_folder() {
   [ ! -L "$1" ] || finish failed "$1 is a link"
@@ -28,13 +60,13 @@ do_folder() {
   opposite undo "owner $1 $(stat -c '%a %u:%g' "$1")"
   mode=${2% *}
   owner=${2#* }
-  [ "$owner" = same ] || must "$1 can't be given to $owner" chown "$owner" "$1"
+  has_owner "$1" "$owner" || must "$1 can't be given to $owner" chown "$owner" "$1"
   # With fewer digits, a folder keeps its setgid bit.
-  [ "$mode" = same ] || must "$1 can't get the mode $mode" chmod "0$mode" "$1"
+  has_mode "$1" "$mode" || must "$1 can't get the mode $mode" chmod "0$mode" "$1"
   # A CIFS share accepts both, and changes nothing.
-  [ "$owner" = same ] || stat --printf '%u:%g\n%U:%G\n%u:%G\n%U:%g\n' "$1" | grep -qxF "$owner" ||
+  has_owner "$1" "$owner" ||
     finish failed "the file system of $1 keeps its own owners; for a CIFS share, use the options uid and gid"
-  [ "$mode" = same ] || [ "$(stat -c %04a "$1")" = "$mode" ] ||
+  has_mode "$1" "$mode" ||
     finish failed "the file system of $1 keeps its own modes; for a CIFS share, use the option dir_mode"
 }
 
@@ -61,7 +93,6 @@ flag() {
 do_seal() {
   if [ -z "$(mounted_at "$1")" ]; then
     do_vacant "$1"
-    folder "$1"
     ! lsattr -d "$1" 2>/dev/null | grep -q '^[^ ]*i' || return 0
   fi
   [ -e "/etc/systemd/system/$(systemd-escape --path --suffix=mount "$1")" ] || opposite undo "flag $1 -i"
@@ -91,7 +122,7 @@ back_mount() { systemctl daemon-reload && timeout 60 systemctl start "$2" && [ -
 # PATH UNIT. An ordinary unmount would wait for a server that is gone.
 back_unmount() {
   if [ -n "$(mounted_at "$1")" ]; then
-    if timeout -s KILL 10 stat -f "$1" >/dev/null 2>&1; then timeout 60 systemctl stop "$2"; else umount -lci "$1"; fi
+    if answers "$1"; then timeout 60 systemctl stop "$2"; else umount -lci "$1"; fi
   fi
   systemctl reset-failed "$2" 2>/dev/null
   [ -z "$(mounted_at "$1")" ]
@@ -109,13 +140,18 @@ do_mount() {
   fi
   opposite undo "unmount $1 $2"
   began=$(date +%s)
-  ! back_mount "$1" "$2" || return 0
   share=$(sed -n 's/^What=//p' "/etc/systemd/system/$2")
-  [ "$(systemctl show --value -p Result "$2")" != timeout ] ||
-    finish failed "the share $share doesn't answer within 30 seconds; check its server, and the firewall"
-  journalctl --sync
-  said=$(journalctl -o cat --no-pager --since "@$began" | grep -E '^mount(\.[a-z0-9]+:| error|:)' | tail -n 1)
-  finish failed "the share $share can't be mounted: ${said:-see journalctl -u $2}"
+  # Unlike mount.nfs, mount.cifs gives up at once on a server that is still starting.
+  until back_mount "$1" "$2"; do
+    [ "$(systemctl show --value -p Result "$2")" != timeout ] ||
+      finish failed "the share $share doesn't answer within 30 seconds; check its server, and the firewall"
+    journalctl --sync
+    said=$(journalctl -o cat --no-pager --since "@$began" | grep -E '^mount(\.[a-z0-9]+:| error|:)' | tail -n 1)
+    { echo "$said" | grep -qE 'error\((101|11[0-5])\)|could not resolve' && [ "$(date +%s)" -lt $((began + 30)) ]; } ||
+      finish failed "the share $share can't be mounted: ${said:-see journalctl -u $2}"
+    sleep 3
+    systemctl reset-failed "$2"
+  done
 }
 
 do_unmount() {
@@ -135,10 +171,7 @@ do_create() {
   zfs list "${name%%/*}" >/dev/null 2>&1 || finish failed "there is no ZFS pool ${name%%/*}"
   ! zfs list "$name" >/dev/null 2>&1 || finish failed "somebody else has just created $name"
   place=${2%% *}
-  if [ "$place" != - ]; then
-    do_vacant "$place"
-    folder "$place"
-  fi
+  [ "$place" = - ] || do_vacant "$place"
   set -f
   options=''
   for one in ${2#"$place"}; do options="$options -o $one"; done
@@ -157,6 +190,8 @@ drop() {
   zfs set readonly=on "$1" || return 1
   ! { is_empty "$place" && zfs destroy "$1"; } || return 0
   back_property "$1" "$earlier"
+  # ZFS unmounts it before it finds that it is busy.
+  back_attach "$1"
   return 1
 }
 
@@ -177,13 +212,29 @@ do_destroy() {
   opposite undo "owner $place $(stat -c '%a %u:%g' "$place")"
   zfs get -Hp -s local,received -o property,value all "$1" | tr '\t' = >"$dir/properties"
   while read -r one; do opposite undo "property $1 $one"; done <"$dir/properties"
+  opposite undo "property $1 $(setting "$1" readonly)"
   opposite undo "create $1 casesensitivity=$(zfs_value "$1" casesensitivity)"
   drop "$1" || finish failed "$1 stays, since it isn't empty or is in use"
   # Without the folder, Proxmox refuses to start a container that still names it.
   rmdir "$place" 2>/dev/null || true
 }
 
-back_create() { zfs list "$1" >/dev/null 2>&1 || zfs create -o "$2" "$1"; }
+back_create() { if zfs list "$1" >/dev/null 2>&1; then back_attach "$1"; else zfs create -o "$2" "$1"; fi; }
+
+back_attach() { [ "$(zfs_value "$1" mounted)" = yes ] || zfs mount "$1"; }
+
+# The next properties take it from its folder.
+do_leave() { opposite undo "attach $1"; }
+
+do_attach() {
+  [ "$(zfs_value "$1" mounted)" = yes ] || opposite undo "detach $1"
+  must "$1 can't be mounted" back_attach "$1"
+}
+
+back_detach() { [ "$(zfs_value "$1" mounted)" != yes ] || zfs unmount "$1"; }
+
+# Without the folder, Proxmox refuses to start a container that still names it.
+do_vacate() { [ ! -d "$1" ] || ! is_empty "$1" || do_rmdir "$1"; }
 
 # NAME PROPERTY: prints what gives it its present value again.
 setting() {
@@ -205,5 +256,4 @@ back_property() {
 do_property() {
   opposite undo "property $1 $(setting "$1" "${2%%=*}")"
   must "$1 can't get $2" back_property "$1" "$2"
-  case $2 in canmount=on | mountpoint*) zfs mount "$1" 2>/dev/null || true ;; esac
 }

@@ -26,6 +26,7 @@ run() {
   rm "$dir/actions"
   while read -r action first rest <&3; do
     [ -z "$armed" ] || [ -e "$back/armed" ] || finish failed 'the node has lost its quorum'
+    ! waits "$action" "$first" || finish failed "the share with $first doesn't answer; check its server"
     "do_$action" "$first" "$rest" 3<&-
   done
   # Corosync takes a while to notice a broken link, but a write hangs at once.
@@ -252,7 +253,7 @@ do_service() {
   finish failed "the service $1 fails; see journalctl -u $1"
 }
 
-# UNIT "STATE start|stop". The state is one of is-enabled, or off: a unit that can't be disabled is masked.
+# UNIT "STATE start|stop". The state is one of is-enabled, or off: a unit is masked if disabling it isn't enough.
 back_switch() {
   state=${2% *}
   [ "$(systemctl is-enabled "$1")" != masked ] || [ "$state" = masked ] || [ "$state" = off ] || systemctl unmask "$1" || return
@@ -263,7 +264,10 @@ back_switch() {
     masked) systemctl mask "$1" ;;
     off)
       systemctl --quiet disable "$1"
-      systemctl is-enabled "$1" | grep -qxE 'disabled|masked' || systemctl mask "$1"
+      case $(systemctl is-enabled "$1"):$(systemctl show --value -p WantedBy,RequiredBy "$1" | tr -d '\n') in
+        masked:* | disabled:) ;;
+        *) systemctl mask "$1" ;;
+      esac
       ;;
   esac || return
   systemctl reset-failed "$1" 2>/dev/null
@@ -318,6 +322,11 @@ revert() {
   code=0
   while read -r action first rest <&3; do
     [ "$action" = file ] || [ ! -e "$back/touched" ] || continue
+    # The rest must not wait for a server, since it may bring the network back.
+    if waits "$action" "$first" 3<&-; then
+      echo "$first" >>"$back/failed"
+      continue
+    fi
     # shellcheck disable=SC2086 # several words
     case $action in
       file) back_file "$first" $rest ;;

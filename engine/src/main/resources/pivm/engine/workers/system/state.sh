@@ -135,7 +135,7 @@ units() {
     {
       printf '%s\n' "$active"
       systemctl show -p Id,LoadState,UnitFileState,ActiveState,Type,ConditionResult,ConditionTimestampMonotonic \
-        -p TriggeredBy,RequiredBy,BoundBy "$unit"
+        -p TriggeredBy,RequiredBy,BoundBy,WantedBy "$unit"
     } | awk -F= -v unit="$unit" '
       function tied(topic, names,   i, all, found) {
         for (i = split(names, all, " "); i > 0; i--) if (all[i] in active) found = found " " all[i]
@@ -148,6 +148,7 @@ units() {
         print "unit", unit, is["Id"], is["UnitFileState"] == "" ? "static" : is["UnitFileState"], is["ActiveState"],
           is["Type"] == "oneshot" || (is["ConditionResult"] == "no" && is["ConditionTimestampMonotonic"] != 0)
         tied("started-by", is["TriggeredBy"])
+        tied("wanted-by", is["WantedBy"] " " is["RequiredBy"])
         tied("needed-by", is["RequiredBy"] " " is["BoundBy"])
       }'
   done
@@ -286,6 +287,7 @@ datasets() {
     $1 == "datasets" {for (name in own) printf "\nknown %s", name}
     $1 == "empty" && folder[$2] ~ /^\// {printf "\nholds %s", folder[$2]}
     $1 == "dataset" && $2 in own {printf "\nknown %s", $2}
+    $1 == "dataset" && folder[$2] ~ /^\/./ {printf "\npath %s\ncovers %s", folder[$2], folder[$2]}
     $1 == "dataset" && !($2 in own) {
       for (parent = $2; sub(/\/[^\/]*$/, "", parent) && !(parent in own);) {}
       path = folder[parent] substr($2, length(parent) + 1)

@@ -68,10 +68,42 @@ record DatasetTree(NodeSystem system) {
 
   /** Returns the folder on which ZFS will mount it by itself; null if there is none. */
   @Nullable String folder(String name) {
-    String mounts = Objects.requireNonNullElse(wanted(name, "canmount"), column(name, 1));
-    return mountpoint(name).startsWith("/") && !mounts.matches("off|noauto")
+    return canmount(name).equals("noauto") ? null : possibleFolder(name);
+  }
+
+  /** Like {@link #folder}, also if somebody else has to mount it. */
+  @Nullable String possibleFolder(String name) {
+    return mountpoint(name).startsWith("/") && !canmount(name).equals("off")
         ? mountpoint(name)
         : null;
+  }
+
+  private String canmount(String name) {
+    return Objects.requireNonNullElse(wanted(name, "canmount"), column(name, 1));
+  }
+
+  /** Returns the folder for the {@link MountGuard}; null if no container could use one. */
+  @Nullable String guardedFolder(String name) {
+    String path = possibleFolder(name);
+    return path != null && path.matches("/\\S+") && ReservedPaths.ofMount(path) == null
+        ? path
+        : null;
+  }
+
+  boolean isUnguarded(String name) {
+    String path = guardedFolder(name);
+    return path != null
+        && path.equals(presentMountpoint(name))
+        && !(MountGuard.isInstalled(system)
+            && name.equals(MountGuard.listed(MountGuard.DATASET, system).get(path)));
+  }
+
+  /** Sorts a new dataset after its new parent, and after those that are mounted above it. */
+  String rank(String name) {
+    String parent = parent(name);
+    String own = mountpoint(name);
+    String inherited = parent == null || exists(parent) ? "" : rank(parent) + "/";
+    return own.compareTo(inherited) > 0 ? own : inherited;
   }
 
   boolean isMounted(String name) {

@@ -70,7 +70,9 @@ final class MountGuard {
    */
   static void set(String kind, String name, @Nullable String path, SystemDraft draft) {
     String end = " " + kind + " " + name;
-    if (path == null || !draft.after().lines(LIST).contains(path + end)) {
+    if (path != null && draft.after().lines(LIST).contains(path + end)) {
+      draft.edit(LIST, draft.after().lines(LIST));
+    } else {
       draft.editOwn(
           LIST, line -> line.endsWith(end), path == null ? List.of() : List.of(path + end));
     }
@@ -78,7 +80,7 @@ final class MountGuard {
 
   /** Returns the actions that make the guard exist exactly while its list does. */
   static List<String> actions(SystemDraft draft) {
-    if (!draft.edits(LIST) && (draft.after().lines(LIST).isEmpty() || !draft.mounts())) {
+    if (!draft.edits(LIST)) {
       return List.of();
     }
     List<String> all = new ArrayList<>();

@@ -1,6 +1,7 @@
 package pivm.engine.kinds.datacenter.system;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,12 +17,15 @@ import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.json.Json;
 
@@ -30,6 +34,7 @@ import pivm.proxmox.json.Json;
  * counts if it is as wanted.
  */
 final class NodeDatasets extends PathShape {
+  static final String GUARDED = "guarded";
   private static final String MOUNTPOINT = ZfsProperties.MOUNTPOINT;
 
   /** What the installer makes (pve-installer, Proxmox/Install.pm). */
@@ -62,7 +67,7 @@ final class NodeDatasets extends PathShape {
 
   @Override
   public List<String> survey() {
-    return List.of("paths", "datasets");
+    return Stream.concat(MountGuard.questions().stream(), Stream.of("datasets")).toList();
   }
 
   @Override
@@ -78,24 +83,34 @@ final class NodeDatasets extends PathShape {
     return path.startsWith("/") ? path : null;
   }
 
-  /** The plan says where a new dataset will be, so that guests can wait for that folder. */
+  /**
+   * The plan says where a new dataset will be, so that guests can wait for that folder. It only
+   * mentions the guard if an existing one lacks it.
+   */
   @Override
   public SortedMap<String, DesiredObject> complete(
       SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
     var all = new TreeMap<>(declared);
     all.replaceAll((id, entry) ->
-        entry.absent() || entry.settings().containsKey(MOUNTPOINT)
+        entry.absent()
             ? entry
-            : Reading.attempt(() -> located(entry, system(row().owner(id), facts.reader())))
+            : Reading.attempt(() -> completed(entry, system(row().owner(id), facts.reader())))
                 .orElse(entry));
     return all;
   }
 
-  private DesiredObject located(DesiredObject entry, NodeSystem system) {
+  private DesiredObject completed(DesiredObject entry, NodeSystem system) {
     var datasets = new DatasetTree(system);
     String name = row().key(entry.id());
+    if (datasets.exists(name)) {
+      return datasets.isUnguarded(name)
+              && entry.value(GUARDED) == null
+              && !entry.ignored().contains(GUARDED)
+          ? entry.with(GUARDED, Setting.of("1"))
+          : entry;
+    }
     String path = datasets.mountpoint(name);
-    return datasets.exists(name)
+    return entry.settings().containsKey(MOUNTPOINT)
             || !datasets.answers()
             || row().field(MOUNTPOINT).problem(path) != null
         ? entry
@@ -103,9 +118,19 @@ final class NodeDatasets extends PathShape {
   }
 
   @Override
+  public boolean isOutcome(String field) {
+    return field.equals(GUARDED);
+  }
+
+  /** A dataset without a folder needs no guard, whatever its entry says. */
+  @Override
   public SortedMap<String, Json.Obj> objects(NodeSystem system) {
     var datasets = new DatasetTree(system);
     var all = new TreeMap<String, Json.Obj>();
+    // What is left of one that is gone can still be removed.
+    MountGuard.listed(MountGuard.DATASET, system).values().stream()
+        .filter(name -> NodeSystem.ABSENT.equals(asked(system).get(name)))
+        .forEach(name -> all.put(name, Json.object().build()));
     if (!datasets.answers()) {
       asked(system)
           .keySet()
@@ -125,6 +150,13 @@ final class NodeDatasets extends PathShape {
                         && (plain
                             || name.matches(INSTALLED)
                             || datasets.presentMountpoint(name).equals("legacy")))
+                .putIfPresent(
+                    GUARDED,
+                    datasets.isUnguarded(name)
+                            || (datasets.guardedFolder(name) == null
+                                && "0".equals(wanted(system, name, GUARDED)))
+                        ? "0"
+                        : null)
                 .putIfPresent(KEPT, datasets.whyKept(name))
                 .build());
       }
@@ -183,6 +215,9 @@ final class NodeDatasets extends PathShape {
     String pool = key.split("/", 2)[0];
     if (!datasets.answers()) {
       draft.refuse("ZFS doesn't answer; see zpool status on the node");
+    } else if (change.removes() && !datasets.exists(key)) {
+      draft.note("it is gone or not imported, so containers only stop waiting for it");
+      MountGuard.set(MountGuard.DATASET, key, null, draft);
     } else if (!datasets.exists(pool)) {
       List<String> pools =
           draft.before().all("dataset").keySet().stream()
@@ -208,10 +243,11 @@ final class NodeDatasets extends PathShape {
       } else {
         change(key, change, draft);
       }
-      String path = datasets.folder(key);
-      boolean guarded =
-          path != null && path.matches("/\\S+") && ReservedPaths.ofMount(path) == null;
-      MountGuard.set(MountGuard.DATASET, key, guarded ? path : null, draft);
+      MountGuard.set(
+          MountGuard.DATASET,
+          key,
+          "0".equals(change.after().get(GUARDED)) ? null : datasets.guardedFolder(key),
+          draft);
     }
   }
 
@@ -222,36 +258,36 @@ final class NodeDatasets extends PathShape {
         parent = DatasetTree.parent(parent)) {
       if (!asked(draft.before()).containsKey(parent)) {
         draft.note("it also creates " + parent + ", which an undo leaves");
-        draft.run(SystemDraft.Stage.DATASETS, parent, creation(parent, List.of(), draft));
+        draft.run(
+            SystemDraft.Stage.DATASETS, datasets.rank(parent), creation(parent, List.of(), draft));
       }
     }
     var values = new TreeMap<>(Setting.values(change.written()));
+    values.remove(GUARDED);
     values.remove(MOUNTPOINT, datasets.inherited(name));
     values.entrySet().removeIf(one -> one.getValue().equals(row().field(one.getKey()).unset()));
     List<String> properties =
         new ArrayList<>(NodeSystem.words(values.getOrDefault(ZfsProperties.USER, "")));
     values.remove(ZfsProperties.USER);
     values.forEach((property, value) -> properties.add(property + "=" + value));
-    draft.run(SystemDraft.Stage.DATASETS, name, creation(name, properties, draft));
+    draft.run(SystemDraft.Stage.DATASETS, datasets.rank(name), creation(name, properties, draft));
   }
 
   private static String creation(String name, List<String> properties, SystemDraft draft) {
-    return ("create " + name + " " + place(name, draft) + " " + String.join(" ", properties))
+    String path = new DatasetTree(draft.before()).folder(name);
+    if (path != null) {
+      checkPlace(path, draft);
+    }
+    return String.join(" ", "create", name, path == null ? "-" : path, String.join(" ", properties))
         .strip();
   }
 
-  /** Checks the folder on which a dataset will be mounted, and returns it for an action. */
-  private static String place(String name, SystemDraft draft) {
-    String path = new DatasetTree(draft.before()).folder(name);
-    if (path == null) {
-      return "-";
-    }
+  private static void checkPlace(String path, SystemDraft draft) {
     String reserved = path.matches("\\S+") ? ReservedPaths.ofMount(path) : "it has a space";
     if (reserved != null) {
       draft.refuse("it can't be mounted on " + path + ": " + reserved);
     }
     NodeTree.checkVacant(path, draft);
-    return path;
   }
 
   private static void change(String name, ObjectDifference change, SystemDraft draft) {
@@ -259,7 +295,12 @@ final class NodeDatasets extends PathShape {
     List<String> settings = new ArrayList<>();
     for (String property : change.written().keySet()) {
       String value = change.after().get(property);
-      if (property.equals(ZfsProperties.USER)) {
+      if (property.equals(GUARDED)) {
+        draft.note(
+            "containers that use it "
+                + ("0".equals(value) ? "also start while it isn't" : "only start while it is")
+                + " mounted");
+      } else if (property.equals(ZfsProperties.USER)) {
         Set<String> kept = names(value);
         names(change.before().get(property)).stream()
             .filter(one -> one.contains(":") && !kept.contains(one))
@@ -289,17 +330,58 @@ final class NodeDatasets extends PathShape {
           "the node's own system or guests' disks depend on it, so it can't get "
               + SpelledNumbers.list(harmful));
     }
-    if (moves) {
-      String path = place(name, draft);
-      if (path.startsWith("/")) {
-        draft.run(SystemDraft.Stage.DATASETS, name, "vacant " + path);
-      }
-    }
     if (settings.contains("sync=disabled")) {
       draft.note("a power cut then loses the last seconds of writes that were confirmed");
     }
-    settings.forEach(
-        one -> draft.run(SystemDraft.Stage.DATASETS, name, "property " + name + " " + one));
+    // Changes come before creations, whose ranks are paths.
+    actions(name, settings, moves, draft)
+        .forEach(action -> draft.run(SystemDraft.Stage.DATASETS, " " + name, action));
+  }
+
+  /**
+   * ZFS mounts over files ({@code overlay} in zfsprops(7)), and leaves a folder behind on which a
+   * container would start.
+   */
+  private static List<String> actions(
+      String name, List<String> settings, boolean moves, SystemDraft draft) {
+    var datasets = new DatasetTree(draft.before());
+    boolean mounted = datasets.isMounted(name);
+    boolean leaves = mounted && (moves || settings.contains("canmount=off"));
+    String path = datasets.possibleFolder(name);
+    String old = datasets.presentMountpoint(name);
+    List<String> children =
+        datasets
+            .below(name)
+            .filter(one ->
+                datasets.presentMountpoint(one).startsWith(old + "/")
+                    || (moves && datasets.presentMountpoint(one).equals(old)))
+            .toList();
+    if ((moves || leaves) && !children.isEmpty()) {
+      draft.refuse(
+          "that would also move or unmount "
+              + NodeTree.some(children)
+              + "; do it with zfs set on the node, while no guest uses them");
+    }
+    List<String> all = new ArrayList<>();
+    boolean arrives = path != null && (moves || (!mounted && settings.contains("canmount=on")));
+    if (path != null && arrives) {
+      checkPlace(path, draft);
+      all.add("vacant " + path);
+    }
+    if (leaves) {
+      all.add("leave " + name);
+    }
+    // It must not be mounted on its old folder first.
+    settings.stream()
+        .sorted(Comparator.comparing("canmount=on"::equals))
+        .forEach(one -> all.add("property " + name + " " + one));
+    if (arrives && (mounted || datasets.folder(name) != null)) {
+      all.add("attach " + name);
+    }
+    if (leaves && (path == null || !NodeTree.isWithin(path, old))) {
+      all.add("vacate " + old);
+    }
+    return all;
   }
 
   private static Set<String> names(@Nullable String properties) {
@@ -310,7 +392,37 @@ final class NodeDatasets extends PathShape {
 
   @Override
   @Nullable String effectOnUsers(ObjectDifference change) {
-    return change.changes(MOUNTPOINT) ? "can't start without it" : super.effectOnUsers(change);
+    return change.changes(MOUNTPOINT)
+            || (change.changes("canmount")
+                && change.after().getOrDefault("canmount", "").matches("off|noauto"))
+        ? "can't start without it"
+        : super.effectOnUsers(change);
+  }
+
+  @Override
+  String presentFolder(ObjectDifference change, NodeSystem system) {
+    return new DatasetTree(system).presentMountpoint(row().key(change.id()));
+  }
+
+  /** ZFS can't destroy what a container has mounted. */
+  @Override
+  public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    super.review(change, facts, review);
+    if (change.removes()) {
+      String node = row().owner(change.id());
+      String path = presentFolder(change, system(node, facts.reader()));
+      BindMount.on(node, facts).stream()
+          .filter(one -> one.guest().running() && one.uses(path))
+          .forEach(
+              one -> review.block(one.guest().subject() + " is running with it; stop that first"));
+    }
+  }
+
+  @Override
+  public @Nullable UndoRemainder notUndone(ObjectRunChanges done, Json.@Nullable Obj now) {
+    return onlyTurnedOn(GUARDED, done)
+        ? new UndoRemainder(done.subject(), "containers still wait for it", "")
+        : super.notUndone(done, now);
   }
 
   @Override

@@ -11,6 +11,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldChange;
 import pivm.proxmox.json.Json;
 
@@ -124,7 +125,7 @@ final class NodeFolders extends PathShape {
         path,
         String.join(
             " ",
-            "folder",
+            change.action() == ChangeAction.CREATE ? "newfolder" : "folder",
             path,
             written.getOrDefault("mode", SystemDraft.SAME),
             written.getOrDefault("owner", SystemDraft.SAME)));

@@ -167,6 +167,11 @@ final class NodeMounts extends PathShape {
   @Override
   public SortedMap<String, Json.Obj> objects(NodeSystem system) {
     var all = new TreeMap<String, Json.Obj>();
+    // What is left of one whose unit was deleted can still be removed.
+    MountGuard.listed(MountGuard.SHARE, system).keySet().stream()
+        .map(path -> path.substring(1))
+        .filter(key -> NodeSystem.ABSENT.equals(asked(system).get(key)))
+        .forEach(key -> all.put(key, Json.object().build()));
     system
         .below(UNITS)
         .forEach((file, lines) -> {
@@ -366,11 +371,7 @@ final class NodeMounts extends PathShape {
 
   @Override
   public @Nullable UndoRemainder notUndone(ObjectRunChanges done, Json.@Nullable Obj now) {
-    return !done.isCreated()
-            && !done.removed()
-            && done.fields().stream()
-                .allMatch(
-                    one -> one.path().equals(MOUNTED) && !"0".equals(one.to()) && one.to() != null)
+    return onlyTurnedOn(MOUNTED, done)
         ? new UndoRemainder(done.subject(), "it stays mounted", "")
         : null;
   }

@@ -42,8 +42,9 @@ final class NodeServices extends SystemShape {
           && (active.matches("active|reloading") || (ends && !active.equals("failed")));
     }
 
-    boolean isOff() {
-      return file.matches("disabled|masked") && !runs();
+    /** A disabled unit still starts with another that wants it. */
+    boolean isOff(boolean wanted) {
+      return (file.equals("masked") || (file.equals("disabled") && !wanted)) && !runs();
     }
   }
 
@@ -86,7 +87,10 @@ final class NodeServices extends SystemShape {
       Unit unit = Unit.of(key, system);
       String wanted = wanted(system, key, ENABLED);
       if (unit != null) {
-        String state = ("0".equals(wanted) ? !unit.isOff() : unit.isOn()) ? "1" : "0";
+        String state =
+            ("0".equals(wanted) ? !unit.isOff(system.has("wanted-by", key)) : unit.isOn())
+                ? "1"
+                : "0";
         if (state.equals(wanted) || system.has("record", FIRST + key)) {
           all.put(key, Json.object().put(ENABLED, state).build());
         }

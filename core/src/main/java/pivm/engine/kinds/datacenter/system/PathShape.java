@@ -1,22 +1,21 @@
 package pivm.engine.kinds.datacenter.system;
 
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectRunChanges;
+import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.inventory.Reading;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.UndoRemainder;
-import pivm.proxmox.GuestType;
-import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
 /** A collection whose objects provide folders for data. None is removed while it holds any. */
@@ -77,27 +76,55 @@ abstract class PathShape extends SystemShape {
     return change.removes() ? "can't start without it" : null;
   }
 
-  @Override
-  public List<String> warnings(ObjectDifference change, ObjectFacts then) {
-    List<String> all = new ArrayList<>(super.warnings(change, then));
-    String effect = effectOnUsers(change);
-    String path = folder(row().key(change.id()), change.before());
-    if (effect != null && path != null) {
-      Pattern used =
-          Pattern.compile(
-              "(?m)(^|,volume=|^volume=|^lxc\\.mount\\.entry: )" + Pattern.quote(path) + "[/, ]");
-      then.inventory().guests().values().stream()
-          .filter(one -> one.type() == GuestType.LXC && one.node().equals(row().owner(change.id())))
-          .filter(one -> Reading.attempt(() -> uses(then.config(one.vmid()), used)).orElse(false))
-          .forEach(one -> all.add(one.subject() + " uses " + path + ", and " + effect));
-    }
-    return all;
+  /** Returns the folder that an object has before a change. */
+  String presentFolder(ObjectDifference change, NodeSystem system) {
+    return "/" + row().key(change.id());
   }
 
-  private static boolean uses(@Nullable GuestConfig config, Pattern used) {
-    return config != null
-        && config.values().entrySet().stream()
-            .filter(one -> one.getKey().matches("mp\\d+|" + GuestConfig.RAW))
-            .anyMatch(one -> used.matcher(one.getValue()).find());
+  /** True if all that a run did was to turn on a flag of an existing object. */
+  static boolean onlyTurnedOn(String flag, ObjectRunChanges done) {
+    return !done.isCreated()
+        && !done.removed()
+        && done.fields().stream()
+            .allMatch(one -> one.path().equals(flag) && "0".equals(one.from()));
+  }
+
+  @Override
+  public List<String> warnings(ObjectDifference change, ObjectFacts then) {
+    var all = new LinkedHashSet<>(super.warnings(change, then));
+    String node = row().owner(change.id());
+    String effect = effectOnUsers(change);
+    if (effect != null) {
+      String path = presentFolder(change, system(node, then.reader()));
+      BindMount.on(node, then).stream()
+          .filter(one -> one.uses(path))
+          .forEach(one -> all.add(one.guest().subject() + " uses " + path + ", and " + effect));
+    }
+    String mounted = folder(row().key(change.id()), change.after());
+    if (mounted != null
+        && change.action() == ChangeAction.CREATE
+        && !row().equals(SystemRows.FOLDERS)) {
+      BindMount.on(node, then).stream()
+          .filter(one -> one.misses(mounted))
+          .map(one ->
+              "%s only gets an empty folder for it through %s; give it a mount point for %s too"
+                  .formatted(one.guest().subject(), one.source(), mounted))
+          .forEach(all::add);
+      Reading.attempt(() -> unawareStorages(mounted, then)).orElse(List.of()).forEach(all::add);
+    }
+    return List.copyOf(all);
+  }
+
+  /** See {@code activate_storage} in pve-storage, src/PVE/Storage/DirPlugin.pm. */
+  private static List<String> unawareStorages(String folder, ObjectFacts then) {
+    return then.objects(StorageRows.STORAGES).entrySet().stream()
+        .filter(one ->
+            "dir".equals(one.getValue().get("type"))
+                && NodeTree.isWithin(one.getValue().getOrDefault("path", ""), folder)
+                && one.getValue().getOrDefault("is_mountpoint", "no").matches("no|0|off|false"))
+        .map(one ->
+            "the storage %s won't notice if it isn't mounted; give that is_mountpoint=%s"
+                .formatted(one.getKey(), folder))
+        .toList();
   }
 }

@@ -206,12 +206,8 @@ public final class SystemDraft {
     return provided().anyMatch(folder -> NodeTree.isWithin(path, folder));
   }
 
-  boolean mounts() {
-    return byPath.containsKey(Stage.MOUNTS) || byPath.containsKey(Stage.DATASETS);
-  }
-
   boolean edits(String path) {
-    return edited.contains(path) && !after.lines(path).equals(before.lines(path));
+    return edited.contains(path);
   }
 
   void script(String name, NodeScripts.Run run) {
@@ -350,7 +346,7 @@ public final class SystemDraft {
       if (stage == Stage.FILES) {
         all.addAll(MountGuard.actions(this));
         edited.stream()
-            .filter(this::edits)
+            .filter(path -> !after.lines(path).equals(before.lines(path)))
             .forEach(path ->
                 all.addAll(List.of(expectation(path), written(path, SAME, after.lines(path)))));
         if (!after.all("record").equals(before.all("record"))) {

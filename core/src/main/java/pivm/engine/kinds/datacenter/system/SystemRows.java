@@ -44,13 +44,18 @@ public final class SystemRows {
 
   public static final ClusterCollection DATASETS =
       ZfsProperties.addTo(
-          onEachNode("node dataset", new NodeDatasets())
-              .listedAs("datasets")
-              .keys(
-                  "(?!.{200})(?!(.*/)?\\.{0,2}(/|$))[A-Za-z][\\w.:/-]*",
-                  "the dataset's name with its pool: pve-1/tank/media")
-              .example("pve-1/rpool/media compression=zstd quota=500G")
-              .computed(PathShape.KEPT));
+              onEachNode("node dataset", new NodeDatasets())
+                  .listedAs("datasets")
+                  .keys(
+                      "(?!.{200})(?!(.*/)?\\.{0,2}(/|$))[A-Za-z][\\w.:/-]*",
+                      "the dataset's name with its pool: pve-1/tank/media")
+                  .example("pve-1/rpool/media compression=zstd quota=500G")
+                  .computed(PathShape.KEPT))
+          .ownField(
+              NodeDatasets.GUARDED,
+              ValueKind.BOOLEAN,
+              "true, the default: a container that uses its folder only starts while it is mounted")
+          .unsetMeans(NodeDatasets.GUARDED, "1");
 
   public static final ClusterCollection MOUNTS =
       onEachNode("node mount", new NodeMounts())

@@ -2,14 +2,19 @@ package pivm.engine.kinds.datacenter.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.proxmox.json.Json;
 
 class NodeDatasetsTest {
@@ -40,5 +45,93 @@ class NodeDatasetsTest {
     assertThat(row.field(name).problem(wanted)).isNull();
     assertThat(ObjectDifference.isMet(row.field(name), Setting.of(wanted), row.values(seen)))
         .isEqualTo(same);
+  }
+
+  private static final String POOLS =
+      """
+      dataset tank filesystem on /tank
+      dataset fast filesystem on /fast
+      mounted /tank tank
+      """;
+
+  /** Drafts the entries, each {@code NAME FIELD=VALUE...}, for a node with further facts. */
+  private static SystemDraft draft(String facts, String... entries) {
+    ClusterCollection row = SystemRows.DATASETS;
+    var asked = new TreeMap<String, Map<String, String>>();
+    for (String entry : entries) {
+      List<String> words = NodeSystem.words(entry);
+      asked.put(
+          words.getFirst(),
+          words.stream()
+              .skip(1)
+              .map(word -> word.split("=", 2))
+              .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1])));
+    }
+    NodeSystem system =
+        NodeSystem.parse("pve-1", POOLS + facts.replace(';', '\n'), Map.of(row.word(), asked));
+    var draft = new SystemDraft(system, _ -> null, List.of());
+    asked.forEach((name, values) -> {
+      var written = new TreeMap<String, Setting>();
+      boolean removes = values.equals(NodeSystem.ABSENT);
+      if (!removes) {
+        values.forEach((field, value) -> written.put(field, Setting.of(value)));
+      }
+      ChangeAction action =
+          removes
+              ? ChangeAction.DESTROY
+              : system.has("dataset", name) ? ChangeAction.CHANGE : ChangeAction.CREATE;
+      draft.add(row, new ObjectDifference("pve-1/" + name, action, new TreeMap<>(), written));
+    });
+    return draft;
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          off /srv/a;holds /srv/a films                          | canmount=on       | mounting would hide
+          noauto /srv/a;holds /srv/b films                       | mountpoint=/srv/b | mounting would hide
+          off /var/lib                                           | canmount=on       | own system
+          off /srv/a;dataset tank/a/www filesystem on /srv/a/www | mountpoint=/srv   | also move
+          """)
+  void aChangeNeverMountsOverFiles(String facts, String field, String reason) {
+    assertThat(draft("dataset tank/a filesystem " + facts, "tank/a " + field).refusals())
+        .anyMatch(one -> one.contains(reason));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"mountpoint=/srv/b", "mountpoint=none", "canmount=off"})
+  void aDatasetLeavesNoEmptyFolderBehind(String field) {
+    assertThat(
+            draft("dataset tank/a filesystem on /srv/a;mounted /srv/a tank/a", "tank/a " + field)
+                .guarded())
+        .containsSubsequence("leave tank/a", "property tank/a " + field, "vacate /srv/a");
+  }
+
+  @Test
+  void newDatasetsFollowTheirParentsAndTheFoldersAboveThem() {
+    assertThat(
+            draft(
+                    "",
+                    "fast/cache mountpoint=/srv/app/cache",
+                    "tank/app mountpoint=/srv/app",
+                    "tank/app/a mountpoint=/a")
+                .guarded())
+        .containsSubsequence(
+            "create tank/app /srv/app mountpoint=/srv/app",
+            "create fast/cache /srv/app/cache mountpoint=/srv/app/cache")
+        .containsSubsequence(
+            "create tank/app /srv/app mountpoint=/srv/app", "create tank/app/a /a mountpoint=/a");
+  }
+
+  @Test
+  void theGuardForgetsADatasetWhosePoolIsGone() {
+    SystemDraft draft =
+        draft("line /etc/lxc/zz-pivm.mounts:/old/a dataset old/a", "old/a state=absent");
+
+    assertThat(SystemShape.of(SystemRows.DATASETS).objects(draft.before())).containsKey("old/a");
+    assertThat(draft.refusals()).isEmpty();
+    assertThat(draft.guarded()).containsSubsequence("delete /etc/lxc/zz-pivm.mounts");
   }
 }
