@@ -481,6 +481,11 @@ public final class ApplyFlow implements ApplyClient {
     if (atomic && reviewed.blocked()) {
       return blocked(planned, "Nothing was changed, because part of the plan is blocked.");
     }
+    if (atomic && reviewed.measuresAny()) {
+      call.printReason(
+          "\nNothing was changed, because only a run can tell whether all guests fit.");
+      return leave(ExitCode.BLOCKED);
+    }
     if (!reviewed.openConfirmations().isEmpty() && privileges.keepReplication(planned)) {
       return leave(ExitCode.NOT_PERMITTED);
     }

@@ -71,6 +71,7 @@ class ExampleFoldersTest {
     try (var lab = new Example("home-lab", folder)) {
       lab.cluster().change(cluster -> cluster.node("pve-1").memory(16 * Sizes.GIB));
 
+      assertThat(lab.run("pivm apply --atomic").exit()).isEqualTo(ExitCode.BLOCKED);
       assertThat(lab.succeed("pivm apply")).contains("only starts if 20 %");
       assertThat(lab.running()).hasSize(5);
     }

@@ -17,6 +17,8 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.Simulation;
+import pivm.simulator.fault.Fault;
+import pivm.simulator.fault.Faults;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.HostSystem;
@@ -186,6 +188,37 @@ class FreshNodeTest extends LoginFixture {
     reboot();
     apply(ExitCode.DONE, APPROVES);
     assertThat(running()).contains("games");
+  }
+
+  @Test
+  void sharesWaitForTheirServerWithoutWaitingForEachOther() throws IOException {
+    declare(
+        "cluster/nodes.json",
+        """
+        {'folders': [{'id': 'pve-1/srv/data'}],
+         'mounts': [{'id': 'pve-1/mnt/photos', 'share': '10.1.0.5:/photos'}]}\
+        """);
+    declare(
+        "cluster/storages.json",
+        """
+        {'storages': [{'id': 'inner', 'type': 'dir', 'path': '/mnt/pve/share/in', 'content': 'iso'},
+                      {'id': 'share', 'type': 'nfs', 'server': 'nas', 'export': '/a', 'content': 'iso'}]}\
+        """);
+    guests(
+        """
+        {'vmid': 100, 'hostname': 'nas', 'storage': 'local-lvm:4',
+         'template': 'local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst',
+         'net0': 'name=eth0,bridge=vmbr0,ip=10.1.0.5/24', 'options': {'mp0': '/srv/data,mp=/data'}}\
+        """);
+    Faults.in(simulation.cluster())
+        .once(
+            call -> call.isWrite() && call.path().equals("/storage"),
+            new Fault.ErrorResponse(500, "storage 'share' is not online"));
+
+    assertThat(apply(ExitCode.PARTLY_DONE, GRANTS, new Typist.Line("the rest?", "y"), APPROVES))
+        .contains("the next apply mounts it", "waits: for its server")
+        .containsSubsequence("✓ 100/start", "✓ storages/share/create", "✓ storages/inner/create");
+    apply(ExitCode.DONE, APPROVES);
   }
 
   private void reboot() {

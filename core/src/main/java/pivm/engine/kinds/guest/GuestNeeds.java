@@ -41,7 +41,7 @@ final class GuestNeeds {
       ObservedGuest was = inventory.guest(vmid);
       ObservedGuest will = after.guest(vmid);
       if (will != null && will.running() && (was == null || !was.running())) {
-        Dependencies.namesOf(will)
+        Dependencies.namesOf(will.name(), values(will))
             .map(name -> Address.of(Address.SERVERS, name))
             .forEach(name ->
                 servers.add(

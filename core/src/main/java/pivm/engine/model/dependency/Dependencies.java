@@ -62,9 +62,9 @@ public record Dependencies(Inventory inventory, Map<Integer, Set<String>> hosts)
   }
 
   /** Returns a guest's name and static addresses, as {@link #shortHost} has them. */
-  public static Stream<String> namesOf(ObservedGuest guest) {
-    return Stream.concat(Stream.of(shortHost(guest.name())), staticAddresses(guest))
-        .filter(name -> !name.isEmpty());
+  public static Stream<String> namesOf(String name, Map<String, String> settings) {
+    return Stream.concat(Stream.of(shortHost(name)), staticAddresses(settings))
+        .filter(one -> !one.isEmpty());
   }
 
   /** Returns a server's address in its normal form, or its name without a domain. */
@@ -244,11 +244,13 @@ public record Dependencies(Inventory inventory, Map<Integer, Set<String>> hosts)
 
   private static Stream<String> staticAddresses(ObservedGuest guest) {
     GuestConfig config = guest.config();
-    return config == null
-        ? Stream.of()
-        : config.values().entrySet().stream()
-            .filter(one -> one.getValue().contains("ip") && CARD.matcher(one.getKey()).matches())
-            .flatMap(card -> STATIC.matcher(card.getValue()).results())
-            .flatMap(found -> Stream.ofNullable(Subnet.address(found.group(1))));
+    return config == null ? Stream.of() : staticAddresses(config.values());
+  }
+
+  private static Stream<String> staticAddresses(Map<String, String> settings) {
+    return settings.entrySet().stream()
+        .filter(one -> one.getValue().contains("ip") && CARD.matcher(one.getKey()).matches())
+        .flatMap(card -> STATIC.matcher(card.getValue()).results())
+        .flatMap(found -> Stream.ofNullable(Subnet.address(found.group(1))));
   }
 }

@@ -2,6 +2,7 @@ package pivm.engine.model.plan;
 
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,12 +32,16 @@ public final class Prerequisites {
   /** The stage of a start that doesn't depend on a change, but is better made after it. */
   private static final int AFTERWARDS = 1;
 
-  private final List<Provision> provisions;
+  private final Map<String, List<Provision>> byKind;
+  private final Map<String, String> commits = new HashMap<>();
   private final Inventory inventory;
   private final Map<String, Step> steps = new LinkedHashMap<>();
 
   private Prerequisites(List<Step> all, List<Provision> provisions, Inventory inventory) {
-    this.provisions = provisions;
+    this.byKind = provisions.stream().collect(Collectors.groupingBy(one -> one.what().kind()));
+    all.stream()
+        .filter(step -> step.operation() instanceof Transaction)
+        .forEach(step -> commits.put(step.unit(), step.id()));
     this.inventory = inventory;
     all.forEach(step -> steps.put(step.id(), step));
   }
@@ -79,10 +84,10 @@ public final class Prerequisites {
     Provision unmet = null;
     boolean afterwards = false;
     for (Need need : needs) {
-      for (Provision one : provisions) {
+      for (Provision one : byKind.getOrDefault(need.what().kind(), List.of())) {
         String step = one.step();
         if (!one.serves(need.what())
-            || one.by().address().kind().equals(own.getFirst().operation().address().kind())
+            || isOwnOrBelow(one, need, object.getFirst())
             || (step != null && follows(step, own))) {
           continue;
         }
@@ -112,13 +117,14 @@ public final class Prerequisites {
   /** Returns the step that commits another one's transaction; that one itself if it is in none. */
   private String commit(String step) {
     String transaction = Objects.requireNonNull(steps.get(step)).transaction();
-    return transaction == null
-        ? step
-        : steps.values().stream()
-            .filter(one -> one.operation() instanceof Transaction && one.unit().equals(transaction))
-            .map(Step::id)
-            .findFirst()
-            .orElse(step);
+    return transaction == null ? step : commits.getOrDefault(transaction, step);
+  }
+
+  /** A storage waits for another one that holds its folder, and not for one in that folder. */
+  private static boolean isOwnOrBelow(Provision one, Need need, Step step) {
+    Address own = step.operation().address();
+    return one.by().address().equals(own)
+        || (one.by().address().kind().equals(own.kind()) && one.isBelow(need.what()));
   }
 
   private static Step joined(Step step, Set<String> first, Reliance reliance, boolean afterwards) {

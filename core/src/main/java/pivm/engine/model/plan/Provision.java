@@ -82,6 +82,10 @@ public record Provision(Address what, Subject by, @Nullable String step, State s
     return serves(needed) && (!isCertain() || makes(needed) || what.id().endsWith(CONTENTS));
   }
 
+  boolean isBelow(Address needed) {
+    return makes(needed) && !isWithin(needed.id(), name());
+  }
+
   private String name() {
     String id = what.id();
     return id.endsWith(CONTENTS) ? id.substring(0, id.length() - CONTENTS.length()) : id;

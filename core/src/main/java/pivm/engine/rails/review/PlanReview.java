@@ -138,7 +138,9 @@ final class PlanReview {
     idle.addAll(unconfirmed);
     Plan ordered =
         EssentialGuestsLast.of(
-            cluster.ordered(MeasuredInTurn.of(plan, verdicts, idle), idle),
+            cluster.ordered(
+                MeasuredInTurn.of(plan, verdicts, idle, request.inventory().guests().keySet()),
+                idle),
             new ProjectedCluster(request),
             idle);
     return new ReviewedPlan(

@@ -313,6 +313,29 @@ public final class ReviewedPlan {
     return measured.contains(step.id());
   }
 
+  /** True if the plan has a step whose memory may not fit. */
+  public boolean measuresAny() {
+    return !measured.isEmpty();
+  }
+
+  /**
+   * Returns the step whose memory is measured before this one runs: itself, or the start of the new
+   * guest that it creates. Null if there is none.
+   */
+  public @Nullable Step measuredFor(Step step) {
+    if (measuresFirst(step)) {
+      return step;
+    }
+    return measuresAny()
+            && step.operation().makesGuest()
+            && request.inventory().guest(step.vmid()) == null
+        ? plan.steps().stream()
+            .filter(one -> one.vmid() == step.vmid() && measuresFirst(one))
+            .findFirst()
+            .orElse(null)
+        : null;
+  }
+
   /** True if a step can run now. */
   boolean mayRun(String step) {
     return !stopped && !blockedSteps.contains(step) && !unconfirmed.contains(step);

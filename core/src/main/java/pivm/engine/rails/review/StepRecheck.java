@@ -97,6 +97,7 @@ final class StepRecheck {
     snapshots(worse);
     if (worse.isEmpty() && step.onGuest()) {
       memory(ledger, worse);
+      roomToStart(ledger, worse);
     }
     return List.copyOf(worse);
   }
@@ -293,6 +294,26 @@ final class StepRecheck {
             facts.begun(),
             reviewed.request().policy(),
             reviewed.measuresFirst(step));
+    if (refusal != null) {
+      worse.add(Verdict.blocked(Rail.RAM, step.id(), refusal));
+    }
+  }
+
+  /** A new guest isn't created if its start would be refused. The start reserves for itself. */
+  private void roomToStart(MemoryLedger ledger, List<Verdict> worse) {
+    Step start = reviewed.measuredFor(step);
+    if (start == null || start.id().equals(step.id()) || start.memory() <= 0) {
+      return;
+    }
+    String refusal =
+        ledger.reserve(
+            new MemoryLedger.Claim(
+                start.id(), start.vmid(), start.node(), start.memory(), start.memory()),
+            NodeMemory.of(facts.inventory(), start.node()),
+            facts.begun(),
+            reviewed.request().policy(),
+            true);
+    ledger.release(start.id());
     if (refusal != null) {
       worse.add(Verdict.blocked(Rail.RAM, step.id(), refusal));
     }

@@ -13,12 +13,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.RailPolicy.RamBasis;
 import pivm.engine.rails.FreshReadings;
 import pivm.engine.rails.Rail;
+import pivm.engine.rails.Verdict;
 import pivm.engine.rails.WindowState;
 import pivm.engine.rails.World;
+import pivm.engine.rails.backup.SnapshotRailTest;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.proxmox.GuestType;
@@ -152,6 +155,29 @@ class RepeatedRunsTest extends RamRailFixture {
   }
 
   @Test
+  void aGuestThatWouldNotStartIsNotCreated() {
+    World world = world(10).create(210, NODE, 60 * 1024).create(211, NODE, 60 * 1024);
+    world.steps.removeLast();
+    world.step(
+        "start",
+        new Operation.Start(GuestType.LXC, 211),
+        ChangeEffect.NONE,
+        60 * World.GIB,
+        "create");
+    world.policy = policy(20, RamBasis.USED);
+    ReviewedPlan reviewed = world.review();
+    var facts =
+        new FreshReadings(
+            world(40).inventory(), World.NOW, WindowState.NONE, new TreeMap<>(), new TreeSet<>());
+
+    assertThat(
+            Rails.recheck(
+                reviewed, SnapshotRailTest.step(reviewed, "211/create"), facts, new MemoryLedger()))
+        .extracting(Verdict::rail)
+        .containsExactly(Rail.RAM);
+  }
+
+  @Test
   void aGuestThatMayNotFitSaysSoAndComesAfterTheOthers() {
     World world = world(10).create(210, NODE, 60 * 1024).create(211, NODE, 60 * 1024);
     world.policy = policy(20, RamBasis.USED);
@@ -159,7 +185,7 @@ class RepeatedRunsTest extends RamRailFixture {
 
     assertThat(World.said(reviewed, Rail.RAM, "211/start"))
         .contains("only starts if 20 % of pve-01's memory then stays free");
-    assertThat(after(reviewed, "211/start")).contains("210/start");
+    assertThat(after(reviewed, "211/create")).contains("210/start");
     assertThat(World.said(reviewed, Rail.RAM, "212/start"))
         .startsWith("blocked")
         .contains("another 1 GiB is needed")

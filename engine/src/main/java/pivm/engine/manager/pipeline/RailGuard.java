@@ -134,8 +134,9 @@ final class RailGuard implements StepGuard {
       verdicts =
           check(step, node, guest, first, needs.and(PlanningNeeds.room(memoryNodes(step, node))));
     }
-    if (reviewed.measuresFirst(step)) {
-      verdicts = onceMeasured(step, node, guest, first, verdicts);
+    Step measured = reviewed.measuredFor(step);
+    if (measured != null) {
+      verdicts = onceMeasured(step, node, guest, measured.node(), first, verdicts, needs);
     }
     SortedSet<Integer> freed = freed();
     if (freed.isEmpty()) {
@@ -159,17 +160,19 @@ final class RailGuard implements StepGuard {
       Step step,
       String node,
       @Nullable ObservedGuest guest,
+      String home,
       Reading first,
-      List<Verdict> refusals) {
+      List<Verdict> refusals,
+      PlanningNeeds needs) {
     Instant deadline = context.time().now().plus(MEASURING_TIMEOUT);
     Reading reading = first;
     List<Verdict> verdicts = refusals;
     while (onlyMemory(verdicts)
-        && ledger.unsettled(node, reading.begun()) > 0
+        && ledger.unsettled(home, reading.begun()) > 0
         && reading.begun().isBefore(deadline)
         && pause(MEASURING_PAUSE)) {
       reading = newReading();
-      verdicts = check(step, node, guest, reading, PlanningNeeds.nothing());
+      verdicts = check(step, node, guest, reading, needs);
     }
     return verdicts;
   }

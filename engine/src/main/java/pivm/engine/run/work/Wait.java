@@ -10,6 +10,10 @@ import java.util.function.BooleanSupplier;
  * @param progress asked after each check; the time limit starts again whenever it returns true
  */
 public record Wait(Duration limit, Duration poll, boolean stoppable, BooleanSupplier progress) {
+  /** For a guest that the run has just started, until it serves a storage or a share. */
+  public static final Wait FOR_NEW_SERVER =
+      upTo(Duration.ofMinutes(5)).every(Duration.ofSeconds(5)).unlessStopped();
+
   /** Checks every two seconds, even after the user has stopped the run. */
   public static Wait upTo(Duration limit) {
     return new Wait(limit, Duration.ofSeconds(2), false, () -> false);

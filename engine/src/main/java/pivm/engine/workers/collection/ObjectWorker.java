@@ -17,6 +17,7 @@ import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.datacenter.access.DeletedPermissions;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Step;
@@ -110,6 +111,9 @@ public final class ObjectWorker implements OperationWorker {
           ObjectRunChanges.fields(change).stream()
               .filter(one -> !same.contains(one.path()))
               .toList());
+      if (created && reliesOnNewServer(step) && calls.size() == 1) {
+        calls.removeIf(call -> isAcceptedInTime(call, redaction, context));
+      }
       String failure = send(calls, row.shape().afterFailure(row, change), redaction, context);
       if (created && failure == null) {
         series.facts().assume(change);
@@ -156,6 +160,29 @@ public final class ObjectWorker implements OperationWorker {
     return write.risks().containsAll(review.risks())
         ? null
         : "the change would now be more destructive than the plan showed; plan again";
+  }
+
+  private static boolean reliesOnNewServer(Step step) {
+    return step.reliance().provided().stream().anyMatch(one -> one.kind().equals(Address.SERVERS));
+  }
+
+  /**
+   * Proxmox refuses a storage whose server is still booting, and keeps nothing of it (pve-storage,
+   * src/PVE/API2/Storage/Config.pm).
+   */
+  private static boolean isAcceptedInTime(
+      ApiCall call, UnaryOperator<String> redaction, WorkContext context) {
+    return context.<RuntimeException>await(
+            Wait.FOR_NEW_SERVER,
+            () -> {
+              try {
+                context.proxmox().call(call);
+                return null;
+              } catch (ProxmoxException.Refused early) {
+                return "for its server: " + redaction.apply(String.valueOf(early.getMessage()));
+              }
+            })
+        == null;
   }
 
   private static ObjectReader reading(WorkContext context) {

@@ -67,6 +67,7 @@ public record SystemWorker(
     try {
       SystemDraft draft;
       try {
+        ShareServers.await(step, change, shell, context);
         draft = draft(change);
         if (!draft.refusals().isEmpty()) {
           throw new IOException(String.join("; ", draft.refusals()));

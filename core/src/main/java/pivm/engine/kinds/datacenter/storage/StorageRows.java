@@ -86,7 +86,9 @@ public final class StorageRows {
               Link.to("storages", "base").optional().each("([^:]+):.*"),
               Link.loose(Address.SERVERS, "server").each(Dependencies::shortHost),
               Link.loose(Address.SERVERS, "portal").each(Dependencies::shortHost),
-              Link.loose(Address.PATHS, "path"),
+              Link.loose(Address.PATHS, "path")
+                  .when(
+                      values -> List.of("dir", "btrfs").contains(values.getOrDefault("type", ""))),
               Link.loose(Address.PATHS, "vgname").each(group -> "/dev/" + group),
               Link.loose(Address.PATHS, "pool")
                   .each(dataset -> "/dev/zvol/" + dataset)

@@ -52,10 +52,16 @@ final class KernelModules extends SystemShape {
     return SystemRows.MODULES;
   }
 
-  /** ZFS's options are the usual ones that have nothing to do with devices. */
+  /** Any module may bring a device file, but only some decide whether a card can be passed on. */
   @Override
   public List<Address> provides(ObjectDifference change) {
-    return List.of("zfs", "spl").contains(row().key(change.id())) ? List.of() : anything(change);
+    boolean passes =
+        row().key(change.id()).matches("vfio.*|i915|xe|amdgpu|nvidia.*")
+            || isOn(change.before(), BLACKLIST)
+            || isOn(change.after(), BLACKLIST);
+    return anything(change).stream()
+        .filter(one -> passes || !one.kind().equals(Address.PCI_DEVICES))
+        .toList();
   }
 
   @Override

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.FieldFormat;
-import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.manifest.Setting;
@@ -74,8 +74,10 @@ public final class SystemRows {
                   .normalized(NodeMounts::normalShare))
           .links(
               Link.loose(Address.SERVERS, NodeMounts.SHARE)
-                  .each("(?://)?([^/]+?):?/.*")
-                  .each(Dependencies::shortHost))
+                  .by((_, values) ->
+                      Stream.ofNullable(ShareServer.of(values))
+                          .map(server -> server.address().id())
+                          .toList()))
           .needed(NodeMounts.SHARE)
           .alwaysSet(NodeMounts.SHARE)
           .ownField(
