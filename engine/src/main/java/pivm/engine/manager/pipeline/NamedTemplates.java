@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.kinds.guest.create.TemplateNames;
 import pivm.engine.kinds.image.ImagePlanner;
 import pivm.engine.kinds.image.NamedImage;
@@ -110,6 +111,8 @@ public record NamedTemplates(
     if (!TemplateNames.areUsed(all)) {
       return all;
     }
+    Inventory planned =
+        all.guests().stream().anyMatch(created) ? withStorages(inventory, planners) : inventory;
     return names(all, inventory.guests())
         .resolved(
             created,
@@ -117,8 +120,17 @@ public record NamedTemplates(
               ImagePlanner downloads = covering(planners, image);
               return downloads == null
                   ? read(image.entries(), inventory).newest(image, node, false, inventory)
-                  : downloads.newest(image, node, true, inventory);
+                  : downloads.newest(image, node, true, planned);
             });
+  }
+
+  /** An image may go to a storage that the same plan adds. */
+  private static Inventory withStorages(Inventory inventory, List<KindPlanner> planners) {
+    return planners.stream()
+        .filter(planner -> planner.kind().equals(StorageRows.STORAGES.kind()))
+        .findFirst()
+        .map(storages -> storages.provide(inventory))
+        .orElse(inventory);
   }
 
   private ImagePlanner read(List<DesiredImage> entries, Inventory inventory) {
