@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
@@ -137,6 +140,28 @@ class PrerequisitesTest {
     create("dev0=/dev/nvidia0");
 
     assertThat(join(NODE, "", State.AFTER_REBOOT).reliance().unmet() != null).isEqualTo(waits);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "vfio_pci, options=ids=10de:1b81, true",
+    "nouveau, blacklist=1, true",
+    "kvm_intel, options=nested=1, false"
+  })
+  void onlySomeModulesMatterToPassthrough(String module, String field, boolean matters) {
+    var change =
+        new ObjectDifference(
+            NODE + "/" + module,
+            ChangeAction.CREATE,
+            new TreeMap<>(),
+            new TreeMap<>(World.settings(field)));
+
+    assertThat(
+            SystemRows.MODULES
+                .rules()
+                .provides(change)
+                .contains(new Address(Address.PCI_DEVICES, NODE, "")))
+        .isEqualTo(matters);
   }
 
   @Test
