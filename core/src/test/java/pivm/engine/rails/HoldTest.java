@@ -128,7 +128,10 @@ class HoldTest {
       return Stream.of(type.getEnumConstants()).filter(one -> !one.equals(value)).findFirst().get();
     }
     return switch (value) {
-      case null -> type == Boolean.class ? (Object) false : "other";
+      case null ->
+          type == Origin.Named.class
+              ? new Origin.Named("base", false, null)
+              : type == Boolean.class ? (Object) false : "other";
       case Boolean flag -> !flag;
       case Integer number -> number + 1;
       case String text -> text + "x";
