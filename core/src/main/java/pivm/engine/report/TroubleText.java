@@ -16,7 +16,8 @@ public record TroubleText(DateText dates) {
   public static final String BEFORE = ". Changed before: ";
 
   public String message(ClusterHealth.Risk risk) {
-    return PrintableText.line(dates.moments(risk.message())) + before(risk);
+    String message = PrintableText.line(dates.moments(risk.message()));
+    return risk.before() == null ? message : message.replaceFirst("\\.$", "") + before(risk);
   }
 
   /** Returns the end of a message, with the change that came before; empty if none is known. */
