@@ -514,7 +514,7 @@ public final class ChangeSurvey {
         new ProxmoxChange.Source(
             last.earliest(),
             last.isDated(),
-            author == null
+            author == null || recent.isPartOfNodeShutdown(author.task())
                 ? null
                 : author.pivm()
                     ? "PIVM, outside this folder"

@@ -1,5 +1,6 @@
 package pivm.engine.manager.observed;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -29,6 +30,8 @@ import pivm.proxmox.Upid;
  * @param rows newest first
  */
 public record Timeline(List<TimelineRow> rows, List<ClusterActivity.Gap> unread) {
+  private static final Duration LONGEST_SHUTDOWN = Duration.ofMinutes(30);
+
   public List<String> gaps() {
     return unread.stream().map(ClusterActivity.Gap::text).toList();
   }
@@ -80,6 +83,25 @@ public record Timeline(List<TimelineRow> rows, List<ClusterActivity.Gap> unread)
         .filter(one -> one.object().equals(object))
         .sorted(Comparator.comparing(ObservedChange::seen).reversed())
         .toList();
+  }
+
+  /**
+   * True if a task is likely part of the shutdown of all guests on its node, with which a reboot
+   * begins (pve-manager, services/pve-guests.service).
+   */
+  public boolean isPartOfNodeShutdown(String task) {
+    Upid own = Upid.parse(task);
+    return own != null
+        && logged().entries().stream()
+            .flatMap(one -> Stream.ofNullable(Upid.parse(one.task())))
+            .filter(one ->
+                one.type().matches("stopall|startall")
+                    && one.node().equals(own.node())
+                    && !one.startTime().isAfter(own.startTime())
+                    && one.startTime().plus(LONGEST_SHUTDOWN).isAfter(own.startTime()))
+            .findFirst()
+            .filter(one -> one.type().equals("stopall") && one.user().equals(own.user()))
+            .isPresent();
   }
 
   /**
