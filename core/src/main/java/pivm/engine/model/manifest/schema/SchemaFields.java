@@ -174,7 +174,7 @@ public final class SchemaFields {
             "template",
             new FieldShape.Template(),
             BOTH,
-            "Source from which the guest is created: the name of a declared image, STORAGE:vztmpl/FILE, STORAGE:iso/FILE,"
+            "Created from: an image's name, STORAGE:vztmpl/FILE, STORAGE:iso/FILE,"
                 + " STORAGE:import/FILE.qcow2, oci:REGISTRY/NAME:TAG, the name or VMID of a guest to clone, or EXISTING")
         .add(
             "image_updates",
