@@ -1,7 +1,6 @@
 package pivm.engine.rails.rule;
 
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -71,13 +70,17 @@ public final class PrivilegedCommands {
     return switch (operation) {
       case HealthOperation check -> of(check.health());
       case ContainerImageOperation.ReplaceRoot replace -> of(replace.health());
-      case PatchOperation patch -> Stream.ofNullable(patch.terms().healthCheck()).toList();
+      case PatchOperation patch -> of(patch.terms().healthCheck());
       default -> List.of();
     };
   }
 
   private static List<String> of(@Nullable GuestHealth health) {
-    return Stream.ofNullable(health == null ? null : health.command()).toList();
+    return health == null ? List.of() : of(health.command());
+  }
+
+  private static List<String> of(@Nullable String command) {
+    return command == null ? List.of() : List.of(command);
   }
 
   /** A container whose config is unknown may be privileged. */

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -106,7 +107,7 @@ class RootEffectsTest {
     return file(text.getBytes(StandardCharsets.UTF_8), bytes);
   }
 
-  private static TreeMap<String, Setting> settings(String name, String value) {
+  private static SortedMap<String, Setting> settings(String name, String value) {
     return new TreeMap<>(Map.of(name, Setting.of(value)));
   }
 
