@@ -68,7 +68,7 @@ public final class Planner {
     }
     if (!planned.isEmpty() && !then.storages().equals(inventory.storages())) {
       // An image may go to a storage that the plan adds.
-      planned = first(desired, inventory.withStorages(then.storages()), options);
+      planned = first(desired, withOpenedStorages(inventory, then), options);
     }
     IncomingImages incoming = IncomingImages.NOTHING;
     for (KindPlanner.Fragment fragment : planned.values()) {
@@ -87,6 +87,24 @@ public final class Planner {
       drafts.set(i, kinds.get(i).revise(drafts.get(i), then, stepsBesides(i, drafts)));
     }
     return IntStream.range(0, kinds.size()).mapToObj(i -> waiting(i, drafts)).toList();
+  }
+
+  /** A storage that the plan closes stays as it is, so that what needs it blocks that change. */
+  private static Inventory withOpenedStorages(Inventory now, Inventory then) {
+    var storages = new TreeMap<>(now.storages());
+    then.storages()
+        .forEach((id, after) ->
+            storages.merge(
+                id,
+                after,
+                (before, _) ->
+                    after.content().containsAll(before.content())
+                            && now.nodes().keySet().stream()
+                                .filter(before::onNode)
+                                .allMatch(after::onNode)
+                        ? after
+                        : before));
+    return now.withStorages(storages);
   }
 
   /** Plans the kinds that the others build on. */

@@ -185,7 +185,7 @@ public final class TemplateNames {
             .formatted(
                 name,
                 sources.stream()
-                    .sorted(Comparator.comparing(Source::vmid))
+                    .sorted(Comparator.comparingInt(Source::vmid))
                     .map(one -> one.vmid() + (one.node() == null ? "" : " on " + one.node()))
                     .collect(Collectors.joining(", ")),
                 sources.stream().map(Source::node).distinct().count() > 1
