@@ -187,9 +187,8 @@ public final class Prompt {
    */
   public void showRootEffects(PlanningResult planned) {
     call.shell().out().flush();
-    call.shell()
-        .err()
-        .print(RootEffectText.of(planned.rootEffects(present), call.shell().terminal().width()));
+    String text = RootEffectText.of(planned.rootEffects(present), call.shell().terminal().width());
+    call.shell().err().print(brief ? text.stripLeading() : text);
   }
 
   private enum Together {

@@ -163,9 +163,8 @@ class StatusTest {
     SafeFile.write(
         folder.resolve(ResourceKinds.HOST_UPDATES.path()),
         "{\"schedule\": \"every now and then\"}");
-    assertThat(lines(elsewhere, "Timers"))
-        .singleElement()
-        .satisfies(line -> assertThat(line).contains("every now and then"));
+    // The line is about what is installed, whatever a folder declares.
+    assertThat(lines(elsewhere, "Timers")).containsExactly("all off");
   }
 
   private static ScheduledJob job(String unit, String calendar) {

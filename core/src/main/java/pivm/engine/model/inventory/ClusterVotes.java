@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClusterVotes(
     boolean known, SortedMap<String, Integer> nodes, int device, boolean connected) {
+  public static final String NONE_NEEDED = "a single node doesn't need other votes";
+
   public static final ClusterVotes UNKNOWN = new ClusterVotes(false, new TreeMap<>(), 0, false);
 
   /**
@@ -65,7 +67,7 @@ public record ClusterVotes(
       return "the votes could not be read";
     }
     return nodes.size() < 2
-        ? "a single node doesn't need other votes"
+        ? NONE_NEEDED
         : present(node, inventory)
             + " of "
             + all()

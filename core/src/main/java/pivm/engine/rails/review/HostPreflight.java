@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ClusterVotes;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.MarkedNote.Mark;
@@ -64,7 +65,7 @@ public record HostPreflight(
         MarkedNote.of(
             "guests that run: " + list(guests), guests.isEmpty() ? Mark.EMPTY : Mark.GUEST_LIST),
         note("HA brings elsewhere: " + list(failover), failover.isEmpty()),
-        MarkedNote.of("quorum: " + quorum),
+        note("quorum: " + quorum, quorum.equals(ClusterVotes.NONE_NEEDED)),
         note("held packages: " + describe(held, HostPreflight::list), isNone(held)),
         note(
             "pending network changes: "

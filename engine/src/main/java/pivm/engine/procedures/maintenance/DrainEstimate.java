@@ -14,8 +14,8 @@ import pivm.proxmox.Proxmox;
 /**
  * The estimated time needed to empty a node or return it to service.
  *
- * @param basis what the estimate is based on, as a sentence without a full stop; empty if no guest
- *     is affected
+ * @param basis what the estimate is based on, as a sentence without a full stop; empty if it
+ *     assumes nothing
  */
 public record DrainEstimate(Duration takes, String basis) {
   static final DrainEstimate NONE = new DrainEstimate(Duration.ZERO, "");
@@ -76,7 +76,7 @@ public record DrainEstimate(Duration takes, String basis) {
         Duration.ofSeconds(copying + Math.max(together, longest) + switching),
         known == 0
             ? "The estimate assumes a 1 Gbit/s network"
-            : "The time is " + TaskTimes.basis(known, all));
+            : known == all ? "" : "The time is " + TaskTimes.basis(known, all));
   }
 
   private static boolean takeTurns(GuestMove one, GuestMove other, GuestGroups groups) {

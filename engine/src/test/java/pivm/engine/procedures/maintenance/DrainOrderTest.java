@@ -204,6 +204,6 @@ class DrainOrderTest {
                 .sum());
     MaintenanceForecast again = world.emptying(NODE, StayingGuests.NONE);
     assertThat(again.estimate().takes().toSeconds()).isEqualTo(took);
-    assertThat(again.sentences()).contains("The time is measured for 1 of 1 guest");
+    assertThat(again.sentences()).noneMatch(one -> one.contains("assume"));
   }
 }
