@@ -198,7 +198,9 @@ class NodeSystemTest extends NodeSystemFixture {
         "'services': [{'id': '*/postfix.service', 'enabled': false}], 'modules': [{'id': '*/vfio_pci'}, {'id': 'pve-2/vfio_pci', 'options': 'disable_vga=1'}], ",
         "{'id': '*/usr/share/keyrings/vendor.gpg', 'source': 'vendor.gpg'}");
     assertThat(run("apply")).contains("Verified");
-    assertThat(HostSystem.File.bytesOf(etc(2).get("/usr/share/keyrings/vendor.gpg").text()))
+    assertThat(
+            HostSystem.File.bytesOf(
+                Objects.requireNonNull(etc(2).get("/usr/share/keyrings/vendor.gpg")).text()))
         .isEqualTo(key);
     assertThat(host(2).modules()).contains("vfio_pci");
     assertThat(host(2).services()).doesNotContain("postfix");

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.FieldFormat;
@@ -74,10 +73,10 @@ public final class SystemRows {
                   .normalized(NodeMounts::normalShare))
           .links(
               Link.loose(Address.SERVERS, NodeMounts.SHARE)
-                  .by((_, values) ->
-                      Stream.ofNullable(ShareServer.of(values))
-                          .map(server -> server.address().id())
-                          .toList()))
+                  .by((_, values) -> {
+                    ShareServer server = ShareServer.of(values);
+                    return server == null ? List.of() : List.of(server.address().id());
+                  }))
           .needed(NodeMounts.SHARE)
           .alwaysSet(NodeMounts.SHARE)
           .ownField(
