@@ -80,22 +80,47 @@ class UnmetChangesTest {
           [{"type": "lxc", "vmid": 100, "hostname": "ct100", "template": "EXISTING", "ignore": ["cores"]},
            {"type": "vm", "vmid": 103, "hostname": "vm103", "template": "EXISTING"}]
           """);
-      assertThat(withRestart(place, "103", "'cores=3'"))
+      assertThat(applied(place, "103", "'cores=3'", "restart"))
           .contains(": done", "Verified")
           .doesNotContain("waits for a restart");
-      assertThat(withRestart(place, "100", "'cores=7', 'memory=768'"))
+      assertThat(applied(place, "103", "'cores=4'", "shut_down", "start"))
+          .contains(": done", "Verified")
+          .doesNotContain("waits for a restart");
+      assertThat(applied(place, "103", "'cores=5'", "snapshot", "restart"))
+          .contains(": done", "Verified")
+          .doesNotContain("waits for a restart");
+      assertThat(applied(place, "103", "'cores=6'", "snapshot")).contains("waits for a restart");
+      assertThat(applied(place, "100", "'cores=7', 'memory=768'", "restart"))
           .contains("not all of it is in effect", "is in its entry's ignore")
           .doesNotContain("Verified");
     }
   }
 
-  private static String withRestart(Place place, String vmid, String set) throws Exception {
+  /** Applies one plan that changes a guest and then runs tasks on it. */
+  private static String applied(Place place, String vmid, String set, String... tasks)
+      throws Exception {
     String change =
         "{'changes': [{'action': 'change', 'kind': 'guest', 'id': '%s', 'set': [%s]}]}"
             .formatted(vmid, set);
-    String first = place.call("plan_change", change).data().text("plan");
-    String restart = "{'task': 'restart', 'targets': ['%s'], 'after': '%s'}".formatted(vmid, first);
-    return applied(place, place.call("plan_task", restart)).text();
+    ToolAnswer plan = place.call("plan_change", change);
+    for (String task : tasks) {
+      String next =
+          "{'task': '%s', 'targets': ['%s'], 'after': '%s'}"
+              .formatted(task, vmid, plan.data().text("plan"));
+      plan = place.call("plan_task", next);
+    }
+    return applied(place, plan).text();
+  }
+
+  @Test
+  void ignoringAFieldOnlyUpdatesTheManifests() throws Exception {
+    try (var place = new Place(folder, true)) {
+      place.declare("[{\"type\": \"lxc\", \"vmid\": 104, \"template\": \"EXISTING\"}]");
+      ToolAnswer plan = place.call("plan_change", change("ignore", "guest", "104", "memory"));
+      assertThat(applied(place, plan).text())
+          .contains("The manifests are updated.")
+          .doesNotContain("desired state");
+    }
   }
 
   @Test

@@ -246,17 +246,26 @@ public record PlanRecord(
     return TextDigest.of(plan + "\n" + by, 6);
   }
 
-  /** True if the order at this index only changes guests, and the next is a restart at once. */
-  boolean restartsAfter(int index) {
-    if (index < 0 || index + 1 >= orders.size()) {
-      return false;
+  /**
+   * Returns the index of the order after which this one is compared with the cluster. That is its
+   * own, unless it only changes guests, and the orders that follow at once start guests anew.
+   */
+  int comparedAfter(int index) {
+    if (!onlyChangesGuests(orders.get(index))) {
+      return index;
     }
-    List<Edit> edits = orders.get(index).edits();
-    Order next = orders.get(index + 1);
-    return next.is(Action.RESTART)
-        && !next.isScheduled()
-        && !edits.isEmpty()
-        && edits.stream()
+    int last = index;
+    for (int i = index + 1; i < orders.size() && !orders.get(i).isScheduled(); i++) {
+      if (Stream.of(Action.RESTART, Action.START, Action.REBOOT_NODE).anyMatch(orders.get(i)::is)) {
+        last = i;
+      }
+    }
+    return last;
+  }
+
+  private static boolean onlyChangesGuests(Order order) {
+    return !order.edits().isEmpty()
+        && order.edits().stream()
             .allMatch(
                 edit -> edit.isOfGuests() && edit.verb() == Edit.Verb.CHANGE && !edit.removes());
   }

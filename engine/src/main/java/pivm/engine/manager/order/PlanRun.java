@@ -316,11 +316,14 @@ public final class PlanRun {
       }
       int done = plan.progress().done();
       RunWords words =
-          RunWords.of(draft.order(), outcome, watched, own.declared(), plan.restartsAfter(done))
+          RunWords.of(
+                  draft.order(), outcome, watched, own.declared(), plan.comparedAfter(done) > done)
               .leavingOut(draft.leftOut())
               .lacking(UnmetChanges.rawLines(outcome.prepared(), own));
-      if (words.state() == State.DONE && plan.restartsAfter(done - 1)) {
-        words = words.comparing(UnmetChanges.now(plan.orders().get(done - 1), own));
+      for (int earlier = 0; earlier < done && words.state() == State.DONE; earlier++) {
+        if (plan.comparedAfter(earlier) == done) {
+          words = words.comparing(UnmetChanges.now(plan.orders().get(earlier), own));
+        }
       }
       return request instanceof Request.Rehearse rehearsal
           ? words.withRehearsals(rehearsal, own.context().store(), began)

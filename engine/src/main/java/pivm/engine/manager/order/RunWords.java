@@ -220,7 +220,10 @@ record RunWords(
 
   /** Adds the comparison of an earlier order. */
   RunWords comparing(List<String> unmet) {
-    return unmet.isEmpty() && !told.contains(VERIFIED) ? with(List.of(VERIFIED)) : lacking(unmet);
+    RunWords open =
+        new RunWords(state, run, told.replace("\n" + VERIFIED, ""), untouched, locked, fulfilment)
+            .lacking(unmet);
+    return open.fulfilment == Fulfilment.MET ? open.with(List.of(VERIFIED)) : open;
   }
 
   /** Adds lines about what isn't in effect. */
