@@ -76,7 +76,7 @@ final class DocsTool {
     if (!lines.isEmpty()
         && ClusterCollections.ofEntry(kind) != null
         && fields.all().stream().anyMatch(field -> field.shape() instanceof FieldShape.Secret)) {
-      lines.add("For a secret, set FIELD=ask: the user types it when they approve.");
+      lines.addFirst("For a secret, set FIELD=ask: the user types it when they approve.");
     }
     return lines;
   }

@@ -33,6 +33,12 @@ class DocumentedKindsTest {
   }
 
   @Test
+  void onlyKindsWithASecretSayHowToSetOne() {
+    assertThat(DocsTool.answer("storage", "", "").toString()).contains("FIELD=ask");
+    assertThat(DocsTool.answer("pool", "", "").toString()).doesNotContain("FIELD=ask");
+  }
+
+  @Test
   void everyKindIsATopic() {
     assertThat(topics())
         .as("the topics of read_docs in tools.json")
