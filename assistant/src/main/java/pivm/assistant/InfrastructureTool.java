@@ -52,8 +52,16 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
           "bridge_vids",
           "slaves",
           "bond_mode");
-  private static final List<ClusterCollection> ASKED_BY_NAME =
-      List.of(SystemRows.SERVICES, SystemRows.PACKAGES, SystemRows.FOLDERS);
+
+  /** What can be looked up on a node without being declared, with the usual noun for it. */
+  private static final Map<ClusterCollection, String> ASKED_BY_NAME =
+      Map.of(
+          SystemRows.SERVICES,
+          "Unit",
+          SystemRows.PACKAGES,
+          "Package",
+          SystemRows.FOLDERS,
+          "Folder");
 
   ToolAnswer answer(String kind, String id, String cursor) throws InterruptedException {
     List<Json.Obj> data = new ArrayList<>();
@@ -162,7 +170,7 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
    */
   private @Nullable Reading<String> stateOnNode(ClusterCollection row, String id) {
     String node = id.replaceFirst("/.*", "");
-    return ASKED_BY_NAME.contains(row)
+    return ASKED_BY_NAME.containsKey(row)
             && id.matches(row.ids())
             && context.seen().nodes().containsKey(node)
             && reader.rights().has("/", "Sys.Audit")
@@ -172,11 +180,7 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
   }
 
   private static String heading(ClusterCollection row, String id) {
-    return (row.equals(SystemRows.SERVICES)
-            ? "Unit "
-            : row.equals(SystemRows.FOLDERS) ? "Folder " : "Package ")
-        + UntrustedText.value(id)
-        + ": ";
+    return ASKED_BY_NAME.get(row) + " " + UntrustedText.value(id) + ": ";
   }
 
   /** Only root can ask about any unit; Proxmox tells others about its own. */
@@ -188,7 +192,7 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
     }
     if (state instanceof Reading.Unreadable(String reason, _)) {
       lines.add(heading(row, id) + "unknown: " + UntrustedText.sentence(reason, context.seen()));
-    } else if (ASKED_BY_NAME.contains(row)) {
+    } else if (ASKED_BY_NAME.containsKey(row)) {
       lines.add("For the state of any one: kind other, id " + row.kind().entry() + " NODE/NAME.");
     }
     if (row.equals(SystemRows.SERVICES)) {

@@ -422,11 +422,16 @@ public record ReviewRequest(
         .toList();
   }
 
+  /** True if the guest for which a hold was set is gone. */
+  public boolean hasLostItsGuest(Hold hold) {
+    return hold.hasLostItsGuest(entry(hold.vmid()), inventory(), plan().guests());
+  }
+
   /** Returns the hold that is in force for a guest; null if there is none. */
   public @Nullable Hold activeHold(int vmid) {
     Hold hold = holds().get(vmid);
     DesiredGuest entry = entry(vmid);
-    if (hold == null || hold.hasLostItsGuest(entry, inventory(), plan().guests())) {
+    if (hold == null || hasLostItsGuest(hold)) {
       return null;
     }
     boolean active =

@@ -106,8 +106,7 @@ public record ActionHolds(ClusterBooks books) {
         && !apply.isSingleKind()
         && !(review.actor() instanceof Actor.Assistant)
         && hold.equals(review.holds().get(hold.vmid()))
-        && (hold.hasLostItsGuest(entry, review.inventory(), review.plan().guests())
-            || (entry == null && hold.hasExpired(review.now())));
+        && (review.hasLostItsGuest(hold) || (entry == null && hold.hasExpired(review.now())));
   }
 
   /**

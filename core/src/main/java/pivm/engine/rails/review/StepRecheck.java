@@ -72,7 +72,7 @@ final class StepRecheck {
     Hold hold = facts.holds().get(step.vmid());
     if (hold == null
         || !hold.equals(then.holds().get(step.vmid()))
-        || !hold.hasLostItsGuest(then.entry(step.vmid()), then.inventory(), then.plan().guests())) {
+        || !then.hasLostItsGuest(hold)) {
       return facts.holds();
     }
     var others = new TreeMap<>(facts.holds());
