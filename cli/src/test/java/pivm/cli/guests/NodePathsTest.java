@@ -359,7 +359,7 @@ class NodePathsTest extends GuestFilesScene {
         .contains("started again if the backup fails");
     on("pve-1", files -> files.remove("/srv/media"));
     assertThat(run("guest remove 210 --backup-first"))
-        .contains("stays off if it fails, because /srv/media doesn't exist");
+        .contains("stays off if the backup fails, because /srv/media doesn't exist");
   }
 
   @Test

@@ -104,7 +104,8 @@ public record BackupTerms(
     StartCheck.Finding obstacle = StartCheck.obstacle(inventory, guest);
     return obstacle == null
         ? SHUT_DOWN
-        : "the guest is shut down for it, and stays off if it fails, because " + obstacle.reason();
+        : "the guest is shut down for it, and stays off if the backup fails, because "
+            + obstacle.reason();
   }
 
   /** Describes the backup before a guest is destroyed or overwritten, as the words after "to". */
