@@ -40,6 +40,12 @@ public final class ImageFetcher {
 
   private static final long CHECK_ROOM_EVERY = 64L << 20;
 
+  /**
+   * For larger writes, Linux takes large blocks of memory. A VM returns those to its host when they
+   * are free, and getting them back can halve the speed.
+   */
+  private static final int LARGEST_WRITE = 32 << 10;
+
   private final WebClient web;
   private final ImageCache cache;
   private final TimeSource time;
@@ -248,9 +254,9 @@ public final class ImageFetcher {
       if (done == 0) {
         refusePage(buffer, length, shown);
       }
-      ByteBuffer unwritten = ByteBuffer.wrap(buffer, 0, length);
-      while (unwritten.hasRemaining()) {
-        part.write(unwritten);
+      for (int written = 0; written < length; ) {
+        written +=
+            part.write(ByteBuffer.wrap(buffer, written, Math.min(length - written, LARGEST_WRITE)));
       }
       hashing.hash(buffer, length);
       done += length;
