@@ -24,8 +24,12 @@ record RebuildApi(ClusterCache cache, ClusterCache.View view) {
       return null;
     }
     try {
+      ClusterCache.Reading<RebuildForecast> details = reading(RebuildForecasts.Depth.DETAILS);
+      // A large cluster's page has waited for the observation and the outages already.
       RebuildForecast forecast =
-          cache.shortly(DETAILS, ClusterCache.SLOWLY, reading(RebuildForecasts.Depth.DETAILS));
+          view.isLarge()
+              ? cache.getAndRefresh(new ClusterCache.Costly(DETAILS), ClusterCache.SLOWLY, details)
+              : cache.shortly(DETAILS, ClusterCache.SLOWLY, details);
       return forecast == null
           ? new RebuildView(
               null,

@@ -159,6 +159,9 @@ public final class ClusterCache {
     T read(ClusterManager manager) throws InterruptedException;
   }
 
+  /** The key of a reading that takes thousands of calls. It outlasts changes, so show its age. */
+  public record Costly(String name) {}
+
   /** What differs if several managers share the cluster. */
   public record Sharing(Fleet fleet, CacheLimit limit) {}
 
@@ -536,7 +539,7 @@ public final class ClusterCache {
     readings.remove(key);
   }
 
-  /** Discards all readings after a run. */
+  /** Discards the readings after a run. */
   public void forget(Collection<Integer> guests) {
     Instant now = time.now();
     touched.values().removeIf(at -> at.isBefore(now.minus(SLOWLY)));
@@ -544,10 +547,10 @@ public final class ClusterCache {
     forget();
   }
 
-  /** Discards all readings after a change. */
+  /** Discards the readings after a change, except the {@link Costly} ones. */
   public void forget() {
     CachedReading<View> old = all();
-    readings.clear();
+    readings.keySet().removeIf(key -> !(key instanceof Costly));
     readings.put(ALL, old.outdated());
     changes.note();
   }

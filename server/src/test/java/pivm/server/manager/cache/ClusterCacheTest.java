@@ -25,6 +25,18 @@ class ClusterCacheTest {
   }
 
   @Test
+  void onlyACostlyReadingOutlastsAChange() {
+    var costly = new ClusterCache.Costly("backups");
+    cache.keep(costly, ClusterCache.SLOWLY, () -> "before");
+    cache.keep("tasks", ClusterCache.SLOWLY, () -> "before");
+
+    cache.forget();
+
+    assertThat(cache.<String>keep(costly, ClusterCache.SLOWLY, () -> "after")).isEqualTo("before");
+    assertThat(cache.<String>keep("tasks", ClusterCache.SLOWLY, () -> "after")).isEqualTo("after");
+  }
+
+  @Test
   void aPlanIsSharedUntilManyOthersWereAskedFor() {
     var looks = new AtomicInteger();
     assertThat(plan("first", looks)).isEqualTo(plan("first", looks));
