@@ -12,8 +12,12 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import pivm.gitops.fleet.HeapTrim;
 import pivm.server.service.AssistantService;
 import pivm.server.service.ClusterList;
 import pivm.server.service.ClusterService;
@@ -37,8 +41,14 @@ final class PageProcess {
   /** Marks the end of each certificate and key. */
   static final int END = 0;
 
+  /** In MiB. */
+  private static final int MOST_GARBAGE = 12;
+
   public static void main(String[] args) throws Exception {
-    run(System.in, System.out, args);
+    try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
+      var _ = timer.scheduleWithFixedDelay(new HeapTrim(MOST_GARBAGE), 1, 1, TimeUnit.SECONDS);
+      run(System.in, System.out, args);
+    }
   }
 
   /**

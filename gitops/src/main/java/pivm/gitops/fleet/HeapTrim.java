@@ -6,13 +6,24 @@ package pivm.gitops.fleet;
  * objects.
  */
 public final class HeapTrim implements Runnable {
-  private static final long LEAST_GROWTH = 48L << 20;
-
+  private final long leastGrowth;
   private long live = used();
+
+  /** For a manager, whose young generation has 24 MiB. */
+  public HeapTrim() {
+    this(40);
+  }
+
+  /**
+   * @param leastGrowth in MiB; must exceed the young generation, which counts as used
+   */
+  public HeapTrim(int leastGrowth) {
+    this.leastGrowth = (long) leastGrowth << 20;
+  }
 
   @Override
   public void run() {
-    if (used() > live + Math.max(LEAST_GROWTH, live / 2)) {
+    if (used() > live + Math.max(leastGrowth, live / 2)) {
       System.gc();
       live = used();
     }
