@@ -75,10 +75,11 @@ done
 # Java would complain at each start about a cache that could not be made, or that it can't use.
 [[ -z $cached || ! -s $dist/$cache.aot ]] || flags+=("-XX:AOTCache=$dist/$cache.aot")
 # Compiling is a third of a plan's CPU time, and less with little inlining. Huge pages save page faults,
-# where Linux offers them. A busy compiler is no reason to interpret for longer. What survives one
-# collection is mostly needed until the end, so it is copied only once.
+# where Linux offers them. Compiling early beats interpreting, even if the compiler is busy. What
+# survives one collection is mostly needed until the end, so it is copied only once.
 quick=(-XX:TieredStopAtLevel=1 -Xmn16m -Djdk.reflect.useNativeAccessorOnly=true
   -XX:C1MaxInlineSize=8 -XX:Tier3BackEdgeThreshold=5000 -XX:Tier3LoadFeedback=1000 -XX:-LogEvents
+  -XX:Tier3InvocationThreshold=100 -XX:Tier3MinInvocationThreshold=50
   -XX:+AlwaysTenure -XX:SurvivorRatio=100)
 [[ $cache != pivm || ! -d /sys/kernel/mm/transparent_hugepage ]] || quick+=(-XX:+UseTransparentHugePages)
 # With this much space, a timer compares 1,000 guests without collecting garbage.
@@ -87,7 +88,7 @@ case "$* " in
   # These run for months. Garbage would fill whatever heap they start with, a 64th of the machine's
   # memory by default, and the C library would keep what the second compiler has freed.
   serve\ * | gitops\ run\ * | demo\ *--serve\ *)
-    flags+=(-Xms56m -Xmn32m -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=30000)
+    flags+=(-Xms48m -Xmn24m -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=30000)
     # A method that would take more memory to optimize keeps the first compiler's code.
     flags+=(-XX:CompileCommand=quiet '-XX:CompileCommand=MemLimit,*.*,16m')
     export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX-2}

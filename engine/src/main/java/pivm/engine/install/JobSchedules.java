@@ -3,7 +3,7 @@ package pivm.engine.install;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,8 +95,7 @@ public final class JobSchedules {
    * @throws IllegalArgumentException if it is invalid
    */
   public static String checked(String calendar) {
-    return CalendarExpression.parse(calendar, ZoneId.systemDefault())
-        .forSystemd()
-        .replaceAll("\\R", " ");
+    // The spelling doesn't depend on the local time zone, which takes long to load.
+    return CalendarExpression.parse(calendar, ZoneOffset.UTC).forSystemd().replaceAll("\\R", " ");
   }
 }

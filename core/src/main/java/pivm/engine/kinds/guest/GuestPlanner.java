@@ -57,8 +57,8 @@ import pivm.proxmox.config.GuestConfig;
 
 /** Plans the kind "guests". */
 public final class GuestPlanner implements KindPlanner {
-  /** The number of guests above which parallel planning pays off. */
-  private static final int PARALLEL_FROM = 500;
+  /** With fewer guests, further threads only take the processors from Java's compiler. */
+  private static final int PARALLEL_FROM = 2000;
 
   @Override
   public ObjectKind kind() {

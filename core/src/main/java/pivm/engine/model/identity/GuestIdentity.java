@@ -72,10 +72,8 @@ public record GuestIdentity(
 
   private static GuestIdentity of(GuestConfig config, String name, @Nullable Instant seen) {
     var macs = new TreeSet<String>();
-    config.values().subMap("net0", "net:").values().forEach(card -> addMac(card, macs));
-    if (!config.pending().isEmpty()) {
-      config.pending().subMap("net0", "net:").values().forEach(card -> addMac(card.value(), macs));
-    }
+    config.values().forEach((key, value) -> addMac(key, value, macs));
+    config.pending().forEach((key, pending) -> addMac(key, pending.value(), macs));
     return new GuestIdentity(
         config.type(),
         name,
@@ -87,8 +85,8 @@ public record GuestIdentity(
   }
 
   /** Every plan does this for every guest, and parsing the whole card takes much longer. */
-  private static void addMac(@Nullable String card, Set<String> macs) {
-    if (card == null) {
+  private static void addMac(String key, @Nullable String card, Set<String> macs) {
+    if (card == null || !key.startsWith("net")) {
       return;
     }
     for (int at = card.indexOf('=') + 1; at > 0; at = card.indexOf('=', at) + 1) {
