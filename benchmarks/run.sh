@@ -19,6 +19,11 @@ for part in "${parts[@]}"; do
   fi
 done
 
+if [[ " ${parts[*]} " == *" "@(fleet|store)" "* ]] && ! type -P pg_virtualenv >/dev/null; then
+  printf 'benchmarks: the parts fleet and store need the package postgresql. Install it, or name the other parts\n' >&2
+  exit 1
+fi
+
 "$root/pivm" version >/dev/null
 jdk=$(PIVM_SHOW=jdk "$root/pivm")
 target=$here/target
@@ -46,8 +51,16 @@ if [[ " ${parts[*]} " == *" release"* ]]; then
   "$earlier/pivm" version >/dev/null
 fi
 
+if [[ " ${parts[*]} " == *" "@(ssh|system)" "* ]]; then
+  cd -- "$root"
+  . checks/programs.sh
+  servers=$(mktemp -d /tmp/pivm-servers-XXXXXX)
+  trap 'rm -rf -- "$servers"' EXIT
+  provide_servers "$servers"
+fi
+
 classpath="$target/classes:$target/lib/*"
 [[ " ${parts[*]} " != *" planner "* ]] || "$jdk/bin/java" -Xmx1g -cp "$classpath" org.openjdk.jmh.Main -jvmArgs -Xmx1g \
   -rf csv -rff "$target/jmh.csv" PlanBenchmark ConsequenceBenchmark >"$target/jmh.log" 2>&1
 printf 'load %s on %s processors\n\n' "$(cut -d ' ' -f 1-3 /proc/loadavg)" "$(nproc)"
-exec "$jdk/bin/java" -Xmx2g -cp "$classpath" pivm.benchmarks.Report "$root/pivm" "$earlier/pivm" "$rounds" "$target/jmh.csv" "${parts[@]}"
+"$jdk/bin/java" -Xmx2g -cp "$classpath" pivm.benchmarks.Report "$root/pivm" "$earlier/pivm" "$rounds" "$target/jmh.csv" "${parts[@]}"
