@@ -83,8 +83,6 @@ class CollectionValuesTest extends CollectionsFixture {
       quoteCharacter = '"',
       textBlock =
           """
-          {'id': 'local', 'nodes': ['pve-1']}                 | every node has the storage local
-          {'id': 'local', 'state': 'absent'}                  | Proxmox always has the storage local
           {'id': 'local-lvm', 'content': 'images,iso'}        | the type lvmthin doesn't support
           {'id': 'ceph', 'prune-backups': 'keep-last=1'}      | not a field of the type rbd
           {'id': 'shared', 'snapshot-as-volume-chain': true}  | can't be changed in Proxmox

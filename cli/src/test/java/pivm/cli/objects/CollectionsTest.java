@@ -272,21 +272,13 @@ class CollectionsTest extends CollectionsFixture {
       quoteCharacter = '"',
       textBlock =
           """
-          storages    | {'id': 'local', 'path': '/elsewhere'}                 | path is /var/lib/vz and can't be changed in Proxmox
           storages    | {'id': 'shared', 'server': 'other'}                   | server is 10.213.8.5 and can't be changed in Proxmox
           storages    | {'id': 'nas', 'type': 'nfs', 'server': 'a'}           | creating it requires the field export
           storages    | {'id': 'nas', 'type': 'nfs'}                          | creating it requires the fields server, export
           storages    | {'id': 'local', 'content': 'iso'}                     | content of the type backup
           storages    | {'id': 'local-lvm', 'nodes': ['pve-1']}               | volumes unusable on pve-2
-          storages    | {'id': 'local', 'content': ['ISO']}                   | content includes 'ISO', which is not one of
-          storages    | {'id': 'local', 'prune_backups': 'keep-last=1'}       | did you mean prune-backups?
           storages    | {'id': 'local', 'password': 'hunter2'}                | password must not be stored in a manifest
-          storages    | {'id': '../access/users'}                             | id is '../access/users'
-          pools       | {'id': 'pivm-lock-1', 'state': 'absent'}              | PIVM uses this name itself
           pools       | {'id': 'a/b'}                                         | there is no pool a
-          pools       | {'id': 'a'}, {'id': 'a'}                              | declared twice
-          backup-jobs | {'id': 'j1', 'all': true, 'vmid': 101}                | selects guests in more than one way
-          backup-jobs | {'id': 'j1', 'vmid': ['web']}                         | 'web', which is not a VMID
           backup-jobs | {'id': 'j1', 'schedule': '02:00', 'vmid': 999}        | would not back up any existing guest
           backup-jobs | {'id': 'j1', 'schedule': '02:00', 'all': 1, 'script': '/x'}    | only root@pam may do this
           backup-jobs | {'id': 'j1', 'schedule': '02:00', 'all': 1, 'storage': 'ceph'}  | doesn't allow the content type backup

@@ -256,13 +256,8 @@ class NodeSystemTest extends NodeSystemFixture {
                    node-packages  | ifupdown'                                          | proxmox-ve, which the node needs
                    node-packages  | ntpsec'                                            | also remove chrony
                    sysctls        | vm.nosuch', 'value': 1                             | no such sysctl
-                   sysctls        | net/bridge/bridge-nf-call-iptables', 'value': 0    | firewall sets this
                    sysctls        | vm.nr_hugepages', 'value': 900000                  | sets aside
-          kernel-args    | intel_iommu', 'value': 'on iommu=pt'               | second argument
-          kernel-modules | vfio-pci', 'options': 'ids=10de:2204, 10de:1aef'   | spaces only between
           node-scripts   | post', 'text': 'reboot'                            | under its guests
-          kernel-args    | root', 'value': '/dev/sda'                         | whether the node boots
-                   kernel-args    | x', 'value': '$(id)'                               | letters, digits
                    kernel-args    | module_blacklist', 'value': 'a,nvme'               | nvme for the root disk
                    kernel-args    | vfio-pci.ids', 'value': '1af4:1041'                | the network of vmbr0
                    kernel-modules | e1000e', 'blacklist': true                         | the network of vmbr0
@@ -270,12 +265,7 @@ class NodeSystemTest extends NodeSystemFixture {
                    kernel-modules | zfs', 'options': 'zfs_arc_max=8G'                  | number of bytes
                    kernel-modules | nosuch'                                            | no such module
                    node-files     | etc/modprobe.d/a.conf', 'text': 'blacklist e1000e' | the network of vmbr0
-                   node-files     | etc/pve/user.cfg', 'text': 'a'                     | Proxmox owns it
-                   node-files     | etc/a/../hosts', 'text': 'a'                       | the rest of its path
-                   node-files     | etc/a', 'source': '../a'                           | inside the manifest folder
                    node-files     | etc/a', 'source': 'host/a'                         | there is no file
-                   node-files     | etc/a', 'text': 'a', 'service': 'pve-guests'       | disturbs guests
-                   node-files     | etc/network/interfaces.d/a', 'text': 'post-up a'   | /etc/network/if-up.d
                    node-services  | ssh', 'enabled': false                             | can't be turned off
           """)
   void aMistakeIsNamedAndChangesNothing(String kind, String entry, String reason)

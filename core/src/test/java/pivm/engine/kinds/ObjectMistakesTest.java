@@ -8,8 +8,8 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionReader;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 
-/** The values of options, notifications and node settings that Proxmox would refuse or change. */
-class SettingValuesTest {
+/** The mistakes in an object's entry that show without a cluster. */
+class ObjectMistakesTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -35,6 +35,26 @@ class SettingValuesTest {
           notification-matchers | 'id': 'mm', 'match-severity': ['error', 'warning'] | "error,warning"
           notification-matchers | 'id': 'mm', 'match-calendar': '22:00-6:00' | invert-match
           notification-matchers | 'id': 'mm', 'match-field': 'regex:type=(?!a)' | no lookaround
+          sysctls | 'id': 'pve-1/net/bridge/bridge-nf-call-iptables', 'value': 0 | firewall sets this
+          kernel-args | 'id': 'pve-1/intel_iommu', 'value': 'on iommu=pt' | second argument
+          kernel-modules | 'id': 'pve-1/vfio-pci', 'options': 'ids=10de:2204, 10de:1aef' | spaces only between
+          kernel-args | 'id': 'pve-1/root', 'value': '/dev/sda' | whether the node boots
+          kernel-args | 'id': 'pve-1/x', 'value': '$(id)' | letters, digits
+          node-files | 'id': 'pve-1/etc/pve/user.cfg', 'text': 'a' | Proxmox owns it
+          node-files | 'id': 'pve-1/etc/a/../hosts', 'text': 'a' | the rest of its path
+          node-files | 'id': 'pve-1/etc/a', 'source': '../a' | inside the manifest folder
+          node-files | 'id': 'pve-1/etc/a', 'text': 'a', 'service': 'pve-guests' | disturbs guests
+          node-files | 'id': 'pve-1/etc/network/interfaces.d/a', 'text': 'post-up a' | /etc/network/if-up.d
+          storages | 'id': 'local', 'path': '/elsewhere' | path is /var/lib/vz and can't be changed in Proxmox
+          storages | 'id': 'local', 'content': ['ISO'] | content includes 'ISO', which is not one of
+          storages | 'id': 'local', 'prune_backups': 'keep-last=1' | did you mean prune-backups?
+          storages | 'id': '../access/users' | id is '../access/users'
+          pools | 'id': 'pivm-lock-1', 'state': 'absent' | PIVM uses this name itself
+          pools | 'id': 'a'}, {'id': 'a' | declared twice
+          backup-jobs | 'id': 'j1', 'all': true, 'vmid': 101 | selects guests in more than one way
+          backup-jobs | 'id': 'j1', 'vmid': ['web'] | 'web', which is not a VMID
+          storages | 'id': 'local', 'nodes': ['pve-1'] | every node has the storage local
+          storages | 'id': 'local', 'state': 'absent' | Proxmox always has the storage local
           """)
   void areRefusedWithTheRightForm(String word, String fields, String advice) {
     ClusterCollection row = ClusterCollections.get(word);
