@@ -176,7 +176,7 @@ class ManagerFailuresTest {
 
   private void signal(String signal, Machine machine) throws Exception {
     Launched.in(folder)
-        .run("kill", signal, Long.toString(machine.manager.process().pid()))
+        .run("sh", "-c", "kill " + signal + " " + machine.manager.process().pid())
         .ends(ExitCode.DONE);
   }
 
