@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
+import pivm.cli.fixture.ShortWaits;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.workspace.GuestManifests;
@@ -109,6 +110,7 @@ class NewGuestTest {
   }
 
   @Test
+  @ShortWaits
   void oneApplyFollowsNamesFromAnImageThroughTemplatesToAClone() throws IOException {
     SafeFile.write(
         folder.resolve(ResourceKinds.IMAGES.path()),

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.fixture.RestoreScene;
+import pivm.cli.fixture.ShortWaits;
 import pivm.simulator.config.Kind;
 import pivm.simulator.fault.Fault;
 import pivm.simulator.fault.Faults;
@@ -74,6 +75,7 @@ class UntidyGuestWordsTest {
   }
 
   @Test
+  @ShortWaits
   void aResumedRecreationGivesAccessBackAndOffersNoBackup() throws IOException {
     String disks =
         "scsi0: local-lvm:vm-200-disk-0,size=4G\nscsi1: local-lvm:vm-200-disk-1,size=1G\n";

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.GitFolder;
+import pivm.cli.fixture.ShortWaits;
 import pivm.cli.fixture.Typist;
 import pivm.cli.rebuild.RebuildTest;
 import pivm.engine.ExitCode;
@@ -196,6 +197,7 @@ class ServedShareTest extends LoginFixture {
   /** The kill comes at a read after the call, so that no write is in doubt. */
   @ParameterizedTest
   @ValueSource(strings = {"/pve-1/lxc", "/100/status/start"})
+  @ShortWaits
   void aKilledRunIsResumed(String call) throws IOException {
     declareLab();
     Path state = home.resolve("state/clusters");

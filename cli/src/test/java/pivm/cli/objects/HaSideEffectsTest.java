@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.CollectionsFixture;
+import pivm.cli.fixture.ShortWaits;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.simulator.Simulation;
@@ -284,6 +285,7 @@ final class HaSideEffectsTest extends CollectionsFixture {
   }
 
   @Test
+  @ShortWaits
   void aLostRequestToTakeAnIgnoredGuestOutOfHaIsRepeated() {
     apply("import 103; guest set 103 ha.state=ignored");
     Faults.in(simulation.cluster())

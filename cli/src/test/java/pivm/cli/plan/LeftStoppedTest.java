@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.fixture.RestoreScene;
+import pivm.cli.fixture.ShortWaits;
 import pivm.simulator.command.Terminal;
 import pivm.simulator.shape.Shape;
 import pivm.simulator.state.Guest;
@@ -184,6 +185,7 @@ class LeftStoppedTest {
   }
 
   @Test
+  @ShortWaits
   void aRollbackIsNotResumedOnceItRunsAgain() throws IOException {
     shell("pct snapshot 201 clean");
     shell("pct set 201 --cpuunits 77");
@@ -327,6 +329,7 @@ class LeftStoppedTest {
   }
 
   @Test
+  @ShortWaits
   void aVmsRestartHasTheResultOfTheTaskThatStartsIt() {
     shell("qm create 203 --memory 256");
     shell("qm start 203");

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.GitFolder;
+import pivm.cli.fixture.ShortWaits;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.access.PermissionRows;
@@ -706,6 +707,7 @@ public class RebuildTest {
   }
 
   @Test
+  @ShortWaits
   void aGuestThatTookTheVmidDuringAnInterruptionIsLeftAlone() throws IOException {
     declare(Shape.ZFS, _ -> {});
     add("/access/users", "userid", "ann@pve");

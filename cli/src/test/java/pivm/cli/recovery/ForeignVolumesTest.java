@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.fixture.RestoreScene;
+import pivm.cli.fixture.ShortWaits;
 import pivm.simulator.config.Kind;
 import pivm.simulator.shape.Shape;
 import pivm.simulator.state.Guest;
@@ -84,6 +85,7 @@ class ForeignVolumesTest {
   }
 
   @Test
+  @ShortWaits
   void anInterruptedRecreationRemembersIt() throws IOException {
     declare("");
     String line = RestoreScene.confirming("guest recreate 200", scene.run("guest recreate 200"));

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import pivm.cli.fixture.RestoreScene;
+import pivm.cli.fixture.ShortWaits;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.config.Kind;
@@ -96,6 +97,7 @@ class KeptDisksTest {
     "QEMU, POST .*/qemu, 1",
     "QEMU, P.* .*/300/config, 1"
   })
+  @ShortWaits
   void theDiskOutlastsAKillBeforeOrAfterAnyCall(Kind kind, String call, int number)
       throws IOException {
     for (boolean sent : List.of(false, true)) {
@@ -148,6 +150,7 @@ class KeptDisksTest {
   }
 
   @Test
+  @ShortWaits
   void aResumedRestoreOnlyAsksAboutAKeeperThatWouldLoseData() throws IOException {
     try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
       backedUp(scene, Kind.LXC);
@@ -239,6 +242,7 @@ class KeptDisksTest {
 
   @ParameterizedTest
   @CsvSource({"LXC, POST .*/move_volume, 2", "QEMU, P.* .*/300/config, 1"})
+  @ShortWaits
   void aHalfRestoredGuestIsNeitherStartedNorGivenAnEmptyDisk(Kind kind, String call, int number)
       throws IOException {
     try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
