@@ -34,6 +34,12 @@ public record LoginFiles(Path folder) {
         : home.startsWith("/") ? new LoginFiles(Path.of(home, ".config/pivm")) : null;
   }
 
+  /** True if the user has a saved login, which may not be usable. */
+  static boolean exist(Workspace workspace) {
+    LoginFiles files = of(workspace);
+    return files != null && Files.isRegularFile(files.file());
+  }
+
   private Path file() {
     return folder.resolve("login.json");
   }

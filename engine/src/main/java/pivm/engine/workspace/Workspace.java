@@ -12,6 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
@@ -243,7 +244,8 @@ public final class Workspace {
    */
   public @Nullable Path tree() {
     Path above = treeAbove(directory);
-    SavedLogin saved = above == null || isUnusedClone(above) ? login() : null;
+    SavedLogin saved =
+        above == null || (LoginFiles.exist(this) && isUnusedClone(above)) ? login() : null;
     if (saved == null || saved.manifests() == null) {
       return above;
     }
@@ -350,7 +352,19 @@ public final class Workspace {
   private static boolean isManifestFolder(Path folder) {
     return Files.isDirectory(folder.resolve(ResourceKinds.GUESTS.location().folder()))
         || ResourceKinds.ALL.stream()
-            .anyMatch(kind -> ManifestFile.find(folder.resolve(kind.path())) != null);
+            .map(kind -> kind.location().folder())
+            .distinct()
+            // Each command asks this often, of each folder up to the root. Most have none of these.
+            .filter(part -> Files.isDirectory(folder.resolve(part)))
+            .anyMatch(part -> hasManifest(folder, part));
+  }
+
+  private static boolean hasManifest(Path folder, String part) {
+    return ResourceKinds.ALL.stream()
+        .filter(kind -> kind.location().folder().equals(part))
+        .map(ResourceKind::path)
+        .distinct()
+        .anyMatch(path -> ManifestFile.find(folder.resolve(path)) != null);
   }
 
   /** Returns a path relative to the current folder, for display. */
