@@ -61,6 +61,8 @@ public final class Report {
     for (String part : List.of(args).subList(4, args.length)) {
       report.measure(part, Path.of(args[1]).toAbsolutePath(), Path.of(args[3]));
     }
+    // After a failure, the folder stays because of its logs.
+    Samples.delete(work);
   }
 
   private void measure(String part, Path released, Path jmh)

@@ -117,7 +117,8 @@ final class Samples {
     }
   }
 
-  private static void delete(Path folder) throws IOException {
+  /** Deletes a folder and its contents. */
+  static void delete(Path folder) throws IOException {
     try (Stream<Path> all = Files.walk(folder)) {
       for (Path one : all.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(one);
