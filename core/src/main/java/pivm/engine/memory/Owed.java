@@ -23,6 +23,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.ReplicationRun;
 import pivm.engine.model.operation.VolumeDeletion;
 import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.StepId;
@@ -280,6 +281,18 @@ public record Owed(OpenRequest open, Run run) {
         .filter(one -> open.endsWithUndo() && !destroyed.contains(one.vmid()))
         .filter(one -> undo.guests().isEmpty() || undo.guests().contains(one.vmid()))
         .collect(Collectors.toSet());
+  }
+
+  /** True if the run has stopped a guest, but has neither changed it nor tried to start it. */
+  public boolean hasOnlyStopped(int vmid) {
+    RunChanges changes = RunChanges.of(run);
+    GuestRunChanges guest = changes.guests().get(vmid);
+    return guest != null
+        && List.copyOf(guest.fields().values()).equals(List.of(RunChanges.LEFT_OFF))
+        && guest.untold().isEmpty()
+        && changes.works().stream().noneMatch(work -> work.vmid() == vmid)
+        && !guests(step -> step.mayHaveEffect() && OwedStart.bringsUp(step.operation()))
+            .contains(vmid);
   }
 
   /**

@@ -186,9 +186,11 @@ final class HealthRollback {
         unhealthy.add(guest);
         workspace.remark(
             guest.subject()
-                + " worked before the change, but no longer does: "
-                + now.reason()
-                + ". It is being reverted to its previous configuration.");
+                + (owed.hasOnlyStopped(guest.vmid())
+                    ? " was shut down for a change that wasn't made. It is being started again."
+                    : " worked before the change, but no longer does: "
+                        + now.reason()
+                        + ". It is being reverted to its previous configuration."));
       } else {
         unseen.add(guest.vmid());
         workspace.remark(
@@ -250,7 +252,6 @@ final class HealthRollback {
       }
     }
     if (steps > 0) {
-
       RunResult result =
           runner.run(approved, new RequestRecorder(context, workspace, owed).beginRevert(approved));
       if (!result.interrupted()
@@ -275,7 +276,11 @@ final class HealthRollback {
                 approved.planned().plan().steps().stream()
                     .anyMatch(step -> step.vmid() == guest.vmid() && open.contains(step.id())))
             .toList();
-    hold(unhealthy.stream().filter(guest -> !later.contains(guest)).toList(), run);
+    hold(
+        unhealthy.stream()
+            .filter(guest -> !later.contains(guest) && !owed.hasOnlyStopped(guest.vmid()))
+            .toList(),
+        run);
     return later;
   }
 
@@ -331,7 +336,6 @@ final class HealthRollback {
   }
 
   private void hold(List<Duty.Check> unhealthy, String run) {
-
     String reason = "it didn't work after run " + Run.shortId(run);
     for (Duty.Check guest : unhealthy) {
       context
