@@ -126,7 +126,7 @@ check "and declares guests in a folder of their own" inside "$root" su - anna -c
    until [ -s sim ]; do kill -0 $sim; sleep 0.2; done
    said() { sed "s/.*\"$1\":\"\([^\"]*\)\".*/\1/" sim; }
    export PIVM_ENDPOINT=$(said endpoint) PIVM_TOKEN=$(said token) PIVM_FINGERPRINT=$(said fingerprint)
-   pivm | grep "No guest is declared"
+   pivm | grep "No guests are declared"
    pivm plan 2>&1 | grep "There is no manifest"
    pivm init infra && cd infra && pivm import && pivm guest set 100 memory=768
    pivm apply --yes && pivm history | grep " anna "'

@@ -94,12 +94,7 @@ final class StatusRows {
       return headline.text();
     }
     boolean well = report.inSync() && !health.atRisk() && health.unknown().isEmpty();
-    // Only guests were planned, so other manifests may well declare something.
-    String guests =
-        report.inSync() && report.coverage().declared() == 0
-            ? "No guest is declared here, so none was compared."
-            : report.status();
-    return guests + (well ? " No node or storage is near its limit." : "");
+    return report.status() + (well ? " No node or storage is near its limit." : "");
   }
 
   /** Adds the offline nodes and the affected guests. */

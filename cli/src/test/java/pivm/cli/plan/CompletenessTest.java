@@ -154,7 +154,10 @@ class CompletenessTest {
           .contains("Nothing is declared here")
           .doesNotContain(ALL_CLEAR);
     }
-    assertThat(check(pivm(), ExitCode.DONE, "status").out()).contains("No guest is declared here");
+    assertThat(check(pivm(), ExitCode.DONE, "status").out())
+        .contains("No guests are declared here");
+    assertThat(check(pivm(), ExitCode.DONE, "plan", "guests").out())
+        .contains("No guests are declared here");
     Json.Obj plan = JsonText.read(pivm().run("plan", "--json").out()).asObject();
     assertThat(plan.integer("declared", -1)).isZero();
   }

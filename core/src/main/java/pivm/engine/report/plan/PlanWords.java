@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -174,7 +175,7 @@ final class PlanWords {
       return "There is nothing to do.";
     }
     if (coverage.declared() == 0) {
-      return "Nothing is declared here, so nothing was compared.";
+      return nothingDeclared(coverage.byKind().keySet());
     }
     List<Change> left =
         report.reported().stream().filter(change -> !change.left().isEmpty()).toList();
@@ -193,6 +194,16 @@ final class PlanWords {
               + " settings that no manifest declares. They are left alone.");
     }
     return sentences.isEmpty() ? inSync(coverage) : String.join(" ", sentences);
+  }
+
+  /** If only one kind was planned, other manifests may well declare something. */
+  private static String nothingDeclared(Set<ObjectKind> planned) {
+    if (planned.size() != 1) {
+      return "Nothing is declared here, so nothing was compared.";
+    }
+    ObjectKind kind = planned.iterator().next();
+    return "No %s are declared here, so none were compared."
+        .formatted(kind.equals(ObjectKind.GUESTS) ? kind.word() : kind.plural());
   }
 
   /** {@code 1 guest is held.} */
