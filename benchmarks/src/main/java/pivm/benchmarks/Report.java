@@ -18,6 +18,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
+import pivm.engine.workspace.Folders;
 
 /** Measures PIVM's commands as whole processes, and prints a table with their limits and goals. */
 public final class Report {
@@ -62,7 +63,7 @@ public final class Report {
       report.measure(part, Path.of(args[1]).toAbsolutePath(), Path.of(args[3]));
     }
     // After a failure, the folder stays because of its logs.
-    Samples.delete(work);
+    Folders.delete(work);
   }
 
   private void measure(String part, Path released, Path jmh)

@@ -5,12 +5,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
-import java.util.stream.Stream;
 import pivm.engine.kinds.guest.adopt.GuestImport;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -20,6 +18,7 @@ import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
+import pivm.engine.workspace.Folders;
 import pivm.proxmox.json.Json;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.config.Kind;
@@ -110,19 +109,10 @@ final class Samples {
         cluster(guests).writeClusterFilesystem(folder);
         return Observer.overFiles(folder).observe(ObservationRequest.everything());
       } finally {
-        delete(folder);
+        Folders.delete(folder);
       }
     } catch (IOException unwritable) {
       throw new UncheckedIOException(unwritable);
-    }
-  }
-
-  /** Deletes a folder and its contents. */
-  static void delete(Path folder) throws IOException {
-    try (Stream<Path> all = Files.walk(folder)) {
-      for (Path one : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(one);
-      }
     }
   }
 

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import pivm.cli.terminal.CommandEnvironment;
-import pivm.cli.terminal.TemporaryFolders;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.install.InstallLayout;
 import pivm.engine.install.ScheduledJob;
@@ -23,6 +22,7 @@ import pivm.engine.install.UnitFiles;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.workspace.Folders;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.https.TlsConnector;
@@ -75,7 +75,7 @@ final class AotTraining {
             });
       }
     } finally {
-      TemporaryFolders.delete(folder);
+      Folders.delete(folder);
     }
     // If a command leaves threads running, they must not delay the build.
     System.exit(0);

@@ -12,9 +12,9 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.ParsedArguments;
-import pivm.cli.terminal.TemporaryFolders;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.workspace.Folders;
 import pivm.simulator.Simulation;
 
 /** {@code pivm demo}: demonstrates the main features with real commands on a simulated cluster. */
@@ -86,7 +86,7 @@ public final class DemoCommand implements Command {
 
   private static void clear(Path folder) {
     try {
-      TemporaryFolders.delete(folder);
+      Folders.delete(folder);
     } catch (IOException | UncheckedIOException busy) {
       // Any files that can't be deleted stay in the system's temporary folder.
     }

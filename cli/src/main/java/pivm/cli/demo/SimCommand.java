@@ -15,9 +15,9 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.cli.terminal.ParsedArguments;
-import pivm.cli.terminal.TemporaryFolders;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.workspace.Folders;
 import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.json.Json;
 import pivm.simulator.PacedProxmox;
@@ -173,7 +173,7 @@ public final class SimCommand implements Command {
 
   private static void clear(Path folder) {
     try {
-      TemporaryFolders.delete(folder);
+      Folders.delete(folder);
     } catch (IOException inUse) {
       // the system cleans up its temporary folder
     }

@@ -11,7 +11,6 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
-import pivm.cli.terminal.TemporaryFolders;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.install.InstallLayout;
@@ -24,6 +23,7 @@ import pivm.engine.model.inventory.Cluster;
 import pivm.engine.report.TextTable;
 import pivm.engine.store.FileStores;
 import pivm.engine.store.Store;
+import pivm.engine.workspace.Folders;
 
 /**
  * {@code pivm uninstall}: removes everything that {@code pivm setup} created, according to the
@@ -164,7 +164,7 @@ public final class UninstallCommand implements Command {
 
   private static void deleteAll(Path folder) throws IOException {
     if (Files.isDirectory(folder)) {
-      TemporaryFolders.delete(folder);
+      Folders.delete(folder);
     }
   }
 

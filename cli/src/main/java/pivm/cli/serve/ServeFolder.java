@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
-import pivm.cli.terminal.TemporaryFolders;
 import pivm.engine.secret.ThisUser;
 import pivm.engine.store.OwnerOnly;
+import pivm.engine.workspace.Folders;
 import pivm.engine.workspace.StateFolder;
 
 /**
@@ -48,7 +48,7 @@ record ServeFolder(Path folder, boolean lowered) implements AutoCloseable {
     try (Stream<Path> others = Files.list(OF_ROOT)) {
       for (Path other : others.filter(ServeFolder::isLeft).toList()) {
         try {
-          TemporaryFolders.delete(other);
+          Folders.delete(other);
         } catch (IOException | UncheckedIOException raced) {
           // Another manager that is starting removes it too.
         }
@@ -203,7 +203,7 @@ record ServeFolder(Path folder, boolean lowered) implements AutoCloseable {
   public void close() {
     if (lowered) {
       try {
-        TemporaryFolders.delete(folder);
+        Folders.delete(folder);
       } catch (IOException | UncheckedIOException inUse) {
         // The next manager that starts will delete the folder.
       }

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.fixture.Launched;
-import pivm.cli.terminal.TemporaryFolders;
 import pivm.engine.ExitCode;
+import pivm.engine.workspace.Folders;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
@@ -139,7 +139,7 @@ class LauncherIT {
       String script = Launched.script("compute/guest/proxmox_dsc.sh");
       Launched.Ended dry = pivm.run(script, "--manifest", manifest.toString(), "--dry-run");
       assertThat(dry.code()).as(dry.err()).isZero();
-      assertThat(dry.out()).contains("Nothing is declared here, so nothing was compared.");
+      assertThat(dry.out()).contains("No guests are declared here, so none were compared.");
       assertThat(pivm.run(script, "--help").out()).contains("--dry-run");
     } finally {
       simulator.destroy();
@@ -186,7 +186,7 @@ class LauncherIT {
         assertThat(warm.run(Launched.launcher(), "apply").said()).contains("Launcher state");
         assertThat(standbys(runtime)).containsExactly(standby);
 
-        TemporaryFolders.delete(runtime);
+        Folders.delete(runtime);
         // Not onExit: where no init process reaps orphans, it remains as a zombie.
         for (int i = 0; i < 3000 && !standbys(runtime).isEmpty(); i++) {
           TimeUnit.MILLISECONDS.sleep(50);

@@ -10,11 +10,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
-import pivm.cli.terminal.TemporaryFolders;
 import pivm.engine.ExitCode;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.FileStores;
 import pivm.engine.store.Store;
+import pivm.engine.workspace.Folders;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.Json;
@@ -145,6 +145,6 @@ class TwoClustersTest {
     if (Files.exists(cluster.folder().resolve("runs"))) {
       Files.move(cluster.folder().resolve("runs"), state().resolve("runs"));
     }
-    TemporaryFolders.delete(cluster.folder());
+    Folders.delete(cluster.folder());
   }
 }

@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.workspace.Folders;
 import pivm.engine.workspace.ManifestSize;
 
 /**
@@ -151,16 +151,8 @@ public final class CommitManifests {
         boolean old = Files.getLastModifiedTime(folder).toInstant().isBefore(before);
         String name = String.valueOf(folder.getFileName());
         if (old && retained.stream().noneMatch(name::startsWith)) {
-          delete(folder);
+          Folders.delete(folder);
         }
-      }
-    }
-  }
-
-  private static void delete(Path folder) throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
       }
     }
   }

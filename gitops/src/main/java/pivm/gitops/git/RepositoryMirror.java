@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.workspace.Folders;
 import pivm.proxmox.json.ReadValues;
 
 /**
@@ -112,10 +112,8 @@ public final class RepositoryMirror {
     if (git.run(HERE, NOTHING, List.of("fsck", "--connectivity-only", "--no-dangling")).done()) {
       return false;
     }
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
+    try {
+      Folders.delete(folder);
     } catch (IOException | UncheckedIOException held) {
       throw new GitException(
           GitException.Kind.FAILED,

@@ -1,4 +1,4 @@
-package pivm.cli.terminal;
+package pivm.engine.workspace;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,8 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Temporary folders of a command. */
-public final class TemporaryFolders {
+/** Operations on whole folders. */
+public final class Folders {
 
   /** Deletes a folder and its contents. */
   public static void delete(Path folder) throws IOException {
@@ -20,5 +20,5 @@ public final class TemporaryFolders {
     }
   }
 
-  private TemporaryFolders() {}
+  private Folders() {}
 }
