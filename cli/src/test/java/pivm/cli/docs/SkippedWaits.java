@@ -6,9 +6,9 @@ import pivm.proxmox.TimeSource;
 import pivm.simulator.Simulation;
 
 /**
- * Until it is closed, PIVM's waits take no time. The cluster has a fast clock of its own, which
- * stretches the timer that reverts the firewall; on a shared clock, the waits of other steps would
- * use that timer up.
+ * Until it is closed, PIVM's waits take no time, and only they move its clock, so that examples
+ * print the same times. The cluster has a fast clock of its own, which stretches the timer that
+ * reverts the firewall; on a shared clock, the waits of other steps would use that timer up.
  */
 final class SkippedWaits implements TimeSource, AutoCloseable {
   private final Simulation simulation;

@@ -159,10 +159,7 @@ class LoginTest extends LoginFixture {
     simulation = Simulation.start(Simulation.Options.standard().withSpeed(200), Shape.ZFS);
     var root = new SimulatedProxmox(simulation.cluster(), null);
     root.call(ApiCall.put("/nodes/pve-2/lxc/103/config").with("mp0", "local-zfs:5,mp=/data"));
-    // After advance(), the clock would stand still until the hour has passed at its own speed.
-    simulation
-        .cluster()
-        .change(all -> all.time().skipTo(all.time().now().plus(Duration.ofHours(1))));
+    simulation.cluster().advance(Duration.ofHours(1));
     logInAsReleased();
 
     assertThat(done("guest restore " + name + " --start", "y\nsimulated\n" + name + "\n"))

@@ -109,12 +109,15 @@ public final class SimulatedTime {
     minutely.add(action);
   }
 
-  /** Advances the clock and runs all due events, each at its scheduled time. */
+  /** Advances the clock, as {@link #skipTo} does. */
   public void advance(Duration duration) {
-    runUntil(now + duration.toMillis());
+    skipTo(now().plus(duration));
   }
 
-  /** Advances to a later time. A clock that follows the system clock goes on from there. */
+  /**
+   * Advances to a later time and runs all due events, each at its scheduled time. A clock that
+   * follows the system clock goes on from there.
+   */
   public void skipTo(Instant time) {
     startedMillis = Math.max(now, time.toEpochMilli());
     startedNanos = System.nanoTime();
