@@ -2,11 +2,13 @@ package pivm.engine.kinds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionReader;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.model.manifest.Finding;
 
 /** The mistakes in an object's entry that show without a cluster. */
 class ObjectMistakesTest {
@@ -60,8 +62,9 @@ class ObjectMistakesTest {
     ClusterCollection row = ClusterCollections.get(word);
     String text = (row.isOnly() ? "{'%s': {%s}}" : "{'%s': [{%s}]}").formatted(row.list(), fields);
 
-    assertThat(CollectionReader.read(row, "", text.replace('\'', '"')).findings().toString())
-        .contains(advice)
-        .doesNotContain("hunter2");
+    List<Finding> findings = CollectionReader.read(row, "", text.replace('\'', '"')).findings();
+
+    assertThat(findings.stream().filter(Finding::isError).toList().toString()).contains(advice);
+    assertThat(findings.toString()).doesNotContain("hunter2");
   }
 }
