@@ -19,6 +19,7 @@ import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.testing.DirectApi;
+import pivm.proxmox.command.StandIns;
 import pivm.simulator.Simulation;
 
 /** Runs commands within this process and collects their output. */
@@ -50,6 +51,14 @@ public record InProcess(
 
   /** The environment variables for root on a simulated node whose files are in a folder. */
   public static Map<String, String> onNode(Simulation simulation, Path folder) throws IOException {
+    Map<String, String> variables = onNodeByProcesses(simulation, folder);
+    StandIns.skip(Path.of(variables.get("PATH")));
+    return variables;
+  }
+
+  /** Like {@link #onNode}, but each of the node's commands is a process. */
+  public static Map<String, String> onNodeByProcesses(Simulation simulation, Path folder)
+      throws IOException {
     return Map.of(
         "PIVM_PROXMOX_VIA", "cli",
         "PATH", simulation.nodeCommands(folder.resolve("bin")).toString(),
@@ -58,7 +67,7 @@ public record InProcess(
   }
 
   /**
-   * Like {@link #onNode}, but starts no process. It shares the nodes' records, unlike a laptop with
+   * Like {@link #onNode}, but calls the API. It shares the nodes' records, unlike a laptop with
    * {@link #over}.
    */
   public static Map<String, String> asNode(Simulation simulation, Path folder) throws IOException {

@@ -3,7 +3,6 @@ package pivm.cli.secrets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -26,43 +25,11 @@ class NoSecretInArgumentsTest {
 
   @TempDir Path folder;
 
-  /** Collects the command lines of all processes that contain the secret. */
-  private static final class Watch implements AutoCloseable {
-    private final Set<String> seen = new ConcurrentSkipListSet<>();
-    private final Thread thread = Thread.ofPlatform().daemon().unstarted(this::look);
-    private volatile boolean over;
-
-    Watch() {
-      thread.start();
-    }
-
-    private void look() {
-      while (!over) {
-        try (Stream<Path> processes = Files.list(Path.of("/proc"))) {
-          processes.map(process -> process.resolve("cmdline")).forEach(this::read);
-        } catch (IOException | java.io.UncheckedIOException ended) {
-          // The process has ended; others are found by the next check.
-        }
-      }
-    }
-
-    private void read(Path arguments) {
-      try {
-        String line = Files.readString(arguments, StandardCharsets.ISO_8859_1);
-        if (line.contains(CANARY)) {
-          seen.add(line.replace('\0', ' '));
-        } else if (line.contains("--password") || line.contains("--cipassword")) {
-          seen.add("asked");
-        }
-      } catch (IOException ended) {
-        // The process has ended.
-      }
-    }
-
-    @Override
-    public void close() {
-      over = true;
-    }
+  /** Returns the command lines of this process's descendants. */
+  private static Stream<String> commandLines() {
+    return ProcessHandle.current()
+        .descendants()
+        .flatMap(process -> process.info().commandLine().stream());
   }
 
   @Test
@@ -83,9 +50,18 @@ class NoSecretInArgumentsTest {
           "cloud_init": {"enable": true, "user": "ops", "password": {"secret": "env:OPS"},
                          "sshkeys": "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBmM+/Ywxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx me@here"}}]
         """);
-    try (Simulation simulation = Simulation.start(Simulation.Options.standard());
-        var watch = new Watch()) {
-      Map<String, String> node = new HashMap<>(InProcess.onNode(simulation, folder));
+    try (Simulation simulation = Simulation.start(Simulation.Options.standard().withSpeed(200))) {
+      // A command's process lives until the cluster has answered it.
+      Set<String> seen = new ConcurrentSkipListSet<>();
+      simulation
+          .cluster()
+          .intercept((request, answer) -> {
+            if (!request.method().equals("GET")) {
+              commandLines().forEach(seen::add);
+            }
+            return answer.apply(request);
+          });
+      Map<String, String> node = new HashMap<>(InProcess.onNodeByProcesses(simulation, folder));
       node.put("OPS", CANARY);
       InProcess root = InProcess.in(folder).with(node);
       InProcess.Result commands = root.run("plan", "--commands");
@@ -93,7 +69,10 @@ class NoSecretInArgumentsTest {
       InProcess.Result applied = root.run("apply", "--yes");
       assertThat(applied.exit()).as(applied.toString()).isEqualTo(ExitCode.DONE);
       assertThat(applied.out() + applied.err()).doesNotContain(CANARY);
-      assertThat(watch.seen).containsExactly("asked");
+      assertThat(seen)
+          .anyMatch(line -> line.contains(folder.toString()) && line.contains("--password"))
+          .anyMatch(line -> line.contains(folder.toString()) && line.contains("--cipassword"))
+          .noneMatch(line -> line.contains(CANARY));
 
       Path pmxcfs = Path.of(node.get("PIVM_PROXMOX_PMXCFS"));
       String config = Files.readString(pmxcfs.resolve("nodes/pve-1/qemu-server/310.conf"));

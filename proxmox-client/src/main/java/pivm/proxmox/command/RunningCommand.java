@@ -59,6 +59,10 @@ final class RunningCommand {
   static NodeShell.Result run(
       List<String> command, NodeShell.Task task, Consumer<String> lines, int most)
       throws IOException, InterruptedException {
+    NodeShell.Result simulated = StandIns.run(command, task, lines);
+    if (simulated != null) {
+      return simulated;
+    }
     CommandUnit unit = unit(task);
     Process process = builder(command, task, unit).start();
     return new RunningCommand(process, lines, most, unit)
@@ -83,6 +87,10 @@ final class RunningCommand {
   static NodeShell.Result runLasting(
       List<String> command, NodeShell.Task task, Consumer<String> lines, int most)
       throws IOException, InterruptedException {
+    NodeShell.Result simulated = StandIns.run(command, task, lines);
+    if (simulated != null) {
+      return simulated;
+    }
     if (unit(task) != null) {
       return run(command, task, lines, most);
     }

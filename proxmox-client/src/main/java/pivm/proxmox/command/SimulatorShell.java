@@ -44,6 +44,12 @@ record SimulatorShell(Path socket) implements NodeShell {
       throws IOException, InterruptedException {
     List<String> words = new ArrayList<>(List.of("ssh", "root@" + node, "--"));
     task.command().forEach(word -> words.add(NodeCommand.quoted(word)));
+    return send(words, task, lines);
+  }
+
+  /** Runs a command on the first node. */
+  Result send(List<String> words, Task task, Consumer<String> lines)
+      throws IOException, InterruptedException {
     var exchange = new FutureTask<>(() -> exchange(words, task, lines));
     Thread.ofVirtual().start(exchange);
     Duration limit = task.limit();
@@ -52,7 +58,7 @@ record SimulatorShell(Path socket) implements NodeShell {
     } catch (TimeoutException late) {
       return new Result(Result.TIMED_OUT, "", "");
     } catch (ExecutionException broken) {
-      throw new IOException("the simulator doesn't answer for " + node, broken);
+      throw new IOException("the simulator doesn't answer", broken);
     } finally {
       exchange.cancel(true);
     }
