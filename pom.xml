@@ -37,7 +37,7 @@
     <!-- Only long tests repay the optimizing compiler (4); the others need a fifth less processor time without it. -->
     <test.jitLevel>1</test.jitLevel>
     <!-- Test classes that run at once. More than there are processors: many wait for a real timer or process. -->
-    <test.threads>6</test.threads>
+    <test.threads>8</test.threads>
     <!-- Short keys and TLS 1.2, whose resumed sessions need no key exchange, save a third of the processor time.
          Without the optimizing compiler, ChaCha20 is four times as fast as AES. -->
     <test.tls>-Dpivm.simulator.keyBits=1024 -Djdk.tls.server.protocols=TLSv1.2 -Djdk.tls.client.protocols=TLSv1.2 -Djdk.tls.server.cipherSuites=TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256,TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256</test.tls>

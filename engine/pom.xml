@@ -72,6 +72,7 @@
                 <include>pivm/engine/testing/RemoteRunner*</include>
                 <include>pivm/engine/testing/SimulatedProxmox*</include>
                 <include>pivm/engine/testing/DirectApi*</include>
+                <include>pivm/engine/testing/ShortWaits*</include>
               </includes>
             </configuration>
           </execution>

@@ -30,6 +30,7 @@ import pivm.engine.manager.order.RunObserver;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.store.Store;
+import pivm.engine.testing.DirectApi;
 import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
@@ -65,14 +66,15 @@ final class Place implements AutoCloseable {
     Map<String, String> environment =
         new HashMap<>(
             Map.of(
-                "PIVM_ENDPOINT", simulation.endpoint(),
+                "PIVM_ENDPOINT", DirectApi.endpoint(simulation),
                 "PIVM_TOKEN", simulation.token(),
                 "PIVM_FINGERPRINT", simulation.fingerprint(),
                 "PIVM_SETUP_STATE_DIR", folder.resolve("state").toString()));
     if (onNode) {
       environment.put("PIVM_PROXMOX_VIA", "cli");
       environment.put(
-          "PATH", simulation.nodeCommands(folder.resolve("bin")) + ":" + System.getenv("PATH"));
+          "PATH",
+          DirectApi.nodeCommands(simulation, folder.resolve("bin")) + ":" + System.getenv("PATH"));
       environment.put(
           "PIVM_PROXMOX_PMXCFS", simulation.clusterFilesystem(folder.resolve("pve")).toString());
     }

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.proxmox.json.Json;
@@ -17,6 +18,7 @@ import pivm.proxmox.json.JsonText;
  * The charter's two examples and three workflows, by a client over standard streams. The guide
  * shows just what is said here; {@code -Dpivm.docs.write=true} writes it anew.
  */
+@Order(1)
 class TranscriptTest {
   private static final Path GUIDE = Path.of("..", "docs", "guides/assistant-examples.md");
   private static final Pattern PLAN = Pattern.compile("Plan ([0-9a-f]{12}) needs: person");

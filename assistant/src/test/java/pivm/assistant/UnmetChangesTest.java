@@ -3,10 +3,15 @@ package pivm.assistant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** "Done" comes only from comparing what was asked with the cluster. */
+@Order(1)
+@Execution(ExecutionMode.CONCURRENT)
 class UnmetChangesTest {
   private static final String LINE = "lxc.cgroup2.devices.allow: c 10:200 rwm";
 

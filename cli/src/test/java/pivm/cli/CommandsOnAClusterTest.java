@@ -17,6 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.fixture.Numbers;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.testing.DirectApi;
+import pivm.engine.testing.ShortWaits;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.Json;
@@ -130,7 +132,7 @@ class CommandsOnAClusterTest {
 
   @Test
   void onANodeItsOwnCommandsDoTheSame(@TempDir Path node) throws IOException {
-    Path bin = simulation.nodeCommands(node.resolve("bin"));
+    Path bin = DirectApi.nodeCommands(simulation, node.resolve("bin"));
     Path pmxcfs = simulation.clusterFilesystem(node.resolve("pve"));
     InProcess root =
         here(
@@ -189,6 +191,7 @@ class CommandsOnAClusterTest {
   }
 
   @Test
+  @ShortWaits
   void destroyingIsAskedForAndAnIdAnswersOnce() throws IOException {
     // an id depends on the guest's start time, which a fast clock would appear to change
     simulation.close();
@@ -210,6 +213,7 @@ class CommandsOnAClusterTest {
   }
 
   @Test
+  @ShortWaits
   void aRunThatWasConfirmedByIdsIsVerifiedAfterwards() throws IOException {
     simulation.close();
     simulation = Simulation.start(Simulation.Options.standard());

@@ -4,10 +4,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -17,21 +18,16 @@ import pivm.simulator.Simulation;
 import pivm.simulator.shape.Shape;
 
 @Order(1)
+@Execution(ExecutionMode.CONCURRENT)
 class SimulatedCollectionTest extends CollectionContract {
-  private static Simulation simulation;
-  @TempDir static Path node;
+  @AutoClose private final Simulation simulation;
+  @TempDir Path node;
 
-  @BeforeAll
-  static void start() throws IOException {
+  SimulatedCollectionTest() throws IOException {
     simulation = Simulation.start(Simulation.Options.standard().withSpeed(500), Shape.ZFS);
     simulation.cluster().change(cluster -> cluster.ceph().install(Duration.ZERO));
     // A backup of one sample's guest would put the next guest with its VMID on hold.
     simulation.cluster().change(cluster -> cluster.backupJobs().clear());
-  }
-
-  @AfterAll
-  static void stop() {
-    simulation.close();
   }
 
   @Override
@@ -74,7 +70,7 @@ class SimulatedCollectionTest extends CollectionContract {
         "PIVM_PROXMOX_VIA",
         "cli",
         "PATH",
-        simulation.nodeCommands(node.resolve("bin")).toString(),
+        DirectApi.nodeCommands(simulation, node.resolve("bin")).toString(),
         "PIVM_PROXMOX_PMXCFS",
         simulation.clusterFilesystem(node.resolve("pve")).toString());
   }

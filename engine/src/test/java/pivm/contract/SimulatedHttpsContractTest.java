@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Order;
 import pivm.proxmox.https.CertificateFingerprint;
 import pivm.proxmox.https.Credentials;
 import pivm.proxmox.https.HttpsProxmox;
 import pivm.proxmox.https.HttpsSettings;
 import pivm.simulator.Simulation;
 
+@Order(1)
 class SimulatedHttpsContractTest extends ProxmoxContract {
   private static final String TEMPLATE = "local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst";
   private @Nullable Simulation simulation;

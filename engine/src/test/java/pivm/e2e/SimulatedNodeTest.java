@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.testing.SimulatedCommands;
@@ -14,6 +15,7 @@ import pivm.proxmox.command.CommandRunner;
 import pivm.simulator.Simulation;
 
 /** Runs the tests with a node's commands and its cluster file system. */
+@Order(1)
 class SimulatedNodeTest extends EndToEnd {
   private static Simulation simulation;
   private static Path pmxcfs;

@@ -2,16 +2,19 @@ package pivm.e2e;
 
 import java.io.IOException;
 import java.net.URI;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import pivm.simulator.Simulation;
 
+@Order(1)
+@Execution(ExecutionMode.CONCURRENT)
 class SimulatedSiteTest extends EndToEnd {
-  private static Simulation simulation;
-  private static Site site;
+  @AutoClose private final Simulation simulation;
+  @AutoClose private final Site site;
 
-  @BeforeAll
-  static void start() throws IOException {
+  SimulatedSiteTest() throws IOException {
     simulation = Simulation.start(Simulation.Options.standard().withSpeed(20));
     site =
         Site.overHttps(
@@ -19,12 +22,6 @@ class SimulatedSiteTest extends EndToEnd {
             simulation.token(),
             simulation.fingerprint(),
             Place.SIMULATED);
-  }
-
-  @AfterAll
-  static void stop() {
-    site.close();
-    simulation.close();
   }
 
   @Override

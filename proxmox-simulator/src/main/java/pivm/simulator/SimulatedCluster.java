@@ -263,7 +263,7 @@ public final class SimulatedCluster {
       return;
     }
     try {
-      Thread.sleep(Duration.ofMillis(20));
+      Thread.sleep(Duration.ofMillis(5));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

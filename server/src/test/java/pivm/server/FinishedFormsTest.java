@@ -12,8 +12,11 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.kinds.collection.Family;
@@ -24,6 +27,8 @@ import pivm.server.service.EntryEditRequest;
 import pivm.server.service.PageRequest;
 
 /** Forms end in the cluster, with a plain folder and with git. */
+@Order(1)
+@Execution(ExecutionMode.CONCURRENT)
 class FinishedFormsTest {
   private static final String MANIFEST = "compute/guest/proxmox_dsc_state.json";
   private static final String ENTRY =

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.proxmox.ApiCall;
@@ -21,6 +22,7 @@ import pivm.simulator.config.Kind;
 import pivm.simulator.state.FirewallFiles;
 
 /** The forms for hardware, a blocking rule and a first login do what they say. */
+@Order(1)
 class GuestFormsTest {
   private static final String MANIFEST = "compute/guest/proxmox_dsc_state.json";
   private static final String ENTRIES =

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.rails.Actor;
@@ -20,6 +21,7 @@ import pivm.simulator.state.Access;
 import pivm.simulator.state.ExtraLoad;
 
 /** The start page answers what waits, what is at risk, and what an outage would do. */
+@Order(1)
 class OverviewPageTest {
   private static final String STOPPED =
       "{\"type\": \"lxc\", \"vmid\": 100, \"template\": \"EXISTING\", \"state\": \"stopped\"}";

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import pivm.simulator.state.Access;
 
 /** What people want git to declare otherwise, from the page. */
 @Tag("user")
+@Order(1)
 class ProposalPageTest {
   private static final String MANIFEST = "compute/guest/proxmox_dsc_state.json";
   private static final String RUNNING =

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
+import pivm.engine.testing.DirectApi;
 import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
@@ -122,7 +123,7 @@ class SeveralClustersPageTest {
               own,
               own,
               Map.of(
-                  "PIVM_ENDPOINT", one.endpoint(),
+                  "PIVM_ENDPOINT", DirectApi.endpoint(one),
                   "PIVM_TOKEN", one.token(),
                   "PIVM_FINGERPRINT", one.fingerprint(),
                   "PIVM_SETUP_STATE_DIR", own.resolve("state").toString()),

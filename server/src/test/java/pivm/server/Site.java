@@ -49,6 +49,7 @@ import pivm.engine.secret.AgeKey;
 import pivm.engine.secret.ClusterKey;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
+import pivm.engine.testing.DirectApi;
 import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.AgentState;
@@ -115,14 +116,14 @@ final class Site implements AutoCloseable {
     Map<String, String> environment =
         new HashMap<>(
             Map.of(
-                "PIVM_ENDPOINT", simulation.endpoint(),
+                "PIVM_ENDPOINT", DirectApi.endpoint(simulation),
                 "PIVM_TOKEN", simulation.token(),
                 "PIVM_FINGERPRINT", simulation.fingerprint(),
                 "PIVM_SETUP_STATE_DIR", folder.resolve("state").toString()));
     environment.putAll(settings);
     if (onNode) {
       environment.put("PIVM_PROXMOX_VIA", "cli");
-      environment.put("PATH", simulation.nodeCommands(folder.resolve("bin")).toString());
+      environment.put("PATH", DirectApi.nodeCommands(simulation, folder.resolve("bin")).toString());
       environment.put(
           "PIVM_PROXMOX_PMXCFS", simulation.clusterFilesystem(folder.resolve("pve")).toString());
     }
@@ -481,7 +482,7 @@ final class Site implements AutoCloseable {
     Instant end = Instant.now().plus(Duration.ofSeconds(60));
     while (!soon.holds()) {
       assertThat(Instant.now()).as("it never came").isBefore(end);
-      Thread.sleep(50);
+      Thread.sleep(20);
     }
   }
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
+import pivm.engine.testing.DirectApi;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
 
@@ -48,7 +49,7 @@ pveum() {
   @BeforeEach
   void start() throws IOException {
     simulation = Simulation.start(Simulation.Options.standard().withNodes(1).withSpeed(200));
-    bin = simulation.nodeCommands(folder.resolve("bin"));
+    bin = DirectApi.nodeCommands(simulation, folder.resolve("bin"));
     Path files = simulation.clusterFilesystem(Files.createDirectories(folder.resolve("pve")));
     root =
         InProcess.in(folder)

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.testing.DirectApi;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.ApiCall;
@@ -98,7 +99,7 @@ class NetworkPageTest {
 
   @Test
   void aChangeThatWaitsIsKeptOrTakenBackFromTheNode(@TempDir Path node) throws IOException {
-    Path bin = simulation.nodeCommands(node.resolve("bin"));
+    Path bin = DirectApi.nodeCommands(simulation, node.resolve("bin"));
     Path root = node.resolve("root");
     SafeFile.write(root.resolve("var/lib/pivm/network-back/armed"), "pivm-1\n");
     SafeFile.write(root.resolve("var/lib/pivm/network-back/saved"), "auto lo\n");

@@ -31,6 +31,7 @@ import pivm.engine.rails.Verdict;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.request.Request;
+import pivm.engine.testing.DirectApi;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.config.Kind;
@@ -156,7 +157,7 @@ class LockOutTest extends CollectionsFixture {
   private void onNode() throws IOException {
     variables.remove(ADDRESSES);
     variables.put("PIVM_PROXMOX_VIA", "cli");
-    variables.put("PATH", simulation.nodeCommands(folder.resolve("bin")).toString());
+    variables.put("PATH", DirectApi.nodeCommands(simulation, folder.resolve("bin")).toString());
     variables.put(
         "PIVM_PROXMOX_PMXCFS", simulation.clusterFilesystem(folder.resolve("pve")).toString());
   }

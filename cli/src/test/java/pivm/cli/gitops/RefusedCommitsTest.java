@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.FollowedScene;
 import pivm.engine.ExitCode;
+import pivm.engine.testing.DirectApi;
 
 /** The agent refuses commits that have errors or would exceed its authority. */
 @Tag("user")
@@ -72,7 +73,9 @@ class RefusedCommitsTest extends FollowedScene {
     commit("First", memory(100, 640));
     follow();
     var node = new HashMap<>(pivm().environment());
-    node.put("PATH", simulation.nodeCommands(folder.resolve("bin")) + ":" + System.getenv("PATH"));
+    node.put(
+        "PATH",
+        DirectApi.nodeCommands(simulation, folder.resolve("bin")) + ":" + System.getenv("PATH"));
     node.put("PIVM_PROXMOX_PMXCFS", simulation.clusterFilesystem(folder.resolve("pve")).toString());
     node.put("PIVM_PROXMOX_VIA", "cli");
     InProcess root = pivm().with(Map.copyOf(node));

@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import pivm.simulator.state.ContainerSystem;
 import pivm.simulator.state.Guest;
 
 /** Packages and scripts that an entry declares for a new guest. */
+@Order(1)
 class FirstStartTest {
   private static final String WEB =
       """
@@ -51,7 +53,7 @@ class FirstStartTest {
 
   @BeforeEach
   void start() throws IOException {
-    simulation = Simulation.start(Simulation.Options.standard().withSpeed(20));
+    simulation = Simulation.start(Simulation.Options.standard().withSpeed(100));
     root = new HashMap<>(InProcess.onNode(simulation, folder));
     root.put("PIVM_ACTOR", "timer:pivm-guests.timer");
     manifest(WEB);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
@@ -18,6 +19,7 @@ import pivm.engine.model.manifest.FileRole;
 import pivm.engine.workspace.SafeFile;
 
 /** Cloud-init files and hookscripts from the manifest folder. */
+@Order(1)
 class GuestFilesTest extends GuestFilesScene {
   private static final String VENDOR =
       "'cloud_init': {'vendor_data': 'a.yaml'}, 'restart': 'allowed'";

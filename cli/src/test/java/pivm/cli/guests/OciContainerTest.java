@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.GuestsFixture;
@@ -18,6 +19,7 @@ import pivm.simulator.fault.Fault;
 import pivm.simulator.fault.Faults;
 
 /** The commands for a container that follows an image. */
+@Order(1)
 class OciContainerTest extends GuestsFixture {
   private final LocalRegistry registry = new LocalRegistry();
 
@@ -226,7 +228,8 @@ class OciContainerTest extends GuestsFixture {
         .once(
             call -> call.method().equals("POST") && call.path().endsWith("/lxc"),
             new Fault.ErrorResponse(400, "Parameter verification failed."));
-    assertThat(pivm.run("apply", "--yes").exit()).isEqualTo(ExitCode.FAILED);
+    InProcess.Result failed = pivm.run("apply", "--yes");
+    assertThat(failed.exit()).as(failed.toString()).isEqualTo(ExitCode.FAILED);
     assertThat(pivm.run("undo", "--dry-run").out()).contains("211: removed");
     done("apply", "--yes");
     assertThat(value(211, "hostname")).isEqualTo("wiki");

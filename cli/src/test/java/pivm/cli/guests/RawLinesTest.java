@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
@@ -15,6 +16,7 @@ import pivm.simulator.config.LxcLines;
 import pivm.simulator.state.Guest;
 
 /** A container's raw lines in its entry. */
+@Order(1)
 class RawLinesTest extends GuestFilesScene {
   private static final String MOUNT =
       "lxc.mount.entry: /dev/net/tun dev/net/tun none bind,create=file";

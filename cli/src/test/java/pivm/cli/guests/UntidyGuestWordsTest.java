@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.fixture.RestoreScene;
-import pivm.cli.fixture.ShortWaits;
+import pivm.engine.testing.ShortWaits;
 import pivm.simulator.config.Kind;
 import pivm.simulator.fault.Fault;
 import pivm.simulator.fault.Faults;

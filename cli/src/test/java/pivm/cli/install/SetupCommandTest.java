@@ -22,6 +22,7 @@ import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.install.UnitFiles;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.testing.DirectApi;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
 import pivm.simulator.json.Doc;
@@ -240,7 +241,7 @@ class SetupCommandTest {
     Path machine = machine();
     try (Simulation simulation = Simulation.start(Simulation.Options.standard().withNodes(1))) {
       Map<String, String> node = new HashMap<>();
-      node.put("PATH", simulation.nodeCommands(folder.resolve("bin")).toString());
+      node.put("PATH", DirectApi.nodeCommands(simulation, folder.resolve("bin")).toString());
       node.put(
           "PIVM_PROXMOX_PMXCFS",
           simulation.clusterFilesystem(Files.createDirectories(folder.resolve("pve"))).toString());

@@ -19,6 +19,7 @@ import pivm.cli.InProcess;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.testing.ShortWaits;
 import pivm.simulator.Simulation;
 
 /** Updates that an assistant may only run after a user has approved its plan. */
@@ -91,6 +92,7 @@ class ApproveUpdateTest {
   }
 
   @Test
+  @ShortWaits
   void aPersonAgreesToTheUpdateOfOneNodeByAnotherManifest() throws IOException {
     write("other.json", "{\"drain\": \"none\"}");
     refusedThenAgreedThenDone("update", "hosts", "pve-3", "--updates", "other.json");
@@ -100,6 +102,7 @@ class ApproveUpdateTest {
   }
 
   @Test
+  @ShortWaits
   void anUndoListsTheRebootOfAnUpdate() throws IOException {
     write("other.json", "{\"drain\": \"none\", \"reboot\": \"always\"}");
     refusedThenAgreedThenDone("update", "hosts", "pve-3", "--updates", "other.json");

@@ -25,6 +25,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
+import pivm.engine.testing.DirectApi;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
 import pivm.simulator.api.call.SimRequest;
@@ -151,7 +152,7 @@ class ClusterPowerTest {
   void rootOnANodeIsNotStoppedByTheTokenOfAStandardInstallation() throws IOException {
     List<Integer> before = running();
     Map<String, String> node = new HashMap<>();
-    node.put("PATH", simulation.nodeCommands(folder.resolve("bin")).toString());
+    node.put("PATH", DirectApi.nodeCommands(simulation, folder.resolve("bin")).toString());
     node.put(
         "PIVM_PROXMOX_PMXCFS",
         simulation.clusterFilesystem(Files.createDirectories(folder.resolve("pve"))).toString());

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.testing.ShortWaits;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
 import pivm.simulator.shape.Shape;
@@ -55,6 +56,7 @@ class ServedStorageTest {
   }
 
   @Test
+  @ShortWaits
   void theServerStopsLastAndStartsFirstEvenIfItIsDeclaredToNeedAUser() throws IOException {
     SafeFile.write(
         folder.resolve(ResourceKinds.GUESTS.path()),
@@ -90,6 +92,7 @@ class ServedStorageTest {
   }
 
   @Test
+  @ShortWaits
   void aRebootStartsTheServerBeforeItsUsersReturn() throws IOException {
     pivm = pivm.with(InProcess.onNode(simulation, folder));
     done(pivm.run("init", "."));
@@ -107,6 +110,7 @@ class ServedStorageTest {
   }
 
   @Test
+  @ShortWaits
   void aHostUpdateStartsTheServerBeforeItsUsersReturn() throws IOException {
     pivm = pivm.with(InProcess.onNode(simulation, folder));
     done(pivm.run("init", "."));

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.testing.DirectApi;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
@@ -31,7 +32,7 @@ class UpdateContainersTest {
   @BeforeEach
   void start() throws IOException {
     simulation = Simulation.start(Simulation.Options.standard().withSpeed(20));
-    bin = simulation.nodeCommands(folder.resolve("bin"));
+    bin = DirectApi.nodeCommands(simulation, folder.resolve("bin"));
     pmxcfs = simulation.clusterFilesystem(folder.resolve("pve"));
     Files.createDirectories(folder.resolve("infra/compute/guest"));
     manifest("{\"include\": [\"ct*\"]}");

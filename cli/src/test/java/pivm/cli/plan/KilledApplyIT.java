@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import pivm.cli.fixture.Launched;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
@@ -33,6 +35,7 @@ import pivm.simulator.state.Guest;
  * work.
  */
 @Order(1)
+@Execution(ExecutionMode.CONCURRENT)
 class KilledApplyIT {
   private static final long SEED = Long.getLong("pivm.kill.seed", System.nanoTime());
   private static final int ROUNDS = Integer.getInteger("pivm.kill.rounds", 3);

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.fixture.RestoreScene;
-import pivm.cli.fixture.ShortWaits;
+import pivm.engine.testing.ShortWaits;
 import pivm.simulator.command.Terminal;
 import pivm.simulator.shape.Shape;
 import pivm.simulator.state.Guest;

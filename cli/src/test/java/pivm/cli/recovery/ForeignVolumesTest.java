@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.fixture.RestoreScene;
-import pivm.cli.fixture.ShortWaits;
+import pivm.engine.testing.ShortWaits;
 import pivm.simulator.config.Kind;
 import pivm.simulator.shape.Shape;
 import pivm.simulator.state.Guest;

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import pivm.cli.fixture.RestoreScene;
-import pivm.cli.fixture.ShortWaits;
+import pivm.engine.testing.ShortWaits;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.config.Kind;

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import pivm.simulator.state.User;
  * timer.
  */
 @EnabledIf(value = "pivm.simulator.LocalSshd#isInstalled", disabledReason = LocalSshd.MISSING)
+@Order(1)
 class RootOverSshTest {
   @TempDir Path folder;
   private Simulation simulation;

@@ -1,7 +1,9 @@
 package pivm.engine.testing;
 
+import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.Set;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.proxmox.ApiCall;
@@ -9,6 +11,7 @@ import pivm.proxmox.FileUpload;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.Proxmox.Response;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.command.StandIns;
 import pivm.proxmox.https.CertificateFingerprint;
 import pivm.proxmox.https.Credentials;
 import pivm.proxmox.https.HttpsProxmox;
@@ -46,6 +49,13 @@ public final class DirectApi implements Proxmox {
               : null;
         });
     return simulation.endpoint();
+  }
+
+  /** Returns the folder of the first node's commands, which are called directly from now on. */
+  public static Path nodeCommands(Simulation simulation, Path folder) throws IOException {
+    Path written = simulation.nodeCommands(folder);
+    StandIns.skip(written);
+    return written;
   }
 
   @Override

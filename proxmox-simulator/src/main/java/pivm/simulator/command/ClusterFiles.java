@@ -22,6 +22,9 @@ public final class ClusterFiles {
   private final Path root;
   private final Map<Path, String> written = new HashMap<>();
 
+  /** The nodes that have their folders. */
+  private final Set<String> nodes = new HashSet<>();
+
   public ClusterFiles(Path root) {
     this.root = root;
   }
@@ -39,8 +42,11 @@ public final class ClusterFiles {
     Set<Path> wanted = new HashSet<>();
     try {
       for (var node : cluster.nodes()) {
-        for (String folder : new String[] {"qemu-server", "lxc"}) {
-          Files.createDirectories(root.resolve("nodes").resolve(node.name()).resolve(folder));
+        if (nodes.add(node.name())) {
+          for (String folder : new String[] {"qemu-server", "lxc"}) {
+            Files.createDirectories(root.resolve("nodes").resolve(node.name()).resolve(folder));
+          }
+          links(cluster);
         }
       }
       for (var guest : cluster.guests()) {
@@ -56,7 +62,6 @@ public final class ClusterFiles {
             wanted.add(path);
             put(path, text, () -> text);
           });
-      links(cluster);
       for (Path path : Set.copyOf(written.keySet())) {
         if (!wanted.contains(path)) {
           written.remove(path);
@@ -80,7 +85,9 @@ public final class ClusterFiles {
       return;
     }
     try {
-      Files.createDirectories(path.resolveSibling("x").getParent());
+      if (!written.containsKey(path)) {
+        Files.createDirectories(path.resolveSibling("x").getParent());
+      }
       Path temporary = path.resolveSibling(path.getFileName() + ".tmp.sim");
       Files.writeString(temporary, text.get());
       Files.move(

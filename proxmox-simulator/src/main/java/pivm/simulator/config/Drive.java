@@ -81,7 +81,8 @@ public record Drive(String volume, Map<String, String> options) {
 
   /** Returns true for an existing or new cloud-init drive. */
   public boolean isCloudInit() {
-    return volume.endsWith(":cloudinit") || volume.matches(".*[:/-]vm-\\d+-cloudinit(\\..+)?");
+    return volume.contains("cloudinit")
+        && (volume.endsWith(":cloudinit") || volume.matches(".*[:/-]vm-\\d+-cloudinit(\\..+)?"));
   }
 
   /** Returns true if the volume has to be created. */

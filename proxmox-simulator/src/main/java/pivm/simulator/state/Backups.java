@@ -30,6 +30,7 @@ public final class Backups {
    */
   public static Volume add(
       Cluster cluster, Guest guest, Storage storage, Instant started, String compression) {
+    long size = size(guest);
     var volume =
         new Volume(
             storage.id(),
@@ -38,8 +39,8 @@ public final class Backups {
             format(guest, storage, compression),
             guest.vmid(),
             // A backup server reports the size of the disks, although it stores each chunk once.
-            storage.isBackupServer() ? Math.max(size(guest), guest.bootDiskSize()) : size(guest),
-            size(guest),
+            storage.isBackupServer() ? Math.max(size, guest.bootDiskSize()) : size,
+            size,
             started.getEpochSecond());
     volume.savedConfig(guest.config().copyOfValues().text());
     volume.savedSystem(guest.system());

@@ -16,7 +16,7 @@ import pivm.engine.text.UserText;
  */
 public record GuestFile(FileRole role, String path, String digest, int bytes) {
   /** Variables of shells and of Jinja, such as {@code ${hostname}}, are not placeholders. */
-  private static final Pattern PLACEHOLDER = Pattern.compile("(?<![${])\\{(vmid|hostname)}");
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\{(?<![${]\\{)(vmid|hostname)}");
 
   /**
    * Returns the text that a guest gets for the file's text. Cloud-init takes Windows line ends, and

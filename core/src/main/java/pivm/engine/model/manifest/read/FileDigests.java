@@ -95,6 +95,7 @@ public final class FileDigests {
         file.filled(text, guest.vmid(), Objects.requireNonNullElse(guest.hostname(), ""));
     GuestFile read = file.holding(filled);
     snippets.putIfAbsent(read.name(), new SnippetTexts.Text(file.path(), filled));
+    boolean personal = file.hasPlaceholders(text);
     if (guest.hostname() == null && file.needsHostname(text)) {
       error(guest, file.path() + " uses {hostname}, but the entry has no hostname; add it");
     } else if (read.bytes() > LARGEST) {
@@ -102,10 +103,10 @@ public final class FileDigests {
           guest, file.path() + " is larger than 1 MiB once it is filled in, which Proxmox refuses");
     } else if (file.role() == FileRole.HOOK && !filled.matches("(?s)#![^\r\n]+(\n.*)?")) {
       error(guest, file.path() + " must begin with a line such as #!/bin/sh");
-    } else if (!file.hasPlaceholders(text)) {
+    } else if (!personal) {
       alike.put(file, read);
     }
-    if (file.hasPlaceholders(text)) {
+    if (personal) {
       filledLength += Math.max(text.length(), filled.length());
       if (filledLength > MOST_FILLED) {
         error(
