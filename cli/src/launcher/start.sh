@@ -79,9 +79,12 @@ done
 # survives one collection is mostly needed until the end, so it is copied only once.
 quick=(-XX:TieredStopAtLevel=1 -Xmn16m -Djdk.reflect.useNativeAccessorOnly=true
   -XX:C1MaxInlineSize=8 -XX:Tier3BackEdgeThreshold=5000 -XX:Tier3LoadFeedback=1000 -XX:-LogEvents
-  -XX:Tier3InvocationThreshold=100 -XX:Tier3MinInvocationThreshold=50
   -XX:+AlwaysTenure -XX:SurvivorRatio=100)
 [[ $cache != pivm || ! -d /sys/kernel/mm/transparent_hugepage ]] || quick+=(-XX:+UseTransparentHugePages)
+# With two or three processors, Java would use one compiler thread, whose queue grows so long that
+# choosing from it takes 45 ms of a large plan.
+cpu=/sys/devices/system/cpu/cpu
+[[ $cache != pivm || ! -d ${cpu}1 || -d ${cpu}3 ]] || quick+=(-XX:CICompilerCount=2)
 # With this much space, a timer compares 1,000 guests without collecting garbage.
 [[ ${PIVM_ACTOR-} != timer* ]] || quick+=(-Xmn64m)
 case "$* " in

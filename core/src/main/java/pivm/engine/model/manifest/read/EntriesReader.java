@@ -160,19 +160,16 @@ final class EntriesReader {
       return;
     }
     List<DesiredGuest> same = hostnames.computeIfAbsent(hostname, _ -> new ArrayList<>());
-    DesiredGuest first =
-        same.stream()
-            .filter(one ->
-                !guest.mayShareName(null, one.power() == DesiredGuest.Power.TEMPLATE, one.node()))
-            .findFirst()
-            .orElse(null);
-    same.add(guest);
-    if (first != null) {
-      JsonTree.Member member = read.layers().find("hostname");
-      found.warning(
-          member == null ? read.layers().entry().start() : member.value().start(),
-          "hostname is also used by " + first.subject() + " at " + first.place());
+    for (DesiredGuest first : same) {
+      if (!guest.mayShareName(null, first.power() == DesiredGuest.Power.TEMPLATE, first.node())) {
+        JsonTree.Member member = read.layers().find("hostname");
+        found.warning(
+            member == null ? read.layers().entry().start() : member.value().start(),
+            "hostname is also used by " + first.subject() + " at " + first.place());
+        break;
+      }
     }
+    same.add(guest);
   }
 
   /** Returns the first text or number in the given fields; empty if there is none. */
