@@ -75,8 +75,8 @@ done
 # Java would complain at each start about a cache that could not be made, or that it can't use.
 [[ -z $cached || ! -s $dist/$cache.aot ]] || flags+=("-XX:AOTCache=$dist/$cache.aot")
 # Compiling is a third of a plan's CPU time, and less with little inlining. Huge pages save page faults,
-# where Linux offers them. Compiling early beats interpreting, even if the compiler is busy. What
-# survives one collection is mostly needed until the end, so it is copied only once.
+# where Linux offers them. A busy compiler is no reason to interpret for longer. What survives one
+# collection is mostly needed until the end, so it is copied only once.
 quick=(-XX:TieredStopAtLevel=1 -Xmn16m -Djdk.reflect.useNativeAccessorOnly=true
   -XX:C1MaxInlineSize=8 -XX:Tier3BackEdgeThreshold=5000 -XX:Tier3LoadFeedback=1000 -XX:-LogEvents
   -XX:+AlwaysTenure -XX:SurvivorRatio=100)

@@ -2,6 +2,7 @@ package pivm.assistant;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -159,14 +160,16 @@ record GuestTools(ToolContext context) {
   private List<String> summary(ObservedGuest guest, @Nullable GuestConfig config)
       throws InterruptedException {
     List<String> lines = new ArrayList<>();
+    Map<String, String> pendingSides = new HashMap<>();
     for (Change change : context.report().changes()) {
       if (Objects.equals(change.vmid(), guest.vmid())) {
         for (FieldChange field : change.fields()) {
+          Side side = context.report().coverage().comparison().side(change, field);
+          String where = side == Side.UNKNOWN ? "" : " (changed in " + side.shown() + ")";
           if (field.effect() != ChangeEffect.PENDING || change.action() != ChangeAction.PENDING) {
-            Side side = context.report().coverage().comparison().side(change, field);
-            lines.add(
-                ToolPlanText.field(field, " now, git says ")
-                    + (side == Side.UNKNOWN ? "" : " (changed in " + side.shown() + ")"));
+            lines.add(ToolPlanText.field(field, " now, git says ") + where);
+          } else {
+            pendingSides.put(field.path(), where);
           }
         }
       }
@@ -184,6 +187,7 @@ record GuestTools(ToolContext context) {
                 + shown(key, Objects.requireNonNullElse(change.from(), "none"))
                 + ", after a restart "
                 + shown(key, Objects.requireNonNullElse(change.to(), "none"))
+                + pendingSides.getOrDefault(key, "")
                 + (change.losing() == null
                     ? ": plan_task restart"
                     : ". Ask the user before a restart, which would " + change.loss()));
