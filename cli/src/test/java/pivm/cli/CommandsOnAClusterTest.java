@@ -18,7 +18,6 @@ import pivm.cli.fixture.Numbers;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.testing.DirectApi;
-import pivm.engine.testing.ShortWaits;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.Json;
@@ -191,7 +190,6 @@ class CommandsOnAClusterTest {
   }
 
   @Test
-  @ShortWaits
   void destroyingIsAskedForAndAnIdAnswersOnce() throws IOException {
     // an id depends on the guest's start time, which a fast clock would appear to change
     simulation.close();
@@ -213,7 +211,6 @@ class CommandsOnAClusterTest {
   }
 
   @Test
-  @ShortWaits
   void aRunThatWasConfirmedByIdsIsVerifiedAfterwards() throws IOException {
     simulation.close();
     simulation = Simulation.start(Simulation.Options.standard());
