@@ -113,6 +113,11 @@ final class RunPrinter {
         outcome.unreverted().forEach(broken -> print(broken + "."));
         return ExitCode.FAILED;
       }
+      // The next plan of an undo also leaves out what its run has found it can't revert.
+      if (request instanceof Request.Undo && ApplyExitCodes.ofRun(result) == ExitCode.PARTLY_DONE) {
+        print("What was left out stays as it is.");
+        return ExitCode.PARTLY_DONE;
+      }
       DelayedEffects delayed = DelayedEffects.of(outcome);
       print(
           !delayed.isEmpty()

@@ -44,6 +44,27 @@ class NodeMountsTest extends NodeSystemFixture {
   }
 
   @Test
+  void anUndoIsNotVerifiedIfAFolderHasGotAFileSinceItsPlan() throws IOException {
+    declare("node-folders", "{'id': 'pve-1/srv/films'}");
+    run("apply");
+    HostSystem host = host(1);
+    // An undo takes the cluster's lock once it is planned and approved.
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          if (request.method().equals("POST") && request.path().equals("/pools")) {
+            host.write("/srv/films/holiday.mkv", "data");
+          }
+          return answer.apply(request);
+        });
+
+    assertThat(run("undo"))
+        .contains("it holds holiday.mkv", "What was left out stays as it is.")
+        .doesNotContain("Verified");
+    assertThat(host.files()).containsKey("/srv/films/holiday.mkv");
+  }
+
+  @Test
   void aContainerOnlyStartsOnceItsShareIsBack() throws IOException {
     declare("node-mounts", PHOTOS);
     run("apply");
