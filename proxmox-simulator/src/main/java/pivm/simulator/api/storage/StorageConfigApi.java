@@ -113,8 +113,18 @@ final class StorageConfigApi {
     var answer = new Doc().put("storage", id).put("type", type);
     options.putAll(kept(CREATE, call, secrets, answer));
     call.cluster().storages().define(id, type, options, StorageApi.NEW_CAPACITY);
+    activate(call.cluster(), call.cluster().storages().get(id));
     written(call.cluster());
     return answer;
+  }
+
+  /** Makes the folder for a storage's content, as {@code activate_storage} does. */
+  private static void activate(Cluster cluster, Storage storage) {
+    cluster.nodes().stream()
+        .filter(node -> storage.hasFiles() && !storage.isDisabled() && storage.isOn(node.name()))
+        .map(node -> node.host().folders())
+        .filter(folders -> folders.contains(storage.path()))
+        .forEach(folders -> folders.add(storage.path() + "/images"));
   }
 
   private static Map<String, String> takeSecrets(
@@ -250,11 +260,8 @@ final class StorageConfigApi {
       storage.options().put("content", "backup,images,iso,rootdir,snippets,vztmpl");
     } else {
       storages.remove(storage.id());
-      // The folders that it has made for its content stay.
-      call.cluster().nodes().stream()
-          .map(node -> node.host().folders())
-          .filter(folders -> storage.hasFiles() && folders.contains(storage.path()))
-          .forEach(folders -> folders.add(storage.path() + "/images"));
+      // It has been active meanwhile, and the folders that it has made stay.
+      activate(call.cluster(), storage);
     }
     call.cluster().access().forgetStorage(storage.id());
     written(call.cluster());
