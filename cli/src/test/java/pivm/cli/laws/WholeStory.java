@@ -62,7 +62,9 @@ final class WholeStory {
           ? ""
           : "JSON";
     }
-    if (isRenewed(run, difference) || isDefault(difference) || isIdleFirewall(run, difference)) {
+    if (isRenewed(run, difference)
+        || isDefault(run, difference)
+        || isIdleFirewall(run, difference)) {
       return "";
     }
     String words = words(run, difference);
@@ -92,10 +94,14 @@ final class WholeStory {
         && !difference.isLoss();
   }
 
-  /** A switch that is left out is off. */
-  private static boolean isDefault(Difference difference) {
+  /** A switch that is left out is off, and a VM has one core. A container has all of its node's. */
+  private static boolean isDefault(Run run, Difference difference) {
+    String only = difference.from() + difference.to();
     return difference.field().matches("protection|onboot")
-        && (difference.from() + difference.to()).equals("0");
+        ? only.equals("0")
+        : difference.field().equals("cores")
+            && only.equals("1")
+            && run.after().value(difference.item(), "type").equals("qemu");
   }
 
   /** Nobody can read a backup's firewall, which only matters if the cluster's is on. */
