@@ -297,7 +297,7 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
       return then == null
               && (isOnlyPending(name) || isUnlisted(GuestDisk.read(old.type(), name, value)))
           ? List.of(name)
-          : List.of();
+          : pendingOptions(key, name, value, then);
     }
     if (ValueComparison.same(key, then, value)) {
       return List.of();
@@ -310,6 +310,20 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
       parts.forEach(part -> lost.add(name + "." + part));
     }
     return lost.isEmpty() ? List.of(name) : lost;
+  }
+
+  /** Returns the options that only a pending change gives a disk, and that its successor lacks. */
+  private List<String> pendingOptions(
+      GuestKey key, String name, String value, @Nullable String then) {
+    GuestConfig config = old.config();
+    String now = config == null ? null : config.value(name);
+    if (now == null || then == null) {
+      return List.of();
+    }
+    var parts = new TreeSet<>(ValueComparison.normalParts(key, value).keySet());
+    parts.removeAll(ValueComparison.normalParts(key, now).keySet());
+    parts.removeAll(ValueComparison.normalParts(key, then).keySet());
+    return parts.stream().map(part -> name + "." + part).toList();
   }
 
   private boolean isOnlyPending(String name) {
