@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
@@ -41,14 +40,6 @@ public final class Workspace {
 
   /** The beginning of a remark that reports a failure. */
   public static final String ERROR = "error: ";
-
-  /** The paths of all kinds' manifests, by the subfolder that has them. */
-  private static final Map<String, Set<String>> MANIFEST_PATHS =
-      ResourceKinds.ALL.stream()
-          .collect(
-              Collectors.groupingBy(
-                  kind -> kind.location().folder(),
-                  Collectors.mapping(ResourceKind::path, Collectors.toSet())));
 
   private final Path directory;
   private final Path home;
@@ -357,14 +348,26 @@ public final class Workspace {
     return null;
   }
 
-  /** True if a folder contains a subfolder for guest manifests, or a manifest of any other kind. */
+  /**
+   * True if a folder contains a subfolder for guest manifests, or a manifest of any other kind. A
+   * constant for the paths would make every command load all kinds, even {@code pivm version}.
+   */
   private static boolean isManifestFolder(Path folder) {
     return Files.isDirectory(folder.resolve(ResourceKinds.GUESTS.location().folder()))
-        || MANIFEST_PATHS.entrySet().stream()
+        || ResourceKinds.ALL.stream()
+            .map(kind -> kind.location().folder())
+            .distinct()
             // Each command asks this often, of each folder up to the root. Most have none of these.
-            .filter(part -> Files.isDirectory(folder.resolve(part.getKey())))
-            .flatMap(part -> part.getValue().stream())
-            .anyMatch(path -> ManifestFile.find(folder.resolve(path)) != null);
+            .filter(part -> Files.isDirectory(folder.resolve(part)))
+            .anyMatch(part -> hasManifest(folder, part));
+  }
+
+  private static boolean hasManifest(Path folder, String part) {
+    return ResourceKinds.ALL.stream()
+        .filter(kind -> kind.location().folder().equals(part))
+        .map(ResourceKind::path)
+        .distinct()
+        .anyMatch(path -> ManifestFile.find(folder.resolve(path)) != null);
   }
 
   /** Returns a path relative to the current folder, for display. */
