@@ -1,6 +1,7 @@
 package pivm.assistant;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static pivm.assistant.UnmetChangesTest.applied;
 
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.Disks;
+import pivm.simulator.state.HostSystem;
 
 /** Answers about a node's own system come from the node, or say that they don't. */
 class NodeAnswersTest {
@@ -91,7 +93,8 @@ class NodeAnswersTest {
           place,
           place.call(
               "plan_task",
-              "{'task': 'snapshot', 'targets': ['100'], 'to': 'before', 'note': 'For version 17'}"));
+              "{'task': 'snapshot', 'targets': ['100'], 'to': 'before', 'note': 'For version"
+                  + " 17'}"));
       assertThat(
               place
                   .simulation
@@ -152,7 +155,9 @@ class NodeAnswersTest {
               Kind.QEMU,
               300,
               "pve-1",
-              "sockets: 4\nscsi0: local-lvm:vm-300-disk-0,cache=writeback,discard=on,iothread=1,mbps_rd=80,mbps_wr=40,size=8G\n",
+              "sockets: 4\n"
+                  + "scsi0:"
+                  + " local-lvm:vm-300-disk-0,cache=writeback,discard=on,iothread=1,mbps_rd=80,mbps_wr=40,size=8G\n",
               false);
       assertThat(place.call("show_guest", "{'vmid': 300}").text()).contains("each of 4 sockets");
       assertThat(place.call("show_guest", "{'vmid': 300, 'part': 'config'}").text())
@@ -181,13 +186,40 @@ class NodeAnswersTest {
       place.meanwhile(
           "write", "cluster/nodes.json {\"scripts\": [{\"id\": \"pve-1/c\", \"text\": \"sync\"}]}");
       String everywhere =
-          "{'changes': [{'action': 'create', 'kind': 'node_script', 'id': '*/d', 'set': ['text=sync']}]}";
+          "{'changes': [{'action': 'create', 'kind': 'node_script', 'id': '*/d', 'set':"
+              + " ['text=sync']}]}";
       assertThat(applied(place, place.call("plan_change", everywhere)).text())
           .contains("pve-1/d did");
       String reset =
           "{'changes': [{'action': 'reset_to_git', 'kind': 'node_script', 'id': 'pve-1/c'}]}";
       assertThat(applied(place, place.call("plan_change", reset)).text())
           .contains("ran, but", "has no check");
+    }
+  }
+
+  @Test
+  void anUndoIsNotAsAskedIfAFolderHasGotAFileSinceItsPlan() throws Exception {
+    try (var place = new Place(folder, true)) {
+      ToolAnswer made = plan(place, "create", "node_folder", "srv/films", "'mode=0750'");
+      applied(place, made);
+      ToolAnswer undo =
+          place.call("plan_task", "{'task': 'undo', 'targets': ['" + Place.plan(made) + "']}");
+      HostSystem host = place.simulation.cluster().with(cluster -> cluster.node("pve-1").host());
+      // An undo takes the cluster's lock once it is planned and approved.
+      place
+          .simulation
+          .cluster()
+          .intercept((request, answer) -> {
+            if (request.method().equals("POST") && request.path().equals("/pools")) {
+              host.write("/srv/films/holiday.mkv", "data");
+            }
+            return answer.apply(request);
+          });
+
+      assertThatThrownBy(() -> applied(place, undo))
+          .message()
+          .contains("holiday.mkv", "What was left out stays as it is.")
+          .doesNotContain("Verified", "as asked");
     }
   }
 

@@ -3,7 +3,6 @@ package pivm.cli.plan;
 import java.util.Optional;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.run.progress.RunResult;
 
@@ -27,8 +26,7 @@ final class ApplyExitCodes {
     if (result.succeeded()) {
       return ExitCode.DONE;
     }
-    boolean failed = result.count(StepStatus.FAILED) + result.count(StepStatus.UNSETTLED) > 0;
-    return failed ? ExitCode.FAILED : ExitCode.PARTLY_DONE;
+    return result.hasFailed() ? ExitCode.FAILED : ExitCode.PARTLY_DONE;
   }
 
   /**

@@ -113,9 +113,8 @@ final class RunPrinter {
         outcome.unreverted().forEach(broken -> print(broken + "."));
         return ExitCode.FAILED;
       }
-      // The next plan of an undo also leaves out what its run has found it can't revert.
-      if (request instanceof Request.Undo && ApplyExitCodes.ofRun(result) == ExitCode.PARTLY_DONE) {
-        print("What was left out stays as it is.");
+      if (outcome.isPartlyUndone()) {
+        print(ApplyOutcome.PARTLY_UNDONE);
         return ExitCode.PARTLY_DONE;
       }
       DelayedEffects delayed = DelayedEffects.of(outcome);

@@ -16,6 +16,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
+import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
 
@@ -28,6 +29,9 @@ import pivm.engine.run.progress.StepResult;
  */
 public record ApplyOutcome(
     PreparedPlan prepared, @Nullable RunResult run, @Nullable PlanningResult left) {
+  /** Takes the place of "Verified" if {@link #isPartlyUndone}. */
+  public static final String PARTLY_UNDONE = "What was left out stays as it is.";
+
   private static final String HEALTH_CHECK = "/health-check";
 
   /**
@@ -119,6 +123,17 @@ public record ApplyOutcome(
         .filter(step -> step.status() == StepStatus.REFUSED || step.status() == StepStatus.SKIPPED)
         .map(step -> step.step() + ": " + step.message())
         .toList();
+  }
+
+  /**
+   * True if an undo's run has left a step out. The plan after it doesn't show that, because it also
+   * leaves out what can't be reverted.
+   */
+  public boolean isPartlyUndone() {
+    return prepared.request() instanceof Request.Undo
+        && run != null
+        && !run.succeeded()
+        && !run.hasFailed();
   }
 
   /** Returns the guests with a step whose result isn't known. */

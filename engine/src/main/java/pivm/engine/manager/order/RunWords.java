@@ -116,7 +116,10 @@ record RunWords(
       lines.add(
           result.succeeded()
               ? VERIFIED
-              : "The configuration is as asked, so don't repeat the change; tell the user what failed.");
+              : outcome.isPartlyUndone()
+                  ? ApplyOutcome.PARTLY_UNDONE
+                  : "The configuration is as asked, so don't repeat the change; tell the user what"
+                      + " failed.");
     }
     lines.removeIf(String::isEmpty);
     return new RunWords(
@@ -176,7 +179,8 @@ record RunWords(
         : lacking(
             List.of(
                 UnmetChanges.MARK
-                    + "some guests. Left out, because they are gone or offline, were replaced or weren't approved: "
+                    + "some guests. Left out, because they are gone or offline, were replaced or"
+                    + " weren't approved: "
                     + NameList.some(guests.stream().map(String::valueOf).toList(), MOST_STEPS)
                     + "."));
   }

@@ -23,6 +23,11 @@ public record RunResult(
     return steps.stream().allMatch(StepResult::done);
   }
 
+  /** Returns true if a step failed, or if its result isn't known. */
+  public boolean hasFailed() {
+    return count(StepStatus.FAILED) + count(StepStatus.UNSETTLED) > 0;
+  }
+
   /** Returns the ids of the steps that succeeded. */
   public Set<String> done() {
     return steps.stream()
@@ -43,7 +48,7 @@ public record RunResult(
     if (succeeded()) {
       return "done";
     }
-    return count(StepStatus.FAILED) + count(StepStatus.UNSETTLED) > 0 ? "failed" : "partly";
+    return hasFailed() ? "failed" : "partly";
   }
 
   /** The message of the steps that were cancelled because the shared store couldn't record them. */
