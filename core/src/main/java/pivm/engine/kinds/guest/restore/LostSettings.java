@@ -93,12 +93,14 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
     }
     if (raw.stream().anyMatch(LostSettings::movesRoot)) {
       notes.add(
-          "warning: its new root disk belongs to the standard IDs from 100000, so it won't work with this lxc.idmap; to keep the map, restore the guest instead");
+          "warning: its new root disk belongs to the standard IDs from 100000, so it won't work"
+              + " with this lxc.idmap; to keep the map, restore the guest instead");
     }
     boolean otherIds = lines.contains("lxc.idmap") || otherPrivileges;
     if (old.type() == GuestType.LXC && otherIds && GuestDisk.of(old).size() > 1) {
       notes.add(
-          "its user IDs are mapped differently, so the files on its mount points show other owners");
+          "its user IDs are mapped differently, so the files on its mount points show other"
+              + " owners");
     }
     return notes;
   }
@@ -294,35 +296,25 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
       return List.of(name);
     }
     if (key.holdsVolume()) {
-      return then == null
-              && (isOnlyPending(name) || isUnlisted(GuestDisk.read(old.type(), name, value)))
+      if (then != null) {
+        return lostParts(key, name, value, then);
+      }
+      return isOnlyPending(name) || isUnlisted(GuestDisk.read(old.type(), name, value))
           ? List.of(name)
-          : pendingOptions(key, name, value, then);
+          : List.of();
     }
     if (ValueComparison.same(key, then, value)) {
       return List.of();
     }
-    List<String> lost = new ArrayList<>();
-    if (then != null && !key.parts().isEmpty()) {
-      var parts = new TreeSet<>(ValueComparison.normalParts(key, value).keySet());
-      parts.removeAll(ValueComparison.normalParts(key, then).keySet());
-      parts.removeAll(ProxmoxWrittenParts.of(key));
-      parts.forEach(part -> lost.add(name + "." + part));
-    }
-    return lost.isEmpty() ? List.of(name) : lost;
+    List<String> parts =
+        then == null || key.parts().isEmpty() ? List.of() : lostParts(key, name, value, then);
+    return parts.isEmpty() ? List.of(name) : parts;
   }
 
-  /** Returns the options that only a pending change gives a disk, and that its successor lacks. */
-  private List<String> pendingOptions(
-      GuestKey key, String name, String value, @Nullable String then) {
-    GuestConfig config = old.config();
-    String now = config == null ? null : config.value(name);
-    if (now == null || then == null) {
-      return List.of();
-    }
+  private static List<String> lostParts(GuestKey key, String name, String value, String then) {
     var parts = new TreeSet<>(ValueComparison.normalParts(key, value).keySet());
-    parts.removeAll(ValueComparison.normalParts(key, now).keySet());
     parts.removeAll(ValueComparison.normalParts(key, then).keySet());
+    parts.removeAll(ProxmoxWrittenParts.of(key));
     return parts.stream().map(part -> name + "." + part).toList();
   }
 

@@ -107,6 +107,22 @@ class RecreationPlannerTest {
   }
 
   @Test
+  void theSystemDisksOptionsAreNamedIfTheyAreLost() {
+    PlanningWorld world =
+        world()
+            .stoppedVm(
+                310,
+                VM.replace("size=8G", "discard=on,size=8G,ssd=1")
+                    + DATA.replace("size=2G", "backup=0,size=2G"));
+    assertThat(recreate(world, vm("")).changes().getFirst().notes())
+        .contains("it loses what its entry doesn't declare: scsi0.discard and scsi0.ssd");
+    String declared = entry("vm", "'options': {'scsi0': 'local-lvm:8,discard=on,ssd=1'}");
+    assertThat(recreate(world, declared).changes().getFirst().notes())
+        .isNotEmpty()
+        .noneMatch(note -> note.contains("loses"));
+  }
+
+  @Test
   void haOnlyGetsItOnceItHasItsDataDisks() {
     String declared =
         vm(", 'state': 'running', 'ha': {'state': 'started'}, 'options': {'scsi1': 'local-lvm:2'}");
