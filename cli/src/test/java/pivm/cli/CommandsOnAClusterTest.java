@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.fixture.Numbers;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
-import pivm.engine.testing.DirectApi;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.Json;
@@ -131,7 +130,7 @@ class CommandsOnAClusterTest {
 
   @Test
   void onANodeItsOwnCommandsDoTheSame(@TempDir Path node) throws IOException {
-    Path bin = DirectApi.nodeCommands(simulation, node.resolve("bin"));
+    Path bin = simulation.nodeCommands(node.resolve("bin"));
     Path pmxcfs = simulation.clusterFilesystem(node.resolve("pve"));
     InProcess root =
         here(

@@ -19,7 +19,6 @@ import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.testing.DirectApi;
-import pivm.proxmox.command.StandIns;
 import pivm.simulator.Simulation;
 
 /** Runs commands within this process and collects their output. */
@@ -51,17 +50,19 @@ public record InProcess(
 
   /** The environment variables for root on a simulated node whose files are in a folder. */
   public static Map<String, String> onNode(Simulation simulation, Path folder) throws IOException {
-    Map<String, String> variables = onNodeByProcesses(simulation, folder);
-    StandIns.skip(Path.of(variables.get("PATH")));
-    return variables;
+    return onNode(simulation, folder, DirectApi.nodeCommands(simulation, folder.resolve("bin")));
   }
 
   /** Like {@link #onNode}, but each of the node's commands is a process. */
   public static Map<String, String> onNodeByProcesses(Simulation simulation, Path folder)
       throws IOException {
+    return onNode(simulation, folder, simulation.nodeCommands(folder.resolve("bin")));
+  }
+
+  private static Map<String, String> onNode(Simulation simulation, Path folder, Path commands) {
     return Map.of(
         "PIVM_PROXMOX_VIA", "cli",
-        "PATH", simulation.nodeCommands(folder.resolve("bin")).toString(),
+        "PATH", commands.toString(),
         "PIVM_PROXMOX_PMXCFS", simulation.clusterFilesystem(folder.resolve("pve")).toString(),
         "PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
   }

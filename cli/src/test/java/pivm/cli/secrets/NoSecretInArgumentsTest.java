@@ -56,9 +56,7 @@ class NoSecretInArgumentsTest {
       simulation
           .cluster()
           .intercept((request, answer) -> {
-            if (!request.method().equals("GET")) {
-              commandLines().forEach(seen::add);
-            }
+            commandLines().forEach(seen::add);
             return answer.apply(request);
           });
       Map<String, String> node = new HashMap<>(InProcess.onNodeByProcesses(simulation, folder));
