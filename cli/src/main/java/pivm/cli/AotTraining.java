@@ -13,9 +13,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
+import pivm.engine.ExitCode;
 import pivm.engine.install.InstallLayout;
 import pivm.engine.install.ScheduledJob;
 import pivm.engine.install.UnitFiles;
@@ -35,6 +36,8 @@ import pivm.proxmox.json.JsonText;
  */
 final class AotTraining {
   private static final String FILES = "pve";
+  private static final Pattern EXAMPLE_WORD = Pattern.compile("(?:'[^']*'|\\S)+");
+  private static final List<String> UNKNOWN = List.of("nonsense");
 
   public static void main(String[] args) throws Exception {
     Path folder = Files.createTempDirectory("pivm-training-");
@@ -52,6 +55,7 @@ final class AotTraining {
         // The examples would contradict the imported guests.
         Path objects = folder.resolve("objects");
         declare(objects, "[]\n");
+        SafeFile.write(objects.resolve("host/exporter.sh"), "#!/bin/sh\n");
         Path available = folder.resolve("ha");
         declare(available, HA_GUEST);
         run(folder, Map.of(), PLAIN);
@@ -177,7 +181,7 @@ final class AotTraining {
           List.of("config"),
           List.of("plan", "--help"),
           List.of("schema", "guest"),
-          List.of("nonsense"));
+          UNKNOWN);
 
   private static final List<List<String>> CONNECTED =
       List.of(
@@ -209,7 +213,11 @@ final class AotTraining {
       List<String> line =
           new ArrayList<>(
               List.of(ResourceKinds.of(row).command(), row.isPermanent() ? "set" : "add"));
-      Stream.of(row.example().split(" ")).skip(row.isOnly() ? 1 : 0).forEach(line::add);
+      EXAMPLE_WORD
+          .matcher(row.example())
+          .results()
+          .skip(row.isOnly() ? 1 : 0)
+          .forEach(word -> line.add(word.group().replace("'", "")));
       lines.add(line);
     }
     lines.add(List.of("apply", "sdn-zones", "sdn-vnets", "sdn-subnets", "backup-jobs", "--yes"));
@@ -273,7 +281,12 @@ final class AotTraining {
             discard,
             Terminal.none());
     for (List<String> line : lines) {
-      new CommandLineInterface(shell).run(line.toArray(String[]::new));
+      ExitCode exit = new CommandLineInterface(shell).run(line.toArray(String[]::new));
+      // A command that ends early leaves its classes out of the cache. A test reads the build's
+      // log.
+      if (exit != ExitCode.DONE && exit != ExitCode.DIFFERENCES && !line.equals(UNKNOWN)) {
+        System.err.println("Not trained: pivm " + String.join(" ", line) + " ended with " + exit);
+      }
     }
   }
 

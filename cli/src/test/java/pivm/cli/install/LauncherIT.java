@@ -53,6 +53,15 @@ class LauncherIT {
   }
 
   @Test
+  void everyCommandThatFillsTheStartUpCachesHasRunToItsEnd() {
+    for (String cache : List.of("pivm", "quick", "mcp")) {
+      assertThat(Path.of("target/pivm/" + cache + ".aot.log"))
+          .content()
+          .doesNotContain("Not trained");
+    }
+  }
+
+  @Test
   void nothingButTheResultReachesStandardOutput() throws Exception {
     Launched.Ended ended = run(Launched.launcher(), "config", "--json");
 
