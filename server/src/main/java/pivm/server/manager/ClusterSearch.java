@@ -283,9 +283,10 @@ final class ClusterSearch {
               || known.getOrDefault(guest.vmid(), List.of()).stream()
                   .anyMatch(one -> one.toLowerCase(Locale.ROOT).startsWith(word));
     }
+    boolean number = Character.isDigit(word.charAt(0));
     return guest ->
         guest.name().toLowerCase(Locale.ROOT).contains(word)
-            || String.valueOf(guest.vmid()).startsWith(word)
+            || (number && String.valueOf(guest.vmid()).startsWith(word))
             || guest.node().equalsIgnoreCase(word)
             || guest.tags().contains(word);
   }

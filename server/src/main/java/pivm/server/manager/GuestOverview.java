@@ -328,29 +328,28 @@ public record GuestOverview(
 
   private List<NodeView> nodes(
       AccessRights rights, List<GuestLine> guests, Function<GuestLine, GuestGroup> pile) {
-    Map<String, List<GuestGroup>> here = new HashMap<>();
+    Map<String, Map<GuestGroup, Integer>> here = new HashMap<>();
     for (GuestLine guest : guests) {
       if (guest.running()) {
-        here.computeIfAbsent(guest.node(), _ -> new ArrayList<>()).add(pile.apply(guest));
+        here.computeIfAbsent(guest.node(), _ -> new HashMap<>())
+            .merge(pile.apply(guest), 1, Integer::sum);
       }
     }
     return memory.keySet().stream()
-        .map(name -> node(name, rights, joined(here.getOrDefault(name, List.of()))))
+        .map(name -> node(name, rights, joined(here.getOrDefault(name, Map.of()))))
         .toList();
   }
 
-  /** Merges groups of identical-looking guests and puts the largest guests first. */
-  private static List<GuestGroup> joined(List<GuestGroup> single) {
-    var counts =
-        new TreeMap<GuestGroup, Integer>(
-            Comparator.comparingLong(GuestGroup::memory)
-                .reversed()
-                .thenComparing(pile -> String.valueOf(pile.state()))
-                .thenComparing(GuestGroup::found));
-    single.forEach(pile -> counts.merge(pile, 1, Integer::sum));
+  /** Makes one group of identical-looking guests, and puts the largest guests first. */
+  private static List<GuestGroup> joined(Map<GuestGroup, Integer> counts) {
     List<GuestGroup> piles = new ArrayList<>();
     counts.forEach((pile, number) ->
         piles.add(new GuestGroup(pile.state(), pile.found(), pile.memory(), number)));
+    piles.sort(
+        Comparator.comparingLong(GuestGroup::memory)
+            .reversed()
+            .thenComparing(pile -> String.valueOf(pile.state()))
+            .thenComparing(GuestGroup::found));
     return piles;
   }
 

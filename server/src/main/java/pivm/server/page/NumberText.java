@@ -7,7 +7,9 @@ final class NumberText {
 
   /** {@code 10,000}. */
   static String of(long number) {
-    return String.format(Locale.ROOT, "%,d", number);
+    return Math.abs(number) < 1000
+        ? Long.toString(number)
+        : String.format(Locale.ROOT, "%,d", number);
   }
 
   /** {@code 1 guest}, {@code 10,000 guests}. */

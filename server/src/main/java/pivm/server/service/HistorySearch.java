@@ -58,7 +58,7 @@ public record HistorySearch(
             + parameter("source", sourceWord(), "")
             + parameter("vmid", vmid, 0)
             + parameter("page", page, 1);
-    return "/history" + query.replaceFirst("&", "?");
+    return query.isEmpty() ? "/history" : "/history?" + query.substring(1);
   }
 
   private static String parameter(String name, Object value, Object usual) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -30,6 +31,7 @@ import pivm.server.web.LoginSessions.Session;
  */
 final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins {
   private static final String ALL = "/clusters";
+  private static final Pattern ASSISTANT = Pattern.compile(ALL + "/[^/]+" + AssistantRoute.PATH);
   private static final Duration FRESH = Duration.ofSeconds(2);
 
   private final ClusterList clusters;
@@ -69,7 +71,7 @@ final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins
   public boolean handle(Request request, Response response, Callback callback) throws IOException {
     String path = request.getHttpURI().getCanonicalPath();
     List<String> all = names();
-    if (all.size() < 2 && !path.matches(ALL + "/[^/]+" + AssistantRoute.PATH)) {
+    if (all.size() < 2 && !ASSISTANT.matcher(path).matches()) {
       return room(all.isEmpty() ? "" : all.getFirst()).handle(request, response, callback);
     }
     String[] parts = path.split("/", 4);

@@ -3,6 +3,7 @@ package pivm.server.web;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 record CrossSiteGuard(Supplier<Set<String>> hosts) {
   static final String OTHER_NAME = "This server doesn't accept that host name.";
+
+  private static final Pattern IP_ADDRESS =
+      Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|\\[?[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*]?");
 
   private static final String POLICY =
       "default-src 'none'; style-src 'self'; font-src 'self'; img-src 'self'; script-src 'self';"
@@ -41,7 +45,7 @@ record CrossSiteGuard(Supplier<Set<String>> hosts) {
     String host = Request.getServerName(request);
     return host != null
         && (host.equals("localhost")
-            || host.matches("\\d{1,3}(\\.\\d{1,3}){3}|\\[?[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*]?")
+            || IP_ADDRESS.matcher(host).matches()
             || hosts.get().contains(host.toLowerCase(Locale.ROOT)));
   }
 

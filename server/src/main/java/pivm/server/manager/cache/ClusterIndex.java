@@ -1,12 +1,12 @@
 package pivm.server.manager.cache;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import pivm.server.manager.GuestOverview;
 import pivm.server.manager.run.RunTracker;
-import pivm.server.service.PastMoment;
 
 /** The guests, commits and past runs of a cluster, prepared once for all pages. */
 public final class ClusterIndex {
@@ -65,8 +65,8 @@ public final class ClusterIndex {
       known.all().forEach(guest -> names.put(guest.vmid(), guest.name()));
       guests = known;
     }
-    PastMoment past = cache.asOf();
-    return past == null || past.away() == null ? known : known.unseen(past.away());
+    Instant away = cache.awaySince();
+    return away == null ? known : known.unseen(away);
   }
 
   public CommitIndex commits() {
