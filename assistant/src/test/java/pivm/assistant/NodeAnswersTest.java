@@ -93,8 +93,7 @@ class NodeAnswersTest {
           place,
           place.call(
               "plan_task",
-              "{'task': 'snapshot', 'targets': ['100'], 'to': 'before', 'note': 'For version"
-                  + " 17'}"));
+              "{'task': 'snapshot', 'targets': ['100'], 'to': 'before', 'note': 'For version 17'}"));
       assertThat(
               place
                   .simulation
@@ -155,9 +154,7 @@ class NodeAnswersTest {
               Kind.QEMU,
               300,
               "pve-1",
-              "sockets: 4\n"
-                  + "scsi0:"
-                  + " local-lvm:vm-300-disk-0,cache=writeback,discard=on,iothread=1,mbps_rd=80,mbps_wr=40,size=8G\n",
+              "sockets: 4\nscsi0: local-lvm:vm-300-disk-0,cache=writeback,discard=on,iothread=1,mbps_rd=80,mbps_wr=40,size=8G\n",
               false);
       assertThat(place.call("show_guest", "{'vmid': 300}").text()).contains("each of 4 sockets");
       assertThat(place.call("show_guest", "{'vmid': 300, 'part': 'config'}").text())
@@ -186,8 +183,7 @@ class NodeAnswersTest {
       place.meanwhile(
           "write", "cluster/nodes.json {\"scripts\": [{\"id\": \"pve-1/c\", \"text\": \"sync\"}]}");
       String everywhere =
-          "{'changes': [{'action': 'create', 'kind': 'node_script', 'id': '*/d', 'set':"
-              + " ['text=sync']}]}";
+          "{'changes': [{'action': 'create', 'kind': 'node_script', 'id': '*/d', 'set': ['text=sync']}]}";
       assertThat(applied(place, place.call("plan_change", everywhere)).text())
           .contains("pve-1/d did");
       String reset =

@@ -282,8 +282,7 @@ final class AotTraining {
             Terminal.none());
     for (List<String> line : lines) {
       ExitCode exit = new CommandLineInterface(shell).run(line.toArray(String[]::new));
-      // A command that ends early leaves its classes out of the cache. A test reads the build's
-      // log.
+      // A command that ends early leaves its classes out of the cache. LauncherIT looks for this.
       if (exit != ExitCode.DONE && exit != ExitCode.DIFFERENCES && !line.equals(UNKNOWN)) {
         System.err.println("Not trained: pivm " + String.join(" ", line) + " ended with " + exit);
       }

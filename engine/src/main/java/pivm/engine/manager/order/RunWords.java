@@ -118,8 +118,7 @@ record RunWords(
               ? VERIFIED
               : outcome.isPartlyUndone()
                   ? ApplyOutcome.PARTLY_UNDONE
-                  : "The configuration is as asked, so don't repeat the change; tell the user what"
-                      + " failed.");
+                  : "The configuration is as asked, so don't repeat the change; tell the user what failed.");
     }
     lines.removeIf(String::isEmpty);
     return new RunWords(
@@ -179,8 +178,7 @@ record RunWords(
         : lacking(
             List.of(
                 UnmetChanges.MARK
-                    + "some guests. Left out, because they are gone or offline, were replaced or"
-                    + " weren't approved: "
+                    + "some guests. Left out, because they are gone or offline, were replaced or weren't approved: "
                     + NameList.some(guests.stream().map(String::valueOf).toList(), MOST_STEPS)
                     + "."));
   }

@@ -93,14 +93,12 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
     }
     if (raw.stream().anyMatch(LostSettings::movesRoot)) {
       notes.add(
-          "warning: its new root disk belongs to the standard IDs from 100000, so it won't work"
-              + " with this lxc.idmap; to keep the map, restore the guest instead");
+          "warning: its new root disk belongs to the standard IDs from 100000, so it won't work with this lxc.idmap; to keep the map, restore the guest instead");
     }
     boolean otherIds = lines.contains("lxc.idmap") || otherPrivileges;
     if (old.type() == GuestType.LXC && otherIds && GuestDisk.of(old).size() > 1) {
       notes.add(
-          "its user IDs are mapped differently, so the files on its mount points show other"
-              + " owners");
+          "its user IDs are mapped differently, so the files on its mount points show other owners");
     }
     return notes;
   }
