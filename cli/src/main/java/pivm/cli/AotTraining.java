@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
@@ -29,6 +28,7 @@ import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.https.TlsConnector;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
+import pivm.simulator.api.qemu.ShellWords;
 
 /**
  * Runs typical commands during the build, to create AOT caches of the classes that those commands
@@ -36,7 +36,6 @@ import pivm.proxmox.json.JsonText;
  */
 final class AotTraining {
   private static final String FILES = "pve";
-  private static final Pattern EXAMPLE_WORD = Pattern.compile("(?:'[^']*'|\\S)+");
   private static final List<String> UNKNOWN = List.of("nonsense");
 
   public static void main(String[] args) throws Exception {
@@ -213,11 +212,7 @@ final class AotTraining {
       List<String> line =
           new ArrayList<>(
               List.of(ResourceKinds.of(row).command(), row.isPermanent() ? "set" : "add"));
-      EXAMPLE_WORD
-          .matcher(row.example())
-          .results()
-          .skip(row.isOnly() ? 1 : 0)
-          .forEach(word -> line.add(word.group().replace("'", "")));
+      ShellWords.of(row.example()).stream().skip(row.isOnly() ? 1 : 0).forEach(line::add);
       lines.add(line);
     }
     lines.add(List.of("apply", "sdn-zones", "sdn-vnets", "sdn-subnets", "backup-jobs", "--yes"));

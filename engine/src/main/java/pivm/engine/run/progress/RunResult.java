@@ -25,7 +25,7 @@ public record RunResult(
 
   /** Returns true if a step failed, or if its result isn't known. */
   public boolean hasFailed() {
-    return count(StepStatus.FAILED) + count(StepStatus.UNSETTLED) > 0;
+    return steps.stream().anyMatch(StepResult::counts);
   }
 
   /** Returns the ids of the steps that succeeded. */
