@@ -2,12 +2,17 @@ package pivm.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.simulator.api.call.SimResponse;
+import pivm.simulator.state.NetworkRollbackTimer;
+import pivm.simulator.state.Node;
+import pivm.simulator.state.SimulatedTime;
 import pivm.simulator.testing.Lab;
 
 class NodeNetworkTest {
@@ -51,6 +56,22 @@ class NodeNetworkTest {
     var file = new StringBuilder();
     lab.cluster().change(c -> file.append(c.node("pve-2").network().file()));
     return file.toString();
+  }
+
+  @Test
+  void aFastClockLeavesTheClientItsWholeTimeToConfirmAChange() {
+    SimulatedCluster fast =
+        SimulatedCluster.builder().time(SimulatedTime.following(Instant.now(), 2)).build();
+    fast.change(cluster -> {
+      Node node = cluster.node("pve-2");
+      NetworkRollbackTimer back = node.network().back();
+      back.arm(cluster.time(), node, 90, "pivm-1");
+
+      cluster.time().advance(Duration.ofSeconds(120));
+      assertThat(back.status(cluster.time())).isEqualTo("state=armed\nid=pivm-1\nleft=30\n");
+      cluster.time().advance(Duration.ofSeconds(60));
+      assertThat(back.state()).isEqualTo(NetworkRollbackTimer.State.REVERTED);
+    });
   }
 
   @Test

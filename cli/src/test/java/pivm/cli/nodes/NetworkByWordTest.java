@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -55,7 +54,7 @@ class NetworkByWordTest {
   }
 
   private void timeRunsOut() {
-    simulation.cluster().advance(Duration.ofSeconds(90));
+    simulation.cluster().change(cluster -> cluster.time().advance(cluster.time().forClient(90)));
   }
 
   private String late(String word) {

@@ -49,9 +49,10 @@ public final class NetworkRollbackTimer {
     id = change;
     saved = node.network().file();
     returning = previous != null && previous.equals(node.network().pending());
-    until = time.seconds() + seconds;
+    Duration limit = time.forClient(seconds);
+    until = time.seconds() + limit.toSeconds();
     time.after(
-        Duration.ofSeconds(seconds),
+        limit,
         () -> {
           if (id.equals(change)) {
             now(node);
@@ -121,7 +122,7 @@ public final class NetworkRollbackTimer {
     String line = "state=" + state.name().toLowerCase(Locale.ROOT) + "\n";
     return switch (state) {
       case NONE -> line;
-      case ARMED -> line + "id=" + id + "\nleft=" + Math.max(0, until - time.seconds()) + "\n";
+      case ARMED -> line + "id=" + id + "\nleft=" + time.clientSecondsUntil(until) + "\n";
       case REVERTED -> line + "id=" + id + "\n" + (returning ? "returning=1\n" : "");
       case CONFIRMED -> line + "id=" + id + "\n";
     };

@@ -70,6 +70,11 @@ public final class SimulatedTime {
     return Duration.ofSeconds((long) (seconds * Math.max(1, speed)));
   }
 
+  /** How many of a client's seconds are left until this second of the simulated time. */
+  public long clientSecondsUntil(long second) {
+    return (long) (Math.max(0, second - seconds()) / Math.max(1, speed));
+  }
+
   public Instant now() {
     return Instant.ofEpochMilli(millis());
   }
