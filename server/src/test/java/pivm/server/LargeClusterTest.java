@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -63,10 +64,11 @@ class LargeClusterTest {
   private void change(int vmid, String key, String value) {
     site.simulation
         .cluster()
-        .change(cluster ->
-            cluster.guests().stream()
-                .filter(guest -> guest.vmid() == vmid)
-                .forEach(guest -> guest.config().put(key, value)));
+        .change(cluster -> {
+          Objects.requireNonNull(cluster.findGuest(vmid)).config().put(key, value);
+          // Otherwise, the cluster's list shows the old value for up to ten simulated seconds.
+          cluster.statistics().update();
+        });
   }
 
   @Test
