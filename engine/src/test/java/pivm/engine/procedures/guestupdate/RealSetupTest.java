@@ -44,6 +44,8 @@ class RealSetupTest {
             command.subList(command.indexOf("--") + 1, command.size()).toArray(String[]::new));
     try (var typed = process.getOutputStream()) {
       typed.write(input.getBytes(StandardCharsets.UTF_8));
+    } catch (IOException unread) {
+      // A setup that has already begun answers without reading its script again.
     }
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     process.waitFor();
