@@ -106,13 +106,21 @@ record LocalMail(String program, boolean queueClosed, SmtpMail server) implement
         : new IOException(why, failed);
   }
 
+  /** Returns false if the program didn't take it all; its output and exit code then tell why. */
+  private static boolean write(String mail, Process sending) {
+    try (var out = sending.getOutputStream()) {
+      out.write(mail.getBytes(StandardCharsets.US_ASCII));
+      return true;
+    } catch (IOException unread) {
+      return false;
+    }
+  }
+
   /** Returns false if the program can't write to its queue. */
   private boolean queued(String mail) throws IOException, InterruptedException {
     Process sending = new ProcessBuilder(program, "-i", "-t").redirectErrorStream(true).start();
     try {
-      try (var out = sending.getOutputStream()) {
-        out.write(mail.getBytes(StandardCharsets.US_ASCII));
-      }
+      boolean written = write(mail, sending);
       var output = new StringBuilder();
       for (int look = 0; look < SECONDS * LOOKS_PER_SECOND; look++) {
         boolean ended = sending.waitFor(1000 / LOOKS_PER_SECOND, TimeUnit.MILLISECONDS);
@@ -120,6 +128,9 @@ record LocalMail(String program, boolean queueClosed, SmtpMail server) implement
         byte[] more = in.readNBytes(Math.clamp(MOST_OUTPUT - output.length(), 0, in.available()));
         output.append(new String(more, StandardCharsets.UTF_8));
         if (ended && sending.exitValue() == 0) {
+          if (!written) {
+            throw new IOException(program + " ended without reading the mail");
+          }
           return true;
         }
         if (output.indexOf(QUEUE_ERROR) >= 0) {

@@ -20,6 +20,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sends mail through a test server, which may reject it. */
 class SmtpMailTest {
@@ -103,6 +105,20 @@ sleep 60
     }
     assertThatThrownBy(() -> new LocalMail(program.toString(), true, closed).check())
         .hasMessageContainingAll("from a sandbox", "start Postfix");
+  }
+
+  /** The mail is larger than a pipe's buffer, so the program always ends before it is written. */
+  @ParameterizedTest
+  @CsvSource({"78, ended with 78: no configuration file", "0, ended without reading the mail"})
+  void aSendmailThatEndsWithoutReadingSaysWhy(int code, String why, @TempDir Path folder)
+      throws IOException {
+    Path program = folder.resolve("sendmail");
+    Files.writeString(program, "#!/bin/sh\necho no configuration file\nexit " + code + "\n");
+    Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
+    var large = new Notice(Notice.Event.FAILED, "1 failed", List.of("x".repeat(2_000_000)), "");
+    LocalMail mail = LocalMail.of(program.toString(), null, List.of("ops@example.org"));
+
+    assertThatThrownBy(() -> mail.send(large, "lab")).hasMessageContaining(why);
   }
 
   @Test
