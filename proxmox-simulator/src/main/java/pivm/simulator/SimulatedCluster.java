@@ -69,6 +69,17 @@ public final class SimulatedCluster {
     }
   }
 
+  /** Handles a call, and advances the clock until its task has ended, if it starts one. */
+  public SimResponse complete(SimRequest request) {
+    return with(_ -> {
+      SimResponse response = handle(request);
+      if (response.data() instanceof String upid && upid.startsWith("UPID:")) {
+        await(upid);
+      }
+      return response;
+    });
+  }
+
   /**
    * Checks that the user may change the whole cluster.
    *

@@ -16,9 +16,8 @@ import pivm.simulator.api.call.SimRequest;
 class TemplatePreflightTest {
 
   private static void post(SimulatedCluster cluster, String path, Map<String, Object> with) {
-    var answer = cluster.handle(new SimRequest("POST", path, with, Map.of(), true, null));
+    var answer = cluster.complete(new SimRequest("POST", path, with, Map.of(), true, null));
     assertThat(answer.status()).as("%s", answer).isEqualTo(200);
-    cluster.await(String.valueOf(answer.data()));
   }
 
   @Test

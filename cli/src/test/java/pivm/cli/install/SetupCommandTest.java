@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -322,10 +323,9 @@ class SetupCommandTest {
   void theDoctorNamesStaleUnitsAndFarClocks() throws IOException {
     machine();
     elsewhere().run("setup", "--yes", "--root", "machine");
-    try (Simulation fast =
-        Simulation.start(Simulation.Options.standard().withNodes(1).withSpeed(5000))) {
-      Map<String, String> here = new HashMap<>();
-      here.putAll(InProcess.over(fast));
+    try (Simulation ahead = Simulation.start(Simulation.Options.standard().withNodes(1))) {
+      ahead.cluster().advance(Duration.ofHours(1));
+      Map<String, String> here = new HashMap<>(InProcess.over(ahead));
       here.put("PIVM_SETUP_STATE_DIR", folder.resolve("machine/var/lib/pivm").toString());
       InProcess.Result said = elsewhere().with(here).run("doctor");
       assertThat(said.exit()).isEqualTo(ExitCode.FAILED);

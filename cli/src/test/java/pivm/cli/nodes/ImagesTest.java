@@ -188,7 +188,7 @@ class ImagesTest {
     here().run("images", "sync", "--yes");
     simulation
         .cluster()
-        .handle(
+        .complete(
             pivm.simulator.api.call.SimRequest.of("POST", "/nodes/pve-1/qemu")
                 .with(
                     Map.of("vmid", "300", "ide2", "local:iso/debian-13.0-netinst.iso,media=cdrom"))

@@ -152,6 +152,8 @@ class UpdateAllTest {
   }
 
   private InProcess onNode(Simulation simulation, String guestUpdates) throws IOException {
+    // Guest agents only answer once their VMs have booted.
+    simulation.cluster().advance(Duration.ofMinutes(1));
     Path infra = folder.resolve("infra");
     Files.createDirectories(infra.resolve("compute/guest"));
     Files.createDirectories(infra.resolve("compute/host"));

@@ -289,10 +289,7 @@ final class Crowd {
     machine
         .cluster()
         .change(_ -> {
-          SimResponse response = machine.cluster().handle(request.root());
-          if (response.data() instanceof String task) {
-            machine.cluster().await(task);
-          }
+          SimResponse response = machine.cluster().complete(request.root());
           disturbed = referee.now();
           referee.note(
               "by hand: " + request.path() + " " + request.parameters() + " " + response.status());

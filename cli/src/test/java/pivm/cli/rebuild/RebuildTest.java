@@ -576,7 +576,7 @@ public class RebuildTest {
     for (var field : SimulatedCluster.options(fields).entrySet()) {
       request = request.with(field.getKey(), field.getValue());
     }
-    assertThat(old.cluster().handle(request)).matches(answer -> answer.status() == 200);
+    assertThat(old.cluster().complete(request)).matches(answer -> answer.status() == 200);
   }
 
   private static void addShare(Cluster cluster, String id, String content) {
@@ -606,7 +606,7 @@ public class RebuildTest {
     add("/access/users", "userid", "ann@pve");
     add("/pools", "poolid", "late");
     add("/cluster/sdn/zones", "zone", "lab", "type", "simple");
-    old.cluster().handle(SimRequest.of("PUT", "/cluster/sdn").root());
+    old.cluster().complete(SimRequest.of("PUT", "/cluster/sdn").root());
     add("/cluster/ha/resources", "sid", "ct:200", "max_restart", "3");
     add(
         "/cluster/backup",
@@ -840,7 +840,7 @@ public class RebuildTest {
     add("/cluster/sdn/zones", "zone", "lab", "type", "simple", "ipam", "pve", "dhcp", "dnsmasq");
     add("/cluster/sdn/vnets", "vnet", "lan", "zone", "lab");
     add("/cluster/sdn/vnets/lan/subnets", "subnet", "10.7.0.0/24", "type", "subnet");
-    old.cluster().handle(SimRequest.of("PUT", "/cluster/sdn").root());
+    old.cluster().complete(SimRequest.of("PUT", "/cluster/sdn").root());
     add("/cluster/sdn/vnets/lan/ips", "zone", "lab", "ip", "10.7.0.77", "mac", "BC:24:11:00:00:77");
     Files.delete(folder.resolve("old").resolve(ResourceKinds.of(StorageRows.STORAGES).path()));
     old.cluster()
@@ -959,7 +959,7 @@ public class RebuildTest {
     for (String node : Shape.ZFS.nodes()) {
       fresh
           .cluster()
-          .handle(
+          .complete(
               SimRequest.of("DELETE", "/nodes/" + node + "/storage/local-zfs/content/vm-102-disk-0")
                   .root());
     }
