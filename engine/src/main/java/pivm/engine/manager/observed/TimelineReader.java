@@ -2,6 +2,7 @@ package pivm.engine.manager.observed;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,7 +49,9 @@ record TimelineReader(ClusterConnection connection, Store store, Inventory seen)
     ClusterActivity activity =
         ClusterActivity.since(from, connection.proxmox(), connection.shell(), seen)
             .withOwnEdits(history, from, seen);
-    var runs = new TaskRuns(history, from);
+    // By the nodes' clocks, the tasks of a run that ended earlier may be in this period.
+    Duration ahead = LoggedAuthors.clocksAhead(activity.entries(), Readings.now());
+    var runs = new TaskRuns(history, from.minus(ahead));
     List<ActivityEntry> foreign =
         activity.entries().stream().filter(one -> runs.of(one) == null).toList();
     var elsewhere =

@@ -50,10 +50,18 @@ public final class LoggedAuthors {
     this.clones =
         entries.stream().filter(one -> !one.failed() && one.isTask("(qm|vz)clone")).toList();
     this.byPivm = byPivm;
-    this.ahead =
-        entries.isEmpty() || entries.getFirst().at().isBefore(now)
-            ? SKEW
-            : Duration.between(now, entries.getFirst().at()).plus(SKEW);
+    this.ahead = clocksAhead(entries, now);
+  }
+
+  /**
+   * Returns how far the nodes' clocks may be ahead of this machine's.
+   *
+   * @param entries newest first
+   */
+  public static Duration clocksAhead(List<ActivityEntry> entries, Instant now) {
+    return entries.isEmpty() || entries.getFirst().at().isBefore(now)
+        ? SKEW
+        : Duration.between(now, entries.getFirst().at()).plus(SKEW);
   }
 
   /**
