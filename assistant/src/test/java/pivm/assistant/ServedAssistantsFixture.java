@@ -11,6 +11,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,8 @@ import pivm.assistant.mcp.StdioServer;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
+import pivm.simulator.api.call.SimResponse;
+import pivm.simulator.json.Doc;
 
 /** A running server, and the requests of AI clients. */
 abstract class ServedAssistantsFixture {
@@ -35,6 +38,9 @@ abstract class ServedAssistantsFixture {
   @TempDir Path folder;
   Place place;
   TestServer server;
+
+  /** The output of the last client, as far as it has come. */
+  private volatile ByteArrayOutputStream heard = new ByteArrayOutputStream();
 
   @BeforeEach
   void serve() throws Exception {
@@ -66,8 +72,30 @@ abstract class ServedAssistantsFixture {
       request.headers(headers);
     }
     try (HttpClient client = HttpClient.newHttpClient()) {
-      return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+      var out = listen();
+      return client.send(
+          request.build(),
+          _ ->
+              BodySubscribers.mapping(
+                  BodySubscribers.ofByteArrayConsumer(part -> part.ifPresent(out::writeBytes)),
+                  _ -> out.toString(StandardCharsets.UTF_8)));
     }
+  }
+
+  private ByteArrayOutputStream listen() {
+    heard = new ByteArrayOutputStream();
+    return heard;
+  }
+
+  /** Lets tasks run until the client has heard something, since a short run reports no progress. */
+  void holdTasksUntilTheClientHears() {
+    place
+        .simulation
+        .cluster()
+        .intercept((request, answer) ->
+            heard.size() == 0 && request.path().matches(".*/tasks/.*/status")
+                ? SimResponse.ok(new Doc().put("status", "running"))
+                : answer.apply(request));
   }
 
   static String request(String method, String params) {
@@ -120,7 +148,7 @@ abstract class ServedAssistantsFixture {
     var environment = Map.of("PIVM_ASSISTANT_URL", address, "PIVM_ASSISTANT_TOKEN", token);
     var site = new Workspace(folder, folder, folder, environment, Map.of(), _ -> {});
     var in = new ByteArrayInputStream(said.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
-    var out = new ByteArrayOutputStream();
+    var out = listen();
     new StdioServer().serve(site, "test", false, in, out);
     return out.toString(StandardCharsets.UTF_8);
   }

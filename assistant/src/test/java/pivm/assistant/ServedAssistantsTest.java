@@ -139,6 +139,7 @@ class ServedAssistantsTest extends ServedAssistantsFixture {
     place.allow(Mode.OPERATE);
     String token = token("root@pam", Duration.ofDays(1));
     String plan = snapshots(token);
+    holdTasksUntilTheClientHears();
     HttpResponse<String> answer = post(token, request("tools/call", applying(plan)));
     assertThat(answer.headers().firstValue("Content-Type")).contains("text/event-stream");
     assertThat(answer.body())
@@ -152,6 +153,7 @@ class ServedAssistantsTest extends ServedAssistantsFixture {
     place.allow(Mode.OPERATE);
     String token = token("root@pam", Duration.ofDays(1));
     String plan = snapshots(token);
+    holdTasksUntilTheClientHears();
     List<String> said =
         relayed(token, request("tools/call", applying(plan)) + "\n").lines().toList();
     assertThat(said).hasSizeGreaterThan(1).allMatch(line -> line.startsWith("{"));

@@ -67,9 +67,9 @@ class NodeNetworkTest {
       NetworkRollbackTimer back = node.network().back();
       back.arm(cluster.time(), node, 90, "pivm-1");
 
-      cluster.time().advance(Duration.ofSeconds(120));
+      cluster.time().advance(Duration.ofMinutes(2));
       assertThat(back.status(cluster.time())).isEqualTo("state=armed\nid=pivm-1\nleft=30\n");
-      cluster.time().advance(Duration.ofSeconds(60));
+      cluster.time().advance(Duration.ofMinutes(1));
       assertThat(back.state()).isEqualTo(NetworkRollbackTimer.State.REVERTED);
     });
   }
