@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneId;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -192,10 +194,12 @@ class RestoreTest {
     done("guest", "backup", "101", "--storage", "pbs", "--yes");
     Map<String, String> before = config(101);
     assertThat(this.<String>guest(101, Guest::node)).isEqualTo("pve-2");
+    String today =
+        LocalDate.ofInstant(simulation.cluster().now(), ZoneId.systemDefault()).toString();
 
     assertThat(
             done(
-                "guest", "restore", "101", "--as", "900", "--from", "today", "--to", "pve-3",
+                "guest", "restore", "101", "--as", "900", "--from", today, "--to", "pve-3",
                 "--live", "--yes"))
         .contains("Guest 900 is a copy of 101. It is running and disconnected");
     assertThat(this.<String>guest(900, one -> one.node() + " " + one.isRunning()))
