@@ -9,6 +9,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -375,9 +378,13 @@ class ChangesTest {
   @Test
   void aDifferenceDatesFromItsRecord() {
     scene.prepare("pivm import 101", "pct set 101 --memory 300");
-    String seen = rows("101").getFirst().text("seen", "").substring(0, "2026-11-25T16:00".length());
+    Instant seen = Instant.parse(rows("101").getFirst().text("seen", ""));
     scene.prepare("alter wait 2");
-    assertThat(pivm("drift")).contains(seen);
+    assertThat(pivm("drift"))
+        .contains(
+            LocalDateTime.ofInstant(seen, ZoneId.systemDefault())
+                .truncatedTo(ChronoUnit.MINUTES)
+                .toString());
   }
 
   @Test
