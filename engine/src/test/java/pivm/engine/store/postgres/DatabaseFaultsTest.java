@@ -50,7 +50,7 @@ class DatabaseFaultsTest extends ManagersFixture {
   }
 
   @Test
-  void noLineIsLostWhenTheServerCrashes() {
+  void noLineIsLostWhenTheServerCrashes() throws IOException {
     try (var server = new TestServer();
         var own = new TestDatabase(server)) {
       Store store = new PostgresStore(own.open(), files("a"));
@@ -63,14 +63,7 @@ class DatabaseFaultsTest extends ManagersFixture {
         assertThat(lines.obstacle()).contains("can't be reached");
       }
       assertThatThrownBy(() -> store.lock("apply")).hasMessageContaining("can't be reached");
-      String both =
-          test.url(test.server().port()).replace("@", "@127.0.0.1:" + server.port() + ",");
-      assertThat(
-              test.open(
-                      DatabaseAddress.parse(both).withPassword(TestServer.PASSWORD),
-                      TestDatabase.KEY)
-                  .id())
-          .isEqualTo(database.id());
+      findsThePrimaryAfter(server.port());
       server.start();
       store.lock("apply").close();
       assertThat(new PostgresStore(own.open(), files("b")).journal("run"))
@@ -93,14 +86,19 @@ class DatabaseFaultsTest extends ManagersFixture {
   @Test
   void aHostThatHangsDoesNotHideThePrimary() throws IOException {
     try (var silent = new ServerSocket(0, 20, InetAddress.getLoopbackAddress())) {
-      String both =
-          test.url(test.server().port()).replace("@", "@127.0.0.1:" + silent.getLocalPort() + ",");
-      assertThat(
-              test.open(
-                      DatabaseAddress.parse(both).withPassword(TestServer.PASSWORD),
-                      TestDatabase.KEY)
-                  .id())
-          .isEqualTo(database.id());
+      findsThePrimaryAfter(silent.getLocalPort());
+    }
+  }
+
+  /**
+   * The relay gives the primary an address of its own. For ten seconds, the driver skips an address
+   * at which another test's login has failed.
+   */
+  private void findsThePrimaryAfter(int otherPort) throws IOException {
+    try (var relay = new CommitCutter(test.server().port())) {
+      String both = test.url(relay.port()).replace("@", "@127.0.0.1:" + otherPort + ",");
+      var address = DatabaseAddress.parse(both).withPassword(TestServer.PASSWORD);
+      assertThat(test.open(address, TestDatabase.KEY).id()).isEqualTo(database.id());
     }
   }
 
