@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,8 @@ final class Place implements AutoCloseable {
   Place(Path folder, boolean onNode, Simulation.Options cluster) throws IOException {
     this.folder = folder;
     simulation = Simulation.start(cluster.withSpeed(200));
+    // Otherwise answers name both zones, unless the tests run in UTC.
+    setNodesZone(ZoneId.systemDefault().getId());
     SafeFile.write(manifest(), "[]\n");
     Map<String, String> environment =
         new HashMap<>(
@@ -80,6 +83,10 @@ final class Place implements AutoCloseable {
     }
     workspace = new Workspace(folder, folder, folder, environment, Map.of(), _ -> {});
     assistant = new AssistantTools(workspace, "test", TimeSource.system());
+  }
+
+  void setNodesZone(String zone) {
+    simulation.cluster().change(cluster -> cluster.nodes().forEach(node -> node.timeZone(zone)));
   }
 
   /** What a process of its own reaches the cluster by. */

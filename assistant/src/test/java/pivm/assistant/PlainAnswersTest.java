@@ -57,22 +57,14 @@ class PlainAnswersTest {
       applied(place, place.call("plan_change", job));
       String own = ZoneId.systemDefault().getId();
 
-      setZone(place, own);
       assertThat(place.call("show_infrastructure", "{'kind': 'backups'}").text())
           .contains("02:30")
           .doesNotContain("Times are");
-      setZone(place, "Pacific/Chatham");
+      place.setNodesZone("Pacific/Chatham");
       assertThat(place.call("show_infrastructure", "{'kind': 'backups'}").text())
           .contains("Times are in " + own, "Pacific/Chatham");
       assertThat(place.call("list_guests", "{}").text()).doesNotContain("Times are");
     }
-  }
-
-  private static void setZone(Place place, String zone) {
-    place
-        .simulation
-        .cluster()
-        .change(cluster -> cluster.nodes().forEach(node -> node.timeZone(zone)));
   }
 
   @Test
