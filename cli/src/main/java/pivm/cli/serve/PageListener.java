@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import pivm.engine.ExitCode;
@@ -47,6 +48,8 @@ final class PageListener implements AutoCloseable {
             "-Xmx192m",
             "-Xmn6m",
             "-Dslf4j.internal.verbosity=ERROR",
+            // It doesn't inherit TZ.
+            "-Duser.timezone=" + ZoneId.systemDefault().getId(),
             "-cp",
             place.readable(classPath())));
     command.addAll(

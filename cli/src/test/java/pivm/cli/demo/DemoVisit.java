@@ -82,6 +82,8 @@ final class DemoVisit implements AutoCloseable {
             "-cp",
             System.getProperty("java.class.path"));
     java.command().addAll(List.of(arguments));
+    // As in a container, whose own zone is UTC. The pages' times must follow it too.
+    java.environment().put("TZ", "Asia/Kathmandu");
     demo = java.redirectErrorStream(true).redirectOutput(output.toFile()).start();
   }
 
