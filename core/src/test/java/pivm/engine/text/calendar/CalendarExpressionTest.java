@@ -118,14 +118,14 @@ class CalendarExpressionTest {
   }
 
   private static Instant bySystemd(String expression) throws IOException, InterruptedException {
-    Process process =
+    ProcessBuilder command =
         new ProcessBuilder(
-                "systemd-analyze",
-                "calendar",
-                "--base-time=2026-11-24 12:00:00 UTC",
-                expression + " UTC")
-            .redirectErrorStream(true)
-            .start();
+            "systemd-analyze",
+            "calendar",
+            "--base-time=2026-11-24 12:00:00 UTC",
+            expression + " UTC");
+    command.environment().put("TZ", "UTC"); // It answers in the local time zone.
+    Process process = command.redirectErrorStream(true).start();
     process.getOutputStream().close();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     process.waitFor();
