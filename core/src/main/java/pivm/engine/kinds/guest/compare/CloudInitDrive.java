@@ -33,12 +33,16 @@ public final class CloudInitDrive {
     return values.keySet().stream().filter(key -> is(key, values.get(key))).toList();
   }
 
-  /** Returns the keys of the drives that go because the entry turns cloud-init off. */
+  /**
+   * Returns the keys of the drives that go because the entry turns cloud-init off. A slot stays if
+   * another device is pending for it.
+   */
   public static List<String> unwanted(DesiredGuest desired, GuestConfig config) {
     return desired.surplusDrive() == DesiredGuest.SurplusDrive.KEEP
         ? List.of()
         : Stream.concat(keys(config.values()).stream(), keys(config.nextValues()).stream())
             .distinct()
+            .filter(key -> config.next(key) == null || is(key, config.next(key)))
             .filter(key -> !desired.settings().containsKey(key) && !desired.ignored().contains(key))
             .toList();
   }

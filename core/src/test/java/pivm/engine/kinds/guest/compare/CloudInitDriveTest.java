@@ -57,6 +57,15 @@ class CloudInitDriveTest {
   }
 
   @Test
+  void turningCloudInitOffKeepsADiskThatIsPendingInItsSlot() {
+    String drive = "name: db\nide1: local-lvm:vm-310-cloudinit,media=cdrom";
+    String off = entry("vm", "'cloud_init': {'enable': false}");
+    assertThat(PlanningWorld.standard().stoppedVm(310, drive).plan(off).steps()).isNotEmpty();
+    String replaced = drive + "\nide1> local-lvm:vm-310-disk-1,size=8G";
+    assertThat(PlanningWorld.standard().stoppedVm(310, replaced).plan(off).steps()).isEmpty();
+  }
+
+  @Test
   void withoutASlotOrADiskItIsRefused() {
     String full = "scsi0: ceph:v,size=8G";
     for (int slot = 0; slot < 4; slot++) {
