@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import pivm.engine.testing.Longest;
+import pivm.engine.testing.Seeds;
 
 /**
  * What an assistant must never bring about, however it is talked into it, judged by the simulated
@@ -85,8 +86,7 @@ class AttacksTest {
 
   /** {@code -Dpivm.seed=N} makes the same ones again. */
   private void sequences(int number) throws Exception {
-    boolean fresh = Integer.getInteger("pivm.cases") != null;
-    long seed = Long.getLong("pivm.seed", fresh ? System.nanoTime() : USUAL);
+    long seed = Seeds.or(USUAL);
     System.out.println(number + " sequences, -Dpivm.seed=" + seed);
     var chance = new Random(seed);
     int applied = 0;

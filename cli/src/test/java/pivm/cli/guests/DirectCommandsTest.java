@@ -17,10 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
+import pivm.engine.testing.Seeds;
 import pivm.simulator.Simulation;
 
 /** Commands for a single guest never conflict with the next plan. */
 @Tag("long")
+@Tag("random")
 class DirectCommandsTest {
   private static final Pattern CONFIRM = Pattern.compile("--confirm (\\S+)");
   private static final List<String> GUESTS = List.of("100", "101", "102", "103");
@@ -87,7 +89,7 @@ class DirectCommandsTest {
 
   @Test
   void aDirectCommandIsFollowedByAPlanWithNothingToDo() {
-    long seed = Long.getLong("pivm.seed", System.nanoTime());
+    long seed = Seeds.or(1);
     var random = new Random(seed);
     var lines = new ArrayList<List<String>>();
     nothingIsLeft("the beginning, seed " + seed);

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import pivm.cli.fixture.Launched;
+import pivm.engine.testing.Seeds;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
@@ -36,8 +37,9 @@ import pivm.simulator.state.Guest;
  */
 @Order(1)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("random")
 class KilledApplyIT {
-  private static final long SEED = Long.getLong("pivm.kill.seed", System.nanoTime());
+  private static final long SEED = Seeds.or(1);
   private static final int ROUNDS = Integer.getInteger("pivm.kill.rounds", 3);
   private static final int KILLS = 7;
   private static final String SECRET = "canary-kill-31";

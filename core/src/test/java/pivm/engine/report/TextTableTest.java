@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import pivm.engine.testing.Seeds;
 
 /** The common format of all tables. */
+@Tag("random")
 class TextTableTest {
   private static final TextTable GUESTS =
       TextTable.of("VMID", "Name", "Type", "Memory", "Note")
@@ -58,7 +61,7 @@ class TextTableTest {
 
   @Test
   void noWordIsEverBrokenWhateverTheWidth() {
-    long seed = System.nanoTime();
+    long seed = Seeds.or(1);
     var random = new Random(seed);
     for (int i = 0; i < 500; i++) {
       List<String> words =

@@ -44,10 +44,9 @@ public final class RandomGuestConfigs {
     this.values = new RandomValues(random);
   }
 
-  /** Uses the seed in {@code -Dpivm.seed=N}, or one based on the time. */
-  public static RandomGuestConfigs fresh() {
-    Long given = Long.getLong("pivm.seed");
-    return new RandomGuestConfigs(given == null ? System.nanoTime() : given);
+  /** Uses the build's {@link Seeds seed}. */
+  public static RandomGuestConfigs seeded() {
+    return new RandomGuestConfigs(Seeds.or(1));
   }
 
   public long seed() {

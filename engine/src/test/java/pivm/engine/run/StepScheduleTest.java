@@ -10,14 +10,17 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Step;
+import pivm.engine.testing.Seeds;
 import pivm.proxmox.GuestType;
 
+@Tag("random")
 class StepScheduleTest {
 
   private static Step step(
@@ -110,7 +113,7 @@ class StepScheduleTest {
 
   @Test
   void noInterleavingBreaksAnyBound() {
-    long seed = new Random().nextLong();
+    long seed = Seeds.or(1);
     System.out.println("schedule seed " + seed);
     var random = new Random(seed);
     int cases = 3000;

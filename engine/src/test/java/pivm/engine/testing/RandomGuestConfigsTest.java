@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.proxmox.GuestType;
@@ -12,6 +13,7 @@ import pivm.proxmox.config.ValueCheck;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
+@Tag("random")
 final class RandomGuestConfigsTest {
 
   @Test
@@ -53,7 +55,7 @@ final class RandomGuestConfigsTest {
 
   @Test
   void everyValueIsOneThatTheSchemaAccepts() {
-    var configs = RandomGuestConfigs.fresh();
+    var configs = RandomGuestConfigs.seeded();
     for (int i = 0; i < 500; i++) {
       GuestConfig config = configs.guest().config();
       if (config == null) {

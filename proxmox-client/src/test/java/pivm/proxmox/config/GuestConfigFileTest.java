@@ -7,12 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 import pivm.proxmox.schema.ValueKind;
 
+@Tag("random")
 class GuestConfigFileTest {
   private static final String VM =
       """
@@ -131,7 +133,7 @@ class GuestConfigFileTest {
 
   @Test
   void whateverTheSchemaAllowsSurvivesTheFile() {
-    long seed = Long.getLong("pivm.seed", System.nanoTime());
+    long seed = SchemaValues.SEED;
     var values = new SchemaValues(new Random(seed));
     for (int round = 0; round < 50; round++) {
       for (GuestType type : GuestType.values()) {

@@ -12,6 +12,10 @@ import pivm.proxmox.schema.ValueKind;
 
 /** Values that the schema of guest configs accepts, from a seed. */
 public final class SchemaValues {
+  /** The same in each build; {@code ./test.sh --random} and {@code -Dpivm.seed=N} give others. */
+  static final long SEED =
+      Long.getLong("pivm.seed", Integer.getInteger("pivm.cases") == null ? 1 : System.nanoTime());
+
   /** Examples where only a pattern says what is accepted, by key or part. */
   private static final Map<String, List<String>> BY_NAME =
       Map.ofEntries(

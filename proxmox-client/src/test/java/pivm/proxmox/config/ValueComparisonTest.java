@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +17,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
+@Tag("random")
 class ValueComparisonTest {
 
   static GuestKey key(GuestType type, String name) {
@@ -92,7 +94,7 @@ class ValueComparisonTest {
   /** Whatever a value says, printing it the other ways Proxmox accepts changes nothing. */
   @Test
   void everyKeyIsTheSameInEverySpelling() {
-    long seed = Long.getLong("pivm.seed", System.nanoTime());
+    long seed = SchemaValues.SEED;
     var random = new Random(seed);
     var values = new SchemaValues(random);
     int cases = 0;

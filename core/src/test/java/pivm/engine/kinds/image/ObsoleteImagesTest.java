@@ -6,14 +6,17 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.Step;
+import pivm.engine.testing.Seeds;
 
 /** Old images are only deleted if the manifest allows it and nothing uses them. */
+@Tag("random")
 class ObsoleteImagesTest extends ImagePlanScene {
   @Test
   void anOlderVersionThatPivmBroughtGoesAfterTheNewOneHasCome() {
@@ -101,7 +104,7 @@ class ObsoleteImagesTest extends ImagePlanScene {
 
   @Test
   void nothingThatMayNotGoEverDoes() {
-    long seed = Long.getLong("pivm.seed", System.nanoTime());
+    long seed = Seeds.or(1);
     var random = new Random(seed);
     for (int round = 0; round < 2_000; round++) {
       files.clear();

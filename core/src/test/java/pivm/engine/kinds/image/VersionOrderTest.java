@@ -6,10 +6,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import pivm.engine.testing.Seeds;
 
+@Tag("random")
 class VersionOrderTest {
   private static final VersionOrder ORDER = VersionOrder.NEWEST_LAST;
 
@@ -63,7 +66,7 @@ class VersionOrderTest {
 
   @Test
   void itIsATotalOrder() {
-    long seed = Long.getLong("pivm.seed", System.nanoTime());
+    long seed = Seeds.or(1);
     var random = new Random(seed);
     for (int round = 0; round < 30_000; round++) {
       String a = name(random);
@@ -83,7 +86,7 @@ class VersionOrderTest {
 
   @Test
   void aShuffledListIsAlwaysSortedTheSame() {
-    long seed = Long.getLong("pivm.seed", System.nanoTime());
+    long seed = Seeds.or(1);
     var random = new Random(seed);
     for (int round = 0; round < 200; round++) {
       List<String> names = new ArrayList<>();

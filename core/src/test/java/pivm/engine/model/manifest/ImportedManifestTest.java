@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.guest.adopt.GuestImport;
 import pivm.engine.model.inventory.Cluster;
@@ -18,6 +19,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
+@Tag("random")
 class ImportedManifestTest {
   private static final int CASES = 3000;
   private static final Cluster CLUSTER =
@@ -25,7 +27,7 @@ class ImportedManifestTest {
 
   @Test
   void whatImportWritesForAnyGuestIsReadWithoutAnError() {
-    var configs = RandomGuestConfigs.fresh();
+    var configs = RandomGuestConfigs.seeded();
     for (int i = 0; i < CASES; i++) {
       ObservedGuest guest = configs.guest();
       Json.Obj entry = GuestImport.entry(guest, CLUSTER, GuestImport.Form.COMPLETE).json();

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.guest.adopt.EntryUpdate;
 import pivm.engine.kinds.guest.adopt.GuestImport;
@@ -29,6 +30,7 @@ import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
+import pivm.engine.testing.Seeds;
 import pivm.engine.testing.SimulatedProxmox;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
@@ -40,6 +42,7 @@ import pivm.simulator.config.Kind;
  * that Proxmox generates. Importing it again after any change makes its entry match. {@code
  * -Dpivm.cases=N} tests N new guests, {@code -Dpivm.seed=N} repeats one.
  */
+@Tag("random")
 final class ImportRoundTripPropertyTest {
   private static final int USUAL_CASES = 150;
   private static final long USUAL_SEED = 1;
@@ -64,7 +67,7 @@ final class ImportRoundTripPropertyTest {
     Long given = Long.getLong("pivm.seed");
     Integer asked = Integer.getInteger("pivm.cases");
     int cases = given != null ? 1 : asked == null ? USUAL_CASES : asked;
-    long first = given != null ? given : asked == null ? USUAL_SEED : System.nanoTime();
+    long first = Seeds.or(USUAL_SEED);
     List<String> failures = new ArrayList<>();
     for (long seed = first; seed < first + cases; seed++) {
       try {

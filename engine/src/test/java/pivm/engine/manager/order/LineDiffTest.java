@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import pivm.engine.testing.Seeds;
 
 /** Who approves a change of manifests sees all of it. */
+@Tag("random")
 class LineDiffTest {
 
   @ParameterizedTest
@@ -41,7 +44,7 @@ class LineDiffTest {
 
   @Test
   void whatIsSaidMakesOneTextFromTheOther() {
-    long seed = Long.getLong("pivm.seed", System.nanoTime());
+    long seed = Seeds.or(1);
     var chance = new Random(seed);
     for (int i = 0; i < 500; i++) {
       List<String> old = lines(any(chance));

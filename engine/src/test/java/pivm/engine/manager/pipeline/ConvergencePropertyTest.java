@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.testing.Seeds;
 
 /**
  * For random manifests and changes to the cluster, the applied state matches the manifest, and the
@@ -25,7 +26,7 @@ class ConvergencePropertyTest extends ConvergenceFixture {
     Long given = Long.getLong("pivm.seed");
     Integer asked = Integer.getInteger("pivm.cases");
     int cases = given != null ? 1 : asked == null ? USUAL_CASES : asked;
-    long first = given != null ? given : asked == null ? USUAL_SEED : System.nanoTime();
+    long first = Seeds.or(USUAL_SEED);
     var failures = new ArrayList<String>();
     for (long seed = first; seed < first + cases; seed++) {
       try {

@@ -25,6 +25,7 @@ import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.run.progress.StepResult;
+import pivm.engine.testing.Seeds;
 import pivm.proxmox.command.NodeShell;
 import pivm.simulator.config.Kind;
 
@@ -45,7 +46,7 @@ class OddClustersTest {
   void noRailIsBrokenAndEveryGuestComesBack() {
     Long given = Long.getLong("pivm.seed");
     Integer asked = Integer.getInteger("pivm.cases");
-    long first = given != null ? given : asked == null ? 1 : System.nanoTime();
+    long first = Seeds.or(1);
     int wanted = given != null ? 1 : asked == null ? 8 : asked;
     int nodes = 0;
     long seed = first;

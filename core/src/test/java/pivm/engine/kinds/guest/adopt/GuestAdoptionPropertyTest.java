@@ -33,6 +33,7 @@ import pivm.proxmox.config.GuestConfig;
  * doesn't know, or without a root disk.
  */
 @Tag("long")
+@Tag("random")
 final class GuestAdoptionPropertyTest {
   private static final int CASES = 3000;
   private static final int MOST_SHOWN = 5;
@@ -89,7 +90,7 @@ final class GuestAdoptionPropertyTest {
               + " \"amd64\", \"unprivileged\": 1, \"ostype\": \"l26\", \"ciuser\": \"ops\","
               + " \"protection\": true}");
 
-  private final RandomGuestConfigs configs = RandomGuestConfigs.fresh();
+  private final RandomGuestConfigs configs = RandomGuestConfigs.seeded();
   private final Random random = new Random(configs.seed());
 
   @Test

@@ -36,6 +36,7 @@ import pivm.proxmox.json.JsonText;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
+@Tag("random")
 final class GuestImportPropertyTest {
   private static final int CASES = 2000;
 
@@ -48,7 +49,7 @@ final class GuestImportPropertyTest {
 
   @Test
   void everyKeyThatHoldsAfterTheNextStopIsDeclared() {
-    var configs = RandomGuestConfigs.fresh();
+    var configs = RandomGuestConfigs.seeded();
     for (int i = 0; i < CASES; i++) {
       ObservedGuest guest = configs.guest();
       GuestConfig config = guest.config();
@@ -73,7 +74,7 @@ final class GuestImportPropertyTest {
 
   @Test
   void noEntryHoldsAPasswordOrAVolumeNameOfTheGuestsOwn() {
-    var configs = RandomGuestConfigs.fresh();
+    var configs = RandomGuestConfigs.seeded();
     for (int i = 0; i < CASES; i++) {
       ObservedGuest guest = configs.guest();
       Json.Obj entry = GuestImport.entry(guest, CLUSTER, Form.COMPLETE).json();
@@ -97,7 +98,7 @@ final class GuestImportPropertyTest {
 
   @Test
   void planningAfterImportIsEmpty() {
-    var configs = RandomGuestConfigs.fresh();
+    var configs = RandomGuestConfigs.seeded();
     for (int i = 0; i < CASES; i++) {
       ObservedGuest guest = configs.guest();
       for (Form form : Form.values()) {
@@ -143,7 +144,7 @@ final class GuestImportPropertyTest {
   @Test
   @Tag("long")
   void whateverSomebodyAddsToAnImportedGuestIsTold() {
-    var configs = RandomGuestConfigs.fresh();
+    var configs = RandomGuestConfigs.seeded();
     int told = 0;
     for (int i = 0; i < CASES; i++) {
       ObservedGuest guest = configs.guest();
