@@ -31,8 +31,8 @@ public final class RandomGuestConfigs {
   /** An old name of ide2, which Proxmox converts. */
   private static final Set<String> NEVER_KEPT = Set.of("cdrom");
 
-  /** Keys that can't be changed after creation and are never pending. */
-  private static final Set<String> NEVER_WAITING = Set.of("unprivileged", "lock", "parent");
+  /** Keys that are never pending: they can't be changed, or change at once, as a VM's name does. */
+  private static final Set<String> NEVER_WAITING = Set.of("unprivileged", "lock", "parent", "name");
 
   private final long seed;
   private final Random random;
