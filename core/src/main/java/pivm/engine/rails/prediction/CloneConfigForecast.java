@@ -65,7 +65,10 @@ public final class CloneConfigForecast {
     try {
       DiskSetting disk = DiskSetting.parse(type, name, text);
       String present = disk.storage();
-      return storage != null && disk instanceof DiskSetting.Attach && present != null
+      boolean copied =
+          disk instanceof DiskSetting.Attach
+              || disk instanceof DiskSetting.CdRom(DiskSetting.CdRom.CloudInit _, _);
+      return storage != null && copied && present != null
           ? storage + text.substring(present.length())
           : text;
     } catch (IllegalArgumentException unreadable) {
