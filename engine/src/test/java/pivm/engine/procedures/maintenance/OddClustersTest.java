@@ -154,7 +154,6 @@ class OddClustersTest {
     Inventory before = forecast.inventory();
     for (Evacuation.GuestMove fate : forecast.guests().of(Evacuation.MoveMethod.UNDECIDED)) {
       chosen = chosen.and(fate.guest().vmid(), fate.guest().byHa() || random.nextBoolean());
-      stayed.incrementAndGet();
     }
     forecast = chosen.equals(StayingGuests.NONE) ? forecast : world.emptying(node, chosen);
     if (random.nextBoolean()) {
@@ -175,12 +174,17 @@ class OddClustersTest {
     world.cluster.advance(Duration.ofSeconds(15));
 
     Inventory after = world.inventory();
+    // The guests of a single node have nowhere to go, so they are shut down without a choice.
+    boolean single = after.nodes().size() == 1;
     for (ObservedGuest guest : after.guests().values()) {
       ObservedGuest was = Objects.requireNonNull(before.guest(guest.vmid()));
       assertThat(guest.running())
           .as(guest.subject())
-          .isEqualTo(was.running() && !chosen.shutDown().contains(guest.vmid()));
+          .isEqualTo(was.running() && !single && !chosen.shutDown().contains(guest.vmid()));
       if (guest.node().equals(node)) {
+        if (was.running()) {
+          stayed.incrementAndGet();
+        }
         assertThat(guest.running())
             .as(guest.subject())
             .isEqualTo(chosen.running().contains(guest.vmid()));
