@@ -314,8 +314,9 @@ final class RandomGuest {
     if (String.valueOf(options.getOrDefault("hotplug", Json.Null.NULL).asText())
         .contains("memory")) {
       all.put("numa", Json.of(1));
-      entry.put(
-          "memory", Json.of(1024 + new Json.Obj(new LinkedHashMap<>(fields)).integer("memory", 0)));
+      // Memory above the first GiB is plugged in as modules of 512 MiB.
+      long more = new Json.Obj(new LinkedHashMap<>(fields)).integer("memory", 0);
+      entry.put("memory", Json.of(1024 + 512 * Math.ceilDiv(more, 512)));
     }
     disks.forEach((key, disk) -> {
       if (key.isEmpty()) {

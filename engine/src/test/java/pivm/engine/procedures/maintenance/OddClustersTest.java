@@ -119,7 +119,7 @@ class OddClustersTest {
                     .replaceFirst("size=\\d+G", "size=1G")
                 + (random.nextInt(8) > 0
                     ? ""
-                    : vm ? "hostpci0: 0000:01:00.0\n" : "mp0: /srv/data,mp=/data\n")
+                    : vm ? "hostpci0: 0000:0" + i + ":00.0\n" : "mp0: /srv/data,mp=/data\n")
                 + (random.nextBoolean() ? "onboot: 1\n" : "");
         builder.guest(vm ? Kind.QEMU : Kind.LXC, vmid, node, config, runs);
         if (ha && runs && random.nextInt(4) == 0) {
