@@ -77,6 +77,8 @@ class OutagePageTest {
     HttpResponse<String> networks = root.get("/networks");
     assertThat(networks.statusCode()).isEqualTo(503);
     assertThat(title(networks)).contains("has been unreachable since ");
+    // A form that was carried out may have led to this page.
+    assertThat(networks.body()).contains("Reload the page").doesNotContain("Nothing was changed");
     HttpResponse<String> order = root.post("/do", form);
     assertThat(order.body()).contains("Nothing was done").doesNotContain("session has expired");
     assertThat(title(root.get("/"))).contains(" has been unreachable since ");

@@ -60,10 +60,10 @@ final class ErrorPages extends ErrorHandler {
         : "PIVM failed to show this page.";
   }
 
-  /** The advice for the user. */
+  /** The advice for the user. A page may follow a form, whose request was then carried out. */
   static String next(Request request) {
     return request.getMethod().equals("GET")
-        ? "Nothing was changed. Reload the page in a minute."
+        ? "Reload the page in a minute."
         : "The request may or may not have been carried out. Check the guest and the history before"
             + " you try again.";
   }
