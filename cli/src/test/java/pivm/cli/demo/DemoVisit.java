@@ -132,6 +132,10 @@ final class DemoVisit implements AutoCloseable {
     return await(
         () -> {
           var answer = browser.send(request.build(), HttpResponse.BodyHandlers.ofString());
+          if (answer.previousResponse().isPresent()) {
+            // A browser reloads the page that a form has led to, without sending the form again.
+            request.uri(answer.uri()).GET();
+          }
           return new DemoPage(answer.uri().getPath(), answer.statusCode(), answer.body());
         },
         page -> page.status() != 503 || !page.text().contains("Try again in a minute"));
