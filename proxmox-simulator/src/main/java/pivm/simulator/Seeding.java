@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import pivm.simulator.api.guest.CloudInitDrive;
 import pivm.simulator.config.Drive;
 import pivm.simulator.config.GuestConfig;
 import pivm.simulator.config.Keys;
@@ -87,6 +88,7 @@ public final class Seeding {
     GuestVolumes.seedSnapshots(cluster, guest);
     cluster.node(node).hardware().provide(config.values());
     new NodeFiles(cluster, node).provide(config);
+    CloudInitDrive.seed(cluster, guest);
     if (running) {
       cluster.startProcess(guest);
     }

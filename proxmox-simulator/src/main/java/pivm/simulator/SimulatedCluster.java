@@ -26,6 +26,7 @@ import pivm.simulator.state.Access;
 import pivm.simulator.state.Backups;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.FirewallFiles;
+import pivm.simulator.state.Inside;
 import pivm.simulator.state.SimulatedTime;
 import pivm.simulator.state.Task;
 import pivm.simulator.state.User;
@@ -180,6 +181,11 @@ public final class SimulatedCluster {
       c.firewall().write(path, text);
       c.changed();
     });
+  }
+
+  /** Returns what a guest really has, whatever its configuration says. */
+  public Inside inside(int vmid) {
+    return with(c -> Seeding.guest(c, vmid).inside());
   }
 
   /** Returns the text of a firewall file, which is empty if there is none. */

@@ -31,6 +31,7 @@ public final class Guest {
   private @Nullable ContainerSystem system;
   private @Nullable CloudInit cloudInit;
   private String instance = "";
+  private final RunningSystem running = new RunningSystem(this);
 
   Guest(int vmid, GuestConfig config, String node) {
     this.vmid = vmid;
@@ -102,6 +103,14 @@ public final class Guest {
     return known;
   }
 
+  public RunningSystem running() {
+    return running;
+  }
+
+  public Inside inside() {
+    return running.inside();
+  }
+
   /** Replaces the guest's operating system with the one from a backup. */
   public void restored(Volume backup) {
     ContainerSystem saved = backup.savedSystem;
@@ -120,6 +129,7 @@ public final class Guest {
     startedMillis = nowMillis;
     pid = newPid;
     paused = false;
+    running.boot();
     if (system != null) {
       system.started();
     }

@@ -56,6 +56,15 @@ public final class CloudInitDrive {
             meta == null ? meta(user, network) : meta, Objects.requireNonNullElse(vendor, "")));
   }
 
+  /** Lets a seeded VM count as one that has booted with its settings. */
+  public static void seed(Cluster cluster, Guest guest) {
+    GuestConfig config = guest.config();
+    if (guest.kind() == Kind.QEMU && present(config) && !config.has("cicustom")) {
+      Map<String, String> dns = cluster.node(guest.node()).dns();
+      guest.running().bootedAs(meta(user(config, guest.vmid()), network(config, dns)));
+    }
+  }
+
   /** A rollback can bring back a drive whose volume is gone ({@code commit_cloudinit_disk}). */
   private static void allocateIfMissing(Cluster cluster, Guest guest) {
     for (Map.Entry<String, String> entry : guest.config().values().entrySet()) {

@@ -10,7 +10,6 @@ import pivm.simulator.api.guest.Features;
 import pivm.simulator.api.guest.GuestApi;
 import pivm.simulator.api.guest.Power;
 import pivm.simulator.api.guest.VzdumpApi;
-import pivm.simulator.config.Keys;
 import pivm.simulator.config.Kind;
 import pivm.simulator.json.Doc;
 import pivm.simulator.state.Guest;
@@ -53,25 +52,21 @@ public final class LxcApi {
         card("lo", "00:00:00:00:00:00", List.of(address("127.0.0.1/8"), address("::1/128")))
             .put("inet", "127.0.0.1/8")
             .put("inet6", "::1/128"));
-    for (var entry : guest.config().values().entrySet()) {
-      if (Keys.isNet(entry.getKey())) {
-        var net = Power.network(Kind.LXC).parse(entry.getValue());
-        String ip = net.getOrDefault("ip", "");
-        if (ip.equals("dhcp")) {
-          ip = "10.213." + (guest.vmid() / 250 % 250) + "." + (guest.vmid() % 250 + 2) + "/24";
-        }
-        boolean up = ip.contains("/") && guest.isCooperative() && call.cluster().guestsCooperate();
-        var card =
-            card(
-                net.getOrDefault("name", "eth0"),
-                net.getOrDefault("hwaddr", "").toLowerCase(Locale.ROOT),
-                up ? List.of(address(ip)) : List.of());
-        if (up) {
-          card.put("inet", ip);
-        }
-        found.add(card);
-      }
-    }
+    boolean up = guest.isCooperative() && call.cluster().guestsCooperate();
+    guest
+        .inside()
+        .addresses()
+        .forEach((key, addresses) -> {
+          var net = Power.network(Kind.LXC).parse(guest.config().get(key, ""));
+          List<String> shown = up ? addresses : List.of();
+          var card =
+              card(
+                  net.getOrDefault("name", "eth0"),
+                  net.getOrDefault("hwaddr", "").toLowerCase(Locale.ROOT),
+                  shown.stream().map(LxcApi::address).toList());
+          shown.forEach(one -> card.put(one.contains(":") ? "inet6" : "inet", one));
+          found.add(card);
+        });
     return found;
   }
 

@@ -296,6 +296,7 @@ final class LxcConfig {
       case "cpulimit", "cpuunits", "memory", "swap" -> live(key, value);
       default -> {
         if (Keys.isNet(key)) {
+          guest.running().change(key, value);
           live(key, value);
         } else if (key.matches("mp\\d+|dev\\d+") && !config.has(key)) {
           if (key.startsWith("mp")) {
