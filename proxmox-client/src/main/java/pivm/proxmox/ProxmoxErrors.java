@@ -18,7 +18,7 @@ public final class ProxmoxErrors {
    * Returns the exception for an error answer.
    *
    * @param status the HTTP status; 500 for a failed command
-   * @param text Proxmox's message: the reason phrase, or the message in the body
+   * @param text Proxmox's message
    * @param errors reasons by parameter; empty if Proxmox names no parameters
    */
   public static ProxmoxException of(

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.ContentType;
@@ -144,11 +146,9 @@ final class HttpExchange {
     }
   }
 
-  /** Proxmox's message is in the reason phrase; the body repeats it and may name parameters. */
   private static ProxmoxException refusal(
       Endpoint endpoint, ApiCall call, ClassicHttpResponse response, byte[] content) {
     int status = response.getCode();
-    @Nullable String reason = response.getReasonPhrase();
     if (status < 400 || (status == 404 && !isObject(content))) {
       Header location = response.getFirstHeader("Location");
       return new ProxmoxException.NotProxmox(
@@ -165,10 +165,24 @@ final class HttpExchange {
         .asObject()
         .members()
         .forEach((name, text) -> errors.put(name, String.valueOf(text.asText())));
-    String message = body.text("message");
-    String words = reason == null || reason.isBlank() ? message : reason;
-    return ProxmoxErrors.of(
-        call, status, words == null ? "HTTP status " + status : words, Map.copyOf(errors));
+    return ProxmoxErrors.of(call, status, message(response, body, content), Map.copyOf(errors));
+  }
+
+  /**
+   * Proxmox has its message in the body, and the first line of it in the reason phrase, which
+   * reverse proxies replace. Errors of pveproxy itself have no JSON around them (pve-http-server,
+   * src/PVE/APIServer/AnyEvent.pm {@code error}).
+   */
+  private static String message(ClassicHttpResponse response, Json.Obj body, byte[] content) {
+    String text =
+        isObject(content) ? body.text("message", "") : new String(content, StandardCharsets.UTF_8);
+    // A page of HTML is a proxy's own.
+    return Stream.of(text.strip().startsWith("<") ? "" : text, response.getReasonPhrase())
+        .filter(Objects::nonNull)
+        .flatMap(String::lines)
+        .filter(line -> !line.isBlank())
+        .findFirst()
+        .orElse("HTTP status " + response.getCode());
   }
 
   private static boolean isObject(byte[] content) {

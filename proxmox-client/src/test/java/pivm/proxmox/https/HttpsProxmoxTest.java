@@ -16,6 +16,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.OpenConnections;
 import pivm.proxmox.ProxmoxException;
@@ -125,6 +127,23 @@ class HttpsProxmoxTest {
                 "TLS_AES_256_GCM_SHA384", request -> ScriptedServer.data("1"));
         var proxmox = new HttpsProxmox(server.settings())) {
       assertThat(proxmox.call(READ).asText()).isEqualTo("1");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          500 | Internal Server Error | {"data":null,"message":"no Ceph here\\nat all\\n"} | no Ceph here
+          595 | status code 595       | No route to host                                 | No route to host
+          502 | Bad Gateway           | <html>nginx</html>                               | 502 Bad Gateway
+          500 | no Ceph here          | {"data":null}                                    | no Ceph here
+          """)
+  void anErrorIsUnderstoodBehindAProxy(int status, String phrase, String body, String message) {
+    try (var server = new ScriptedServer(_ -> ScriptedServer.json(status, phrase, body));
+        var proxmox = new HttpsProxmox(server.settings().withTime(new Patient()))) {
+      assertThatThrownBy(() -> proxmox.call(READ)).hasMessageEndingWith(message);
     }
   }
 
