@@ -88,9 +88,17 @@ public final class SameGuest {
     if (marks.otherAge() && !marks.match()) {
       return new Judgement(Fate.REPLACED, marks.differences());
     }
-    return marks.match() || tasks.gap().isEmpty() || marks.differing().isEmpty()
-        ? Judgement.SAME
-        : marks.doubt(tasks.gap());
+    if (marks.match() || marks.differing().isEmpty()) {
+      return Judgement.SAME;
+    }
+    if (!tasks.gap().isEmpty()) {
+      return marks.doubt(tasks.gap());
+    }
+    // Neither a move to another cluster nor a clone leaves a task that is read here (pve-container,
+    // src/PVE/LXC/Migrate.pm and src/PVE/API2/LXC.pm).
+    return !marks.sameName() && marks.differing().size() > 1
+        ? new Judgement(Fate.IN_DOUBT, marks.differences())
+        : Judgement.SAME;
   }
 
   private static Judgement restored(Marks marks, GuestTasks tasks) {

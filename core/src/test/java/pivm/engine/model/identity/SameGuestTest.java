@@ -38,7 +38,8 @@ class SameGuestTest {
           untouched                           | wiki 1     | wiki 1     | unasked            | SAME
           renamed                             | wiki 1     | docs 1     |                    | SAME
           renamed, no logs                    | wiki 1     | docs 1     | gap                | SAME
-          renamed, new card                   | wiki 1     | docs 2     |                    | SAME
+          new card                            | wiki 1     | wiki 2     |                    | SAME
+          moved away, and a clone came        | wiki 1     | docs 2     |                    | IN_DOUBT
           renamed, new card, no logs          | wiki 1     | docs 2     | gap                | IN_DOUBT
           new card, no logs                   | wiki 1     | wiki 2     | gap                | IN_DOUBT
           replaced                            | wiki 1     | docs 2     | destroy create     | REPLACED
