@@ -34,12 +34,6 @@ import pivm.proxmox.config.GuestConfig;
  * guests. Not safe for several threads.
  */
 public final class IdentityReader {
-  /**
-   * A node only drops tasks once it has 50,000 bytes of newer ones (pve-common,
-   * src/PVE/RESTEnvironment.pm), so a shorter list lacks none.
-   */
-  private static final int FEWEST_AFTER_ROTATION = 200;
-
   /** Times are in whole seconds, and the answer with a node's time takes a moment. */
   private static final Duration ROUNDING = Duration.ofSeconds(2);
 
@@ -176,7 +170,7 @@ public final class IdentityReader {
         node,
         tasks,
         unread.isEmpty() && !tasks.isEmpty() ? ahead(node) : Duration.ZERO,
-        all.size() < FEWEST_AFTER_ROTATION
+        all.size() < NodeTask.FEWEST_AFTER_ROTATION
             ? Instant.MIN
             : all.stream()
                 .filter(task -> task.end() != null)

@@ -18,6 +18,12 @@ public record NodeTask(Upid upid, String status, @Nullable Instant end) {
           .thenComparing(one -> one.upid.text().split(":", 5)[3])
           .reversed();
 
+  /**
+   * A node only drops tasks once it has 50,000 bytes of newer ones (pve-common,
+   * src/PVE/RESTEnvironment.pm), so a shorter list lacks none.
+   */
+  public static final int FEWEST_AFTER_ROTATION = 200;
+
   private static final Map<String, String> WORDS =
       Map.ofEntries(
           Map.entry("vzdump", "backup"),

@@ -98,7 +98,7 @@ record TimelineReader(ClusterConnection connection, Store store, Inventory seen)
     }
     Map<String, List<OwnWrite>> writes = new HashMap<>();
     for (ActivityEntry entry : activity.entries()) {
-      if (!authors.isCovered(entry)) {
+      if (!authors.isCovered(entry) && entry.type() != ActivityType.TRIED) {
         Run run = runs.of(entry);
         boolean past = earlier.include(entry);
         rows.add(

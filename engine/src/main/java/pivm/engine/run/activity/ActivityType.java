@@ -16,7 +16,9 @@ public enum ActivityType {
   HA_START("start requested from HA"),
   HA_STOP("stop requested from HA"),
   /** An object other than a guest was added. */
-  ADDED("added");
+  ADDED("added"),
+  /** A call that may have been refused. It only counts as the cause of an observed change. */
+  TRIED("changed");
 
   private final String words;
 

@@ -18,20 +18,36 @@ import pivm.engine.run.activity.ActivityEntry.Edit;
  * new values (pve-http-server, src/PVE/APIServer/AnyEvent.pm {@code log_request}).
  */
 final class ApiLog {
+  private static final int MOST = 20_000;
+
   /**
-   * Prints the log lines of changes, including those in rotated, compressed logs. Any client that
-   * can reach the port can insert bytes that make grep treat the log as binary.
+   * The web interface's calls are logged with status 200 even if they are refused (pve-http-server,
+   * src/PVE/APIServer/Formatter/Standard.pm). But no refusal is as short as the answer without data
+   * that most changes get.
+   */
+  private static final int SHORTEST_REFUSAL = 50;
+
+  /**
+   * Prints the newest lines of changes, including those in rotated, compressed logs. Any client
+   * that can reach the port can insert bytes that make grep treat the log as binary. Once logrotate
+   * has begun to delete files (pve-manager, bin/pve.logrotate), the oldest line that is left comes
+   * first.
    */
   static final String SCRIPT =
       """
       cd /var/log/pveproxy && [ -r access.log ] || exit 1
-      zcat -f access.log* | grep -a -E '"(POST|PUT|DELETE) [^"]*" 2[0-9][0-9] ' | tail -n 20000
+      set -- $(ls -r access.log*)
+      [ $# -lt 8 ] || zcat -f "$1" | sed 's/^/oldest /; q'
+      zcat -f "$@" | grep -a -E '"(POST|PUT|DELETE) [^"]*" 2[0-9][0-9] ' | grep -a -v '/access/ticket ' | tail -n %d
       true
-      """;
+      """
+          .formatted(MOST);
 
   private static final Pattern LINE =
       Pattern.compile(
-          "\\S+ - (\\S+) \\[([^]]+)] \"(POST|PUT|DELETE) /api2/[a-z0-9]+(/[^ ?\"]*)([^\"]*)\" 2.*");
+          "\\S+ - (\\S+) \\[([^]]+)] \"(POST|PUT|DELETE) /api2/([a-z0-9]+)/+([^ ?\"]*)([^\"]*)\" 2\\d\\d (\\d{0,9}).*");
+
+  private static final Pattern DATED = Pattern.compile("[^\\[]*\\[([^]]+)]");
 
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("dd/MM/yyyy:HH:mm:ss Z", Locale.ROOT);
@@ -69,15 +85,31 @@ final class ApiLog {
       Matcher parts = LINE.matcher(line);
       Instant at = parts.matches() ? time(parts.group(2)) : null;
       if (at != null && !at.isBefore(since)) {
-        ActivityEntry entry = toEntry(at, parts.group(1), parts.group(3), parts.group(4), name);
-        if (parts.group(5).startsWith(LOCK)) {
-          forgetPool(entries, parts.group(1));
-        } else if (entry != null) {
+        String by = parts.group(1);
+        String path = parts.group(5).replaceAll("//+", "/");
+        ActivityEntry entry = toEntry(at, by, parts.group(3), "/" + path, name);
+        boolean succeeded =
+            !parts.group(4).equals("extjs")
+                || Integer.parseInt("0" + parts.group(7)) < SHORTEST_REFUSAL;
+        if (parts.group(6).startsWith(LOCK)) {
+          forgetPool(entries, by);
+        } else if (entry != null && succeeded) {
           entries.add(entry);
+        } else if (entry != null && entry.vmid() == 0) {
+          // Unlike those of guests, the changes of storages and tokens get an answer with data.
+          entries.add(ActivityEntry.of(at, by, 0, path, ActivityType.TRIED));
         }
       }
     }
     return entries;
+  }
+
+  /** Returns the time before which the script's output may lack changes; null if it lacks none. */
+  static @Nullable Instant begins(String log) {
+    List<String> lines = log.lines().toList();
+    int cut = lines.size() >= MOST ? lines.size() - MOST : log.startsWith("oldest ") ? 0 : -1;
+    Matcher dated = DATED.matcher(cut < 0 ? "" : lines.get(cut));
+    return dated.lookingAt() ? time(dated.group(1)) : null;
   }
 
   /**

@@ -14,6 +14,7 @@ import pivm.engine.memory.observed.ObjectKey;
 import pivm.engine.model.access.AccessState;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.NodeTask;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.run.history.History;
 import pivm.proxmox.ApiCall;
@@ -254,6 +255,7 @@ public record ClusterActivity(List<ActivityEntry> entries, List<Gap> unread) {
 
     private void tasks(String node, Instant logged) {
       List<Json.Obj> rows;
+      boolean rotated;
       try {
         rows =
             proxmox
@@ -263,6 +265,7 @@ public record ClusterActivity(List<ActivityEntry> entries, List<Gap> unread) {
                         .with("source", "all")
                         .with("limit", MOST))
                 .objects();
+        rotated = rows.size() >= NodeTask.FEWEST_AFTER_ROTATION && !hasEarlierTask(node);
       } catch (ProxmoxException refused) {
         if (refused.concernsAllCalls()) {
           throw refused;
@@ -278,6 +281,9 @@ public record ClusterActivity(List<ActivityEntry> entries, List<Gap> unread) {
                     + ": the node has run more than "
                     + MOST
                     + " tasks in this period"));
+      } else if (rotated) {
+        gaps.add(
+            new Gap("the oldest tasks on " + node + ": its task log doesn't go back that far"));
       }
       for (Json.Obj row : rows) {
         String type = row.text("type", "");
@@ -290,6 +296,16 @@ public record ClusterActivity(List<ActivityEntry> entries, List<Gap> unread) {
           entries.add(task);
         }
       }
+    }
+
+    private boolean hasEarlierTask(String node) {
+      return !proxmox
+          .call(
+              ApiCall.get("/nodes/" + node + "/tasks")
+                  .with("until", since.getEpochSecond())
+                  .with("limit", 1))
+          .objects()
+          .isEmpty();
     }
 
     private ActivityEntry task(String node, Json.Obj row, String type) {
@@ -328,6 +344,15 @@ public record ClusterActivity(List<ActivityEntry> entries, List<Gap> unread) {
             shell.run(node, NodeShell.Task.script(ApiLog.SCRIPT).within(TIMEOUT));
         if (read.ok()) {
           entries.addAll(ApiLog.of(read.output(), since, this::name));
+          Instant begins = ApiLog.begins(read.output());
+          if (begins != null && begins.isAfter(since)) {
+            gaps.add(
+                new Gap(
+                    "the oldest edits of containers, storages and users on "
+                        + node
+                        + ": its log doesn't go back that far",
+                    GuestType.LXC));
+          }
         }
         return read.ok();
       } catch (IOException noShell) {

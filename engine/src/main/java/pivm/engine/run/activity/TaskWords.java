@@ -16,6 +16,7 @@ final class TaskWords {
           "termproxy",
           "aptupdate",
           "pull_file",
+          "pbs-download",
           "qmtunnel",
           "vzmtunnel",
           "vzdump");

@@ -162,10 +162,74 @@ class ClusterActivityTest {
     String stranger =
         "::ffff:10.0.0.8 - - [24/11/2026:11:58:00 +0000] \"GET /\0 HTTP/1.1\" 501 -\n";
     Files.writeString(folder.resolve("access.log"), stranger + LOG);
-    String script = ApiLog.SCRIPT.replace("/var/log/pveproxy", folder.toString());
+    assertThat(read(folder)).contains("DELETE /api2/json/pools/web");
+  }
+
+  @Test
+  void aRefusedClickIsNoChange() throws Exception {
+    String log =
+        click(1, "PUT /api2/extjs/nodes/pve-01/lxc/102/config", 187)
+            + click(2, "DELETE /api2/extjs/storage/local", 100)
+            + click(3, "DELETE /api2/extjs/storage/nas", 25);
+    assertThat(activity(shell(log)).entries())
+        .extracting(one -> one.subject() + " " + one.type())
+        .containsExactly("storage/nas null", "storage/local TRIED");
+  }
+
+  @Test
+  void theFormForAFirewallsOptionsIsMatchedToItsGuest() throws Exception {
+    String log = click(1, "PUT /api2/extjs//nodes/pve-01/lxc/102/firewall/options", 25);
+    assertThat(told(activity(shell(log))))
+        .containsExactly("mara@pam: lxc 102 web: firewall changed");
+  }
+
+  @Test
+  void neitherLoginsNorOlderFilesPushTodaysChangesOut(@TempDir Path folder) throws Exception {
+    Files.writeString(
+        folder.resolve("access.log"),
+        click(9, "DELETE /api2/extjs/pools/web", 25)
+            + click(10, "POST /api2/json/access/ticket", 700).repeat(20_000));
+    Files.writeString(
+        folder.resolve("access.log.1"),
+        click(1, "POST /api2/json/nodes/pve-01/vzdump", 90).repeat(20_000));
+    ClusterActivity activity = activity(shell(read(folder)));
+    assertThat(told(activity)).containsExactly("mara@pam: pools/web: removed");
+    assertThat(activity.gaps()).singleElement().asString().endsWith("doesn't go back that far");
+  }
+
+  @Test
+  void aLogThatWasRotatedAwayIsNamed(@TempDir Path folder) throws Exception {
+    for (String file : List.of("", ".1", ".2", ".3", ".4", ".5", ".6")) {
+      Files.writeString(folder.resolve("access.log" + file), click(1, "GET /", 900));
+    }
+    assertThat(activity(shell(read(folder))).gaps()).isEmpty();
+    Files.writeString(folder.resolve("access.log.7"), click(1, "GET /", 900));
+    assertThat(activity(shell(read(folder))).gaps())
+        .containsExactly(
+            "the oldest edits of containers, storages and users on pve-01: its log doesn't go back that far");
+  }
+
+  @Test
+  void tasksThatANodeMayHaveDroppedAreNamed() throws Exception {
+    for (int i = 0; i < 100; i++) {
+      for (String action : List.of("start", "stop")) {
+        proxmox.call(ApiCall.post("/nodes/pve-01/lxc/102/status/" + action));
+        cluster.advance(Duration.ofMinutes(1));
+      }
+    }
+    assertThat(activity(shell("")).gaps())
+        .contains("the oldest tasks on pve-01: its task log doesn't go back that far");
+  }
+
+  private static String click(int second, String call, int bytes) {
+    return "::ffff:10.0.0.9 - mara@pam [24/11/2026:12:00:%02d +0000] \"%s HTTP/1.1\" 200 %d\n"
+        .formatted(second, call, bytes);
+  }
+
+  private static String read(Path logs) throws IOException {
+    String script = ApiLog.SCRIPT.replace("/var/log/pveproxy", logs.toString());
     Process read = new ProcessBuilder("sh", "-c", script).start();
-    assertThat(new String(read.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-        .contains("DELETE /api2/json/pools/web");
+    return new String(read.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
   @Test
