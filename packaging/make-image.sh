@@ -14,7 +14,9 @@ rm -rf "$context"
 mkdir -p "$context/pivm"
 tar -xzf "target/pivm-$version-linux-$(uname -m).tar.gz" -C "$context/pivm" --strip-components=1
 cp packaging/Containerfile "$context/"
-"$engine" build --network host --file "$context/Containerfile" --tag "pivm:$version" \
+# Podman would call it localhost/pivm, which Docker doesn't take for pivm.
+image=docker.io/library/pivm:$version
+"$engine" build --network host --file "$context/Containerfile" --tag "$image" \
   ${PIVM_IMAGE_BASE:+--build-arg "BASE=$PIVM_IMAGE_BASE"} \
   --label "org.opencontainers.image.version=$version" \
   --label "org.opencontainers.image.revision=$(packaging/commit.sh)" \
@@ -23,5 +25,5 @@ cp packaging/Containerfile "$context/"
   die "the build failed; the whole log is target/image.log"
 }
 file=target/pivm-$version-image-$(uname -m).tar.gz
-"$engine" save "pivm:$version" | gzip -n >"$file"
+"$engine" save "$image" | gzip -n >"$file"
 printf '%s  %d MiB, the image pivm:%s\n' "$file" $(($(stat -c %s "$file") / 1048576)) "$version"
