@@ -152,7 +152,7 @@ public final class SimulatedBackupServer implements AutoCloseable {
     return switch (path.replaceFirst("/datastore/[^/]+", "/datastore")) {
       case "/access/permissions" -> {
         var granted = new Doc();
-        privileges.forEach(one -> granted.put(one, true));
+        privileges.forEach(one -> granted.put(one, false));
         yield SimResponse.ok(Doc.of(parameter(request, "path"), granted));
       }
       case "/admin/verify", "/admin/sync", "/admin/prune" ->

@@ -17,6 +17,7 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.config.CachedPatterns;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
 
@@ -47,8 +48,7 @@ public final class AddressReader {
 
   private GuestAddresses of(ObservedGuest guest) {
     try {
-      return new GuestAddresses(
-          guest.vmid(), addresses(guest.type(), proxmox.call(question(guest))));
+      return new GuestAddresses(guest.vmid(), addresses(guest, proxmox.call(question(guest))));
     } catch (ProxmoxException failure) {
       if (failure.concernsAllCalls()) {
         throw failure;
@@ -65,9 +65,7 @@ public final class AddressReader {
             guest.subject(), new ArrayList<>(), () -> proxmox.call(question(guest)));
     for (Json.Obj card : answer == null ? List.<Json.Obj>of() : cards(guest.type(), answer)) {
       byMac
-          .computeIfAbsent(
-              card.text("hardware-address", card.text("hwaddr", "")).toLowerCase(Locale.ROOT),
-              _ -> new ArrayList<>())
+          .computeIfAbsent(mac(card), _ -> new ArrayList<>())
           .addAll(
               card.get("ip-addresses").objects().stream()
                   .flatMap(one ->
@@ -77,13 +75,18 @@ public final class AddressReader {
                   .toList());
     }
     // A guest doesn't speak for the cards of others.
-    byMac
-        .keySet()
-        .retainAll(
-            NetworkCard.of(guest.config()).stream()
-                .map(card -> Objects.toString(card.mac()))
-                .toList());
+    byMac.keySet().retainAll(macs(guest));
     return byMac;
+  }
+
+  private static String mac(Json.Obj card) {
+    return card.text("hardware-address", card.text("hwaddr", "")).toLowerCase(Locale.ROOT);
+  }
+
+  private static List<String> macs(ObservedGuest guest) {
+    return NetworkCard.of(guest.config()).stream()
+        .map(card -> Objects.toString(card.mac()))
+        .toList();
   }
 
   private static List<Json.Obj> cards(GuestType type, Json answer) {
@@ -95,18 +98,24 @@ public final class AddressReader {
     return ApiCall.get(guest.path() + (vm ? "/agent/network-get-interfaces" : "/interfaces"));
   }
 
-  /** Returns the addresses at which the guest is reachable. */
-  public static List<String> addresses(GuestType type, Json answer) {
+  /**
+   * Returns the addresses at which the guest is reachable: those of its own cards, and not
+   * Docker's. If these have none, as with a bridge inside or a card that is passed through, the
+   * others count.
+   */
+  public static List<String> addresses(ObservedGuest guest, Json answer) {
+    List<Json.Obj> cards = cards(guest.type(), answer);
+    List<String> macs = macs(guest);
+    List<String> own = addresses(cards.stream().filter(card -> macs.contains(mac(card))));
+    return own.isEmpty() ? addresses(cards.stream()) : own;
+  }
 
-    var addresses = new ArrayList<String>();
-    for (Json.Obj card : cards(type, answer)) {
-      for (Json.Obj one : card.get("ip-addresses").objects()) {
-        String address = one.text("ip-address", "");
-        if (!address.isEmpty() && !"lo".equals(card.text("name")) && !address.startsWith("fe80:")) {
-          addresses.add(address);
-        }
-      }
-    }
-    return List.copyOf(addresses);
+  /** Each system has another name for its loopback card. */
+  private static List<String> addresses(Stream<Json.Obj> cards) {
+    return cards
+        .flatMap(card -> card.get("ip-addresses").objects().stream())
+        .map(one -> one.text("ip-address", ""))
+        .filter(address -> !CachedPatterns.matches("|::1|127\\..*|fe80:.*", address))
+        .toList();
   }
 }

@@ -142,8 +142,9 @@ record ServerApi(Storage storage, Datastore place, Credentials.ApiToken token) {
     return line.length() > LONGEST_TEXT ? line.substring(0, LONGEST_TEXT) + "…" : line;
   }
 
+  /** A privilege's value only says whether it propagates (proxmox-backup, src/api2/access). */
   boolean has(String privilege, String path) throws NotRead {
-    return get("/access/permissions", "path", path).asObject().get(path).asObject().flag(privilege);
+    return get("/access/permissions", "path", path).asObject().get(path).asObject().has(privilege);
   }
 
   /**

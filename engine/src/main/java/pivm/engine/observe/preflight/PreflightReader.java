@@ -208,7 +208,7 @@ public final class PreflightReader {
     if (answer.refusal() != null) {
       return Reading.unreadable("addresses", guest.subject(), answer.refusal());
     }
-    return Reading.of(AddressReader.addresses(guest.type(), answer.data()));
+    return Reading.of(AddressReader.addresses(guest, answer.data()));
   }
 
   private Reading<List<String>> snapshots(ObservedGuest guest) {

@@ -70,7 +70,9 @@ public final class HealthCheck {
           HealthDiagnosis.State.UNKNOWN, String.valueOf(unseen.getMessage()));
     } catch (IOException | IllegalArgumentException failed) {
       // An entry may contain an invalid path or port.
-      return new HealthDiagnosis(HealthDiagnosis.State.FAILS, String.valueOf(failed.getMessage()));
+      return failed.getCause() instanceof ProxmoxException refused
+          ? of(refused)
+          : new HealthDiagnosis(HealthDiagnosis.State.FAILS, String.valueOf(failed.getMessage()));
     } catch (ProxmoxException refused) {
       return of(refused);
     }

@@ -16,10 +16,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.testing.SimulatedProxmox;
+import pivm.proxmox.json.JsonText;
 import pivm.simulator.SimulatedCluster;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.SimulatedTime;
 
@@ -133,5 +136,38 @@ class HealthCheckTest {
                 .works())
         .isTrue();
     assertThat(asked).isEqualTo("192.0.2.7");
+  }
+
+  @Test
+  void aCommandThatMayNotBeSentHasNotFailed() throws Exception {
+    cluster.addGuest(Kind.QEMU, 103, "pve-01", "memory: 512\nagent: 1\n", true);
+    ObservedGuest guest = Objects.requireNonNull(Observer.over(proxmox).guest(103));
+    cluster.intercept((_, _) ->
+        SimResponse.empty(403, "Permission check failed (/vms/103, VM.GuestAgent.Unrestricted)"));
+    var check = new HealthCheck(proxmox, (_, _, _) -> "", proxmox, _ -> network);
+
+    assertThat(
+            check
+                .diagnose(guest, new GuestHealth(null, null, false, "true", Duration.ZERO))
+                .state())
+        .isEqualTo(HealthDiagnosis.State.UNKNOWN);
+  }
+
+  @Test
+  void onlyTheAddressesOfAGuestsOwnCardsCount() {
+    cluster.addGuest(
+        Kind.QEMU, 103, "pve-01", "net0: virtio=BC:24:11:00:00:03,bridge=vmbr0\n", true);
+    ObservedGuest guest = Objects.requireNonNull(Observer.over(proxmox).guest(103));
+    String cards =
+        """
+        {"result": [
+          {"name": "Loopback Pseudo-Interface 1", "ip-addresses": [{"ip-address": "::1"}, {"ip-address": "127.0.0.1"}]},
+          {"name": "docker0", "hardware-address": "02:42:00:00:00:01", "ip-addresses": [{"ip-address": "172.17.0.1"}]},
+          {"name": "Ethernet", "hardware-address": "%s", "ip-addresses": [{"ip-address": "192.0.2.7"}]}]}
+        """;
+    assertThat(AddressReader.addresses(guest, JsonText.read(cards.formatted("bc:24:11:00:00:03"))))
+        .containsExactly("192.0.2.7");
+    assertThat(AddressReader.addresses(guest, JsonText.read(cards.formatted("02:00:00:00:00:09"))))
+        .containsExactly("172.17.0.1", "192.0.2.7");
   }
 }
