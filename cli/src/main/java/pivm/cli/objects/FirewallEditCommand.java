@@ -75,20 +75,14 @@ public record FirewallEditCommand(String verb, FollowedCluster followed) impleme
                   + ". Import it first: pivm import "
                   + list.owner().id());
         }
-        if (verb.equals("add")) {
+        List<String> own = edits.completed(list.owner(), typed.stream().map(list::field).toList());
+        if (verb.equals("add") && !own.contains("enable=")) {
           noteSwitches(call, list.owner(), declared.of(list.owner()));
         }
-        fields.put(
-            list.owner(), edits.completed(list.owner(), typed.stream().map(list::field).toList()));
+        fields.put(list.owner(), own);
       }
     }
     boolean ofGuests = fields.keySet().stream().anyMatch(owner -> owner.vmid() != 0);
-    if (ofGuests
-        && verb.equals("add")
-        && fields.values().stream().anyMatch(one -> one.contains("rules=[]"))) {
-      call.printProgress(
-          "note: a guest's first rule turns its firewall on, which drops other incoming traffic.");
-    }
     return flow.save(
         List.of(new ManifestChange.SetFirewalls(fields)),
         PrintableText.line(call.parsed().command() + " " + String.join(" ", words)),

@@ -15,6 +15,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
+import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.progress.CompletedWork;
 import pivm.engine.rails.Actor;
@@ -260,6 +261,12 @@ public final class HistoryCommand implements Command {
     }
     output.line("");
     output.table(table.build());
+    for (Run.StepRecord step : run.steps()) {
+      if (step.operation() instanceof FirewallOperation write && write.handWritten() != null) {
+        output.line("\nBefore this run, /etc/pve/" + write.scope().file() + " was:");
+        write.handWritten().lines().forEach(line -> output.line("  " + PrintableText.line(line)));
+      }
+    }
   }
 
   private static Json.Obj form(Run run) {

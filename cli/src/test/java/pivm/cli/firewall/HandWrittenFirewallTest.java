@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.InProcess;
+import pivm.engine.ExitCode;
 
 class HandWrittenFirewallTest extends DeclaredFirewallFixture {
   private void file(String owner, String lines) {
@@ -86,6 +87,24 @@ class HandWrittenFirewallTest extends DeclaredFirewallFixture {
     cluster("'aliases': {'aa': '10.0.0.1'}");
     assertThat(InProcess.in(folder).with(InProcess.onNode(simulation, folder)).run("plan").out())
         .containsPattern("cluster.fw \\(lines 1, 3(,| and) 6\\)");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"cluster", "203"})
+  void linesThatGetLostNeedApprovalAndStayWithTheRun(String owner) throws IOException {
+    guests(existing(203, "'hostname': 'db'"));
+    file(owner, "[RULES];# ask Eva first;IN ACCEPT -x 1;IN SSH(ACCEPT)");
+    simulation.mirror();
+    InProcess root = InProcess.in(folder).with(InProcess.onNode(simulation, folder));
+    root.run("firewall", "add", owner, "IN Ping(ACCEPT)");
+
+    assertThat(root.run("apply", "--yes").exit()).isEqualTo(ExitCode.UNCONFIRMED);
+    assertThat(root.confirmed("apply", "--yes").exit()).isEqualTo(ExitCode.DONE);
+
+    String run =
+        root.run("history", "--json").out().replaceFirst("(?s).*?\"run\": ?\"([^\"]+)\".*", "$1");
+    assertThat(root.run("history", run).out())
+        .containsSubsequence(owner + ".fw was", "# ask Eva first", "IN ACCEPT -x 1", "IN SSH");
   }
 
   @Test

@@ -87,7 +87,7 @@ record FirewallPlanning(
 
     return draft -> {
       Inventory inventory =
-          new FirewallSource(context.proxmox(), context.observer())
+          new FirewallSource(context.proxmox(), context.observer(), context.shell())
               .withConfigs(draft.inventory(), undo.owners());
       FirewallUndo.Result result =
           undo.plan(
@@ -116,7 +116,7 @@ record FirewallPlanning(
     FirewallPlanner.Result result =
         FirewallPlanner.plan(
             request.withEntries(declared.guests()),
-            new FirewallSource(context.proxmox(), context.observer()),
+            new FirewallSource(context.proxmox(), context.observer(), context.shell()),
             draft.plan(),
             draft.inventory(),
             draft.inventory().nodes().keySet().stream().anyMatch(context.shell()::reaches));

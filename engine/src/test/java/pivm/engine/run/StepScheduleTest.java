@@ -196,7 +196,8 @@ class StepScheduleTest {
                       List.of(),
                       FirewallOperation.WayBack.NOT_NEEDED,
                       true,
-                      List.of())));
+                      List.of(),
+                      null)));
     }
     steps.add(step(7, "start", "a", List.of()));
 

@@ -70,6 +70,15 @@ public final class NodeShell {
       return caller.with(
           cluster -> new PathCommands(new NodeFiles(cluster, caller.node())).run(words));
     }
+    if (String.join(" ", words).startsWith("grep -asH ^ /etc/pve/")) {
+      for (String path : rest.subList(2, rest.size())) {
+        caller
+            .with(cluster -> cluster.firewall().read(path.substring("/etc/pve/".length())))
+            .lines()
+            .forEach(line -> terminal.out(path + ":" + line + "\n"));
+      }
+      return 0;
+    }
     if (command.equals("zfs")) {
       return caller.with(cluster -> new Zfs(cluster, caller.node()).run(rest, terminal));
     }

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.edit.FirewallAdoption;
 import pivm.engine.manager.keep.UnappliedEdits;
@@ -276,11 +275,7 @@ record FormEdits(ClusterCache cache, NewestManifests manifests) {
           false, "This guest isn't in any manifest, and adding it needs VM.Allocate on /vms.");
     }
     List<String> fields =
-        manifests.read(manager ->
-            Stream.concat(
-                    new FirewallAdoption(manager).completed(owner, request.fields()).stream(),
-                    FirstBlockingRule.fields(manager, owner, request.fields()).stream())
-                .toList());
+        manifests.read(manager -> new FirewallAdoption(manager).completed(owner, request.fields()));
     var rules = new ManifestChange.SetFirewalls(Map.of(owner, fields));
     return declared
         ? List.of(rules)

@@ -42,7 +42,7 @@ public final class RuleForm {
                         new Choice(FirewallRule.DROP, "dropped"),
                         new Choice(FirewallRule.REJECT, "rejected")))
                 .hint(
-                    "A guest's first rule turns its firewall on. If that rule blocks, the other ports stay as they are; if it allows, the guest's policy applies, which drops them by default."),
+                    "A guest's first rule turns its firewall on. If that rule blocks, the other ports stay as they are; if it allows, they close, and the plan asks first."),
             FormField.text("service", "Which service", "")
                 .oneOf(
                     first(

@@ -234,7 +234,10 @@ final class DraftReview {
     ObservedGuest guest = then.guest(draft.owner.vmid());
     if (guest != null && guest.config() != null) {
       if (acceptsAll(draft.after)) {
-        draft.notes.add("its firewall rules block nothing incoming, because policy_in is ACCEPT");
+        draft.notes.add(
+            "ports that no rule names stay open, because policy_in is ACCEPT; to close them: pivm firewall set "
+                + draft.owner.id()
+                + " policy_in=DROP");
       }
       List<NetworkCard> cards = NetworkCard.of(guest.config());
       cards.stream()
@@ -277,6 +280,6 @@ final class DraftReview {
             .toList();
     return "ACCEPT".equals(config.options().get("policy_in"))
         && !incoming.isEmpty()
-        && incoming.stream().allMatch(rule -> rule.action().equals("ACCEPT"));
+        && incoming.getLast().action().equals("ACCEPT");
   }
 }

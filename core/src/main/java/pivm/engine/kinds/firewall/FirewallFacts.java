@@ -3,6 +3,7 @@ package pivm.engine.kinds.firewall;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -14,8 +15,8 @@ import pivm.engine.model.inventory.ObservedGuest;
 public interface FirewallFacts {
   Inventory withConfigs(Inventory inventory, Collection<FirewallScope> owners);
 
-  /** Returns the lines of an owner's file; none if only the API can be read. */
-  List<String> file(FirewallScope owner);
+  /** Returns the texts of the owners' files; none if only the API can be read. */
+  Map<FirewallScope, String> files(List<FirewallScope> owners, Inventory inventory);
 
   /** Adds the addresses of the nodes, of SDN and of some guests. */
   Inventory withAddresses(Inventory inventory, Predicate<ObservedGuest> guests);

@@ -109,6 +109,7 @@ public final class FirewallPlanner {
     read(keepers, sets);
     fill(keepers, declare());
     drafts.values().forEach(this::keepUnknownParts);
+    drafts.values().forEach(this::keepRestOpen);
     review();
     long counted =
         compared.keySet().stream()
@@ -137,6 +138,21 @@ public final class FirewallPlanner {
             && state().unread().containsKey(source(draft.owner)))) {
       draft.only.addAll(request.declared().of(draft.owner).parts());
       MaintainedSet.in(draft.after).forEach(set -> draft.only.add(set.part()));
+    }
+  }
+
+  /** An undo declares earlier values in place of the entry's, and puts back exactly those. */
+  private void keepRestOpen(OwnerDraft draft) {
+    DesiredGuest entry = request.entries().guest(draft.owner.vmid());
+    OwnerDraft cluster = drafts.get(FirewallScope.CLUSTER);
+    if (entry != null
+        && entry.firewall().equals(request.declared().of(draft.owner))
+        && draft.only.isEmpty()) {
+      FirstRules.keepRestOpen(
+          draft,
+          entry.firewall().parts(),
+          inventory.guest(draft.owner.vmid()),
+          cluster == null ? state().cluster() : cluster.after);
     }
   }
 
@@ -175,24 +191,29 @@ public final class FirewallPlanner {
     drafts.values().stream()
         .filter(draft -> compared.containsKey(draft.owner))
         .forEach(review::note);
-    drafts.values().stream()
-        .filter(draft -> !draft.fresh && draft.changes())
-        .forEach(this::noteDroppedLines);
+    facts
+        .files(
+            drafts.values().stream()
+                .filter(draft -> !draft.fresh && draft.changes())
+                .map(draft -> draft.owner)
+                .toList(),
+            inventory)
+        .forEach(
+            (owner, text) -> noteDroppedLines(Objects.requireNonNull(drafts.get(owner)), text));
   }
 
-  private void noteDroppedLines(OwnerDraft draft) {
+  private static void noteDroppedLines(OwnerDraft draft, String text) {
     List<String> numbers =
-        DroppedLines.of(facts.file(draft.owner), draft.before).stream()
-            .map(String::valueOf)
-            .toList();
+        DroppedLines.of(text.lines().toList(), draft.before).stream().map(String::valueOf).toList();
     if (!numbers.isEmpty()) {
+      draft.handWritten = text;
       draft.notes.add(
           "Proxmox will drop the comment lines and unusable lines of /etc/pve/"
               + draft.owner.file()
               + (numbers.size() == 1 ? " (line " : " (lines ")
               + String.join(", ", numbers.stream().limit(MOST_LINES).toList())
               + (numbers.size() > MOST_LINES ? " and more" : "")
-              + "); an undo doesn't restore them, so keep a copy");
+              + "); pivm history keeps the earlier text");
     }
   }
 

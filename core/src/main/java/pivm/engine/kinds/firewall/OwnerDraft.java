@@ -52,6 +52,9 @@ final class OwnerDraft {
   /** The declared parts, if the guest will bring along a firewall that can't be read beforehand. */
   final Set<String> only = new TreeSet<>();
 
+  /** The text of its file, if a change drops some of the lines. */
+  @Nullable String handWritten;
+
   FirewallConfig after;
   ComparedObject compared = ComparedObject.NONE;
 

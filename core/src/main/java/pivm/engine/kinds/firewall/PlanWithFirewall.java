@@ -155,7 +155,8 @@ record PlanWithFirewall(
         guest == null ? GuestType.QEMU : guest.type(),
         node,
         draft.fresh,
-        List.copyOf(draft.only));
+        List.copyOf(draft.only),
+        draft.handWritten);
   }
 
   private List<Change> changes(List<OwnerDraft> valid) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallDraft;
@@ -32,6 +33,8 @@ import pivm.proxmox.command.NodeCommand;
  *     which are unknown
  * @param awaited true if later steps rely on the nodes having put the change into effect
  * @param guests the guests whose connections it may close
+ * @param handWritten the file's text, if Proxmox drops some of its lines when it rewrites it;
+ *     otherwise null
  */
 public record FirewallOperation(
     FirewallScope scope,
@@ -42,7 +45,8 @@ public record FirewallOperation(
     List<String> only,
     WayBack wayBack,
     @Fingerprint.Omitted boolean awaited,
-    @Fingerprint.Omitted List<Integer> guests)
+    @Fingerprint.Omitted List<Integer> guests,
+    @Nullable String handWritten)
     implements Work {
   public static final ObjectKind KIND =
       new ObjectKind("firewall", "firewall", "firewall", ObjectKind.CreationVerb.CREATED, false);
@@ -148,9 +152,20 @@ public record FirewallOperation(
     return new WorkDescription(
         guest ? "changing its firewall" : "being changed",
         guest ? "firewall changed" : "changed",
-        wideReach(),
+        Stream.concat(droppedLines().stream(), wideReach().stream()).toList(),
         null,
         guest ? Set.of(WorkDescription.Trait.MOSTLY_WAITS) : Set.of());
+  }
+
+  private List<DestructiveAction> droppedLines() {
+    return handWritten == null
+        ? List.of()
+        : List.of(
+            new DestructiveAction(
+                DestructiveAction.Kind.WITHDRAW_OBJECT,
+                "drop hand-written lines from /etc/pve/"
+                    + scope.file()
+                    + (vmid() == 0 ? ", by changing" : "")));
   }
 
   private List<DestructiveAction> wideReach() {

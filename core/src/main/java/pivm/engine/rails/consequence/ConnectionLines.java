@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.firewall.FirewallRule;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.Services;
 import pivm.engine.model.inventory.Subject;
@@ -18,6 +19,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.reach.ClusterNetwork;
 import pivm.engine.model.reach.ConnectionChange;
 import pivm.engine.model.reach.ConnectionChanges;
+import pivm.engine.model.reach.ConnectionWords;
 import pivm.engine.model.reach.Endpoint;
 import pivm.engine.model.reach.Host;
 import pivm.engine.rails.Actor;
@@ -76,8 +78,81 @@ final class ConnectionLines {
                 null));
       }
     }
-    ConnectionChanges.between(plan.before(), after).forEach(change -> all.add(line(change)));
+    List<ConnectionChange> changes = ConnectionChanges.between(plan.before(), after);
+    changes.forEach(change -> all.add(line(change)));
+    for (FirewallRule.Type direction : List.of(FirewallRule.Type.IN, FirewallRule.Type.OUT)) {
+      all.addAll(closedByPolicy(changes, direction));
+    }
     return all;
+  }
+
+  /** A rule says what it closes. A policy closes whatever nobody has thought of. */
+  private List<Consequence> closedByPolicy(
+      List<ConnectionChange> changes, FirewallRule.Type direction) {
+    boolean in = direction == FirewallRule.Type.IN;
+    List<Subject> hosts =
+        changes.stream()
+            .filter(change -> !change.kind().opens())
+            .flatMap(change -> (in ? change.to() : change.from()).hosts().stream())
+            .distinct()
+            .filter(host -> beginsToDrop(host, direction) || (in && losesLastRule(host)))
+            .toList();
+    if (plan.before().state().isOff() && !hosts.isEmpty()) {
+      // The cluster's switch is the only cause, since the guests' rules do nothing without it.
+      Subject all = Subject.plain(ConnectionWords.some(hosts.stream().map(Subject::name).toList()));
+      return List.of(closedByPolicy(all, hosts, in));
+    }
+    return hosts.stream().map(host -> closedByPolicy(host, List.of(host), in)).toList();
+  }
+
+  private Consequence closedByPolicy(Subject about, List<Subject> hosts, boolean in) {
+    String traffic = (in ? "incoming" : "outgoing") + " traffic";
+    return ConnectionPlan.remark(
+        about,
+        Direction.NARROWER,
+        (losesLastRule(about)
+                ? "no rule is left, so all " + traffic + " is dropped"
+                : traffic + " that no rule allows is dropped")
+            + (in ? "; policy_in" : "; policy_out")
+            + "=ACCEPT lets it pass",
+        Approval.of(
+                "drop its " + traffic + " unless a rule allows it",
+                "drop the " + traffic + " of {} unless a rule allows it")
+            .about("policy", traffic, hosts.stream().map(one -> one.address().id()).toList()));
+  }
+
+  /** Nothing closes at a new guest or card. */
+  private boolean beginsToDrop(Subject subject, FirewallRule.Type direction) {
+    Host was = plan.before().host(subject.address());
+    Host will = plan.after().host(subject.address());
+    return was != null
+        && will != null
+        && was.endpoints().stream()
+            .filter(old -> !drops(plan.before(), old, direction))
+            .anyMatch(old ->
+                will.endpoints().stream()
+                    .anyMatch(one ->
+                        one.card().equals(old.card()) && drops(plan.after(), one, direction)));
+  }
+
+  private boolean losesLastRule(Subject subject) {
+    Host will = plan.after().host(subject.address());
+    FirewallScope own = FirewallScope.guest(subject.address().vmid());
+    return subject.address().isGuest()
+        && will != null
+        && plan.before().state().config(own).rules().stream().anyMatch(FirewallRule::enabled)
+        && plan.after().state().config(own).rules().stream().noneMatch(FirewallRule::enabled)
+        && will.endpoints().stream()
+            .anyMatch(one -> drops(plan.after(), one, FirewallRule.Type.IN));
+  }
+
+  /** Nodes have the cluster's policies. */
+  private static boolean drops(
+      ClusterNetwork network, Endpoint endpoint, FirewallRule.Type direction) {
+    FirewallScope scope =
+        endpoint.vmid() == 0 ? FirewallScope.CLUSTER : FirewallScope.guest(endpoint.vmid());
+    return network.filters(endpoint)
+        && !network.state().config(scope).policy(direction).equals(FirewallRule.ACCEPT);
   }
 
   private @Nullable String whyUnknown(Host host) {

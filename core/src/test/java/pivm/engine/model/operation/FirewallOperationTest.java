@@ -18,7 +18,8 @@ class FirewallOperationTest {
             only,
             FirewallOperation.WayBack.NOT_NEEDED,
             false,
-            List.of())
+            List.of(),
+            null)
         .commands("pve-1");
   }
 

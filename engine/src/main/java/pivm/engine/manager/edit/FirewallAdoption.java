@@ -24,8 +24,10 @@ import pivm.engine.model.firewall.FirewallRule;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.MaintainedSet;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredFirewall;
+import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Promises;
 import pivm.engine.model.manifest.edit.FirewallAssignment;
 import pivm.engine.model.manifest.edit.LineList;
@@ -33,6 +35,7 @@ import pivm.engine.model.manifest.row.VmidText;
 import pivm.engine.observe.FirewallSource;
 import pivm.engine.observe.ObservationRequest;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.command.NodeShell;
 
 /** Completes edits of the firewall with what the cluster has. */
 public record FirewallAdoption(ClusterManager manager) {
@@ -96,7 +99,8 @@ public record FirewallAdoption(ClusterManager manager) {
   }
 
   private FirewallSource source() {
-    return new FirewallSource(manager.connection().proxmox(), manager.connection().observer());
+    return new FirewallSource(
+        manager.connection().proxmox(), manager.connection().observer(), NodeShell.none());
   }
 
   /** Reads what {@link ManifestChange.AsItRuns} needs. */
@@ -130,6 +134,10 @@ public record FirewallAdoption(ClusterManager manager) {
    * @throws PivmException if the owner doesn't exist, or can't be read
    */
   public FirewallImport read(FirewallScope owner) {
+    return FirewallImport.of(owner, observed(owner), declared().of(owner));
+  }
+
+  private Inventory observed(FirewallScope owner) {
     Inventory inventory =
         source()
             .withConfigs(
@@ -150,7 +158,7 @@ public record FirewallAdoption(ClusterManager manager) {
       throw new PivmException(
           ExitCode.FAILED, "The firewall of " + owner + " can't be read: " + reason + ".");
     }
-    return FirewallImport.of(owner, inventory, declared().of(owner));
+    return inventory;
   }
 
   /**
@@ -191,7 +199,54 @@ public record FirewallAdoption(ClusterManager manager) {
         all.add(removal(edit, config, fields.size() == 1));
       }
     }
+    if (owner.vmid() != 0
+        && !fields.isEmpty()
+        && fields.stream().allMatch(field -> blocks(parsed(field, owner)))
+        && !hasRules(declared.config())) {
+      all.addAll(switches(owner, declared));
+    }
     return all;
+  }
+
+  private static boolean hasRules(FirewallConfig config) {
+    return config.rules().stream().anyMatch(FirewallRule::enabled);
+  }
+
+  private static boolean blocks(FirewallAssignment edit) {
+    try {
+      return edit.verb().equals("add")
+          && edit.part().equals(FirewallParts.RULES)
+          && edit.lines().stream()
+              .map(line -> FirewallRule.parse(line).action())
+              .allMatch(Set.of(FirewallRule.DROP, FirewallRule.REJECT)::contains);
+    } catch (IllegalArgumentException malformed) {
+      // The edit says what is wrong.
+      return false;
+    }
+  }
+
+  /**
+   * Returns the fields that let a guest's first blocking rule work. An import or an undo may have
+   * declared its switches as off.
+   */
+  private List<String> switches(FirewallScope owner, DeclaredFirewall declared) {
+    if (declared.cards() && declared.config().isOn("enable", false)) {
+      return List.of();
+    }
+    Inventory inventory = observed(owner);
+    FirewallConfig present = Objects.requireNonNull(inventory.firewall()).config(owner);
+    ObservedGuest guest = inventory.guest(owner.vmid());
+    List<NetworkCard> cards = NetworkCard.of(guest == null ? null : guest.config());
+    if (hasRules(present)) {
+      return List.of();
+    }
+    if (present.isOn("enable", false) && cards.stream().anyMatch(NetworkCard::firewall)) {
+      // Its policy is in use, so it must not spread to more cards.
+      return cards.stream().allMatch(NetworkCard::firewall) ? List.of() : List.of("cards=false");
+    }
+    return declared.parts().contains(FirewallParts.RULES)
+        ? List.of("enable=", "cards=", "policy_in=", "policy_out=")
+        : List.of();
   }
 
   private void requireNode(String node) {

@@ -177,9 +177,11 @@ public final class FirewallContract implements KindContract {
                             + " stays as it is, undeclared, because Proxmox's API wouldn't accept it")));
       }
     }
-    if (fields.values().stream().anyMatch(own -> !own.isEmpty())) {
+    if (fields.values().stream().anyMatch(own -> !own.isEmpty())
+        && scope.inventory().nodes().keySet().stream()
+            .noneMatch(manager.context().shell()::reaches)) {
       note.accept(
-          "at the first change, Proxmox drops a .fw file's comment lines and the lines that it can't parse; keep a copy of hand-written files");
+          "at the first change, Proxmox drops a .fw file's comment lines and the lines that it can't parse, and its API doesn't show them; keep a copy of hand-written files");
     }
     return adoption(fields, leftOut, scope.named());
   }

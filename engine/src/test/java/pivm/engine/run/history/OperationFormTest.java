@@ -239,7 +239,8 @@ class OperationFormTest {
             List.of(),
             FirewallOperation.WayBack.NONE,
             true,
-            List.of(1)),
+            List.of(1),
+            null),
         new ObjectOperation(
             PoolRows.POOLS.kind(),
             "a/b",

@@ -38,7 +38,8 @@ class PlannedClosingsTest {
             List.of(),
             FirewallOperation.WayBack.NOT_NEEDED,
             false,
-            List.of(101));
+            List.of(101),
+            null);
 
     var plan = new PlannedClosings(operation, proxmox, Observer.over(proxmox));
 

@@ -6,11 +6,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallDraft;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.GuestType;
 
@@ -30,6 +32,7 @@ public record FirewallSteps(List<Step> steps, Map<FirewallScope, List<String>> n
    * @param fresh true for a guest that the plan creates, clones or restores: whatever firewall it
    *     has by then is replaced
    * @param only unless empty, the parts to replace
+   * @param handWritten see {@link FirewallOperation}
    */
   public record Target(
       FirewallScope scope,
@@ -37,11 +40,12 @@ public record FirewallSteps(List<Step> steps, Map<FirewallScope, List<String>> n
       GuestType type,
       String node,
       boolean fresh,
-      List<String> only) {
+      List<String> only,
+      @Nullable String handWritten) {
 
     public Target(
         FirewallScope scope, FirewallConfig config, GuestType type, String node, boolean fresh) {
-      this(scope, config, type, node, fresh, List.of());
+      this(scope, config, type, node, fresh, List.of(), null);
     }
   }
 

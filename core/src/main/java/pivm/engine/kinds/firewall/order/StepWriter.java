@@ -109,7 +109,8 @@ final class StepWriter {
                 || (target.fresh()
                     && on
                     && target.config().isOn("enable", !target.only().isEmpty())),
-            affected.stream().map(FirewallScope::vmid).filter(vmid -> vmid != 0).sorted().toList());
+            affected.stream().map(FirewallScope::vmid).filter(vmid -> vmid != 0).sorted().toList(),
+            counts.containsKey(batch.owner) ? null : target.handWritten());
     String id = id(batch.owner);
     ids.put(batch, id);
     return new Step(
