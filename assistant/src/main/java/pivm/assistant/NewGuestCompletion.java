@@ -268,7 +268,9 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
         set.putIfAbsent("storage", storage + ":" + WizardFields.DISK_GIB);
       }
     }
-    new NewGuestDefaults(defaults).of(type, template).forEach(set::putIfAbsent);
+    List<String> requested =
+        set.entrySet().stream().map(one -> one.getKey() + "=" + one.getValue()).toList();
+    new NewGuestDefaults(defaults).of(type, template, requested).forEach(set::putIfAbsent);
     String tags = set.getOrDefault("options.tags", "");
     if (!List.of(tags.split("[;,]")).contains(AutoName.TAG)) {
       set.put("options.tags", tags.isEmpty() ? AutoName.TAG : tags + ";" + AutoName.TAG);

@@ -169,6 +169,16 @@ class IndirectChangesTest {
   }
 
   @Test
+  void aNewGuestTakesASizeWithoutAStorageAndUbuntuGetsItsUser() throws Exception {
+    assertThat(plan("'action': 'create', 'set': ['service=a', 'storage=20G']").text())
+        .contains("ceph:20");
+    assertThat(
+            plan("'action': 'create', 'set': ['type=vm', 'image=ubuntu-24.04', 'storage=20']")
+                .text())
+        .contains("ceph:20", "\"user\": \"ubuntu\"");
+  }
+
+  @Test
   void aNewVmGetsTheWizardsCpuAndItsNeighboursGateway() throws Exception {
     place
         .simulation

@@ -26,11 +26,10 @@ record DefaultLogin(
     NewGuestDefaults defaults) {
   void addTo(Map<String, String> fields) throws IOException {
     boolean container = type == GuestType.LXC;
-    if (container ? NewGuestDefaults.isClone(template) : !getsProxmoxUserData()) {
+    if (container
+        ? NewGuestDefaults.isClone(template)
+        : !NewGuestDefaults.getsProxmoxUserData(template, requested)) {
       return;
-    }
-    if (fields.containsKey("cloud_init.enable")) {
-      fields.put("cloud_init.user", "admin");
     }
     Stream<String> keyFields =
         container
@@ -50,14 +49,6 @@ record DefaultLogin(
           container ? "ssh_keys" : "cloud_init.sshkeys",
           UserText.forUnix(UserText.decode(Files.readAllBytes(key), key.toString())).strip());
     }
-  }
-
-  /** A file with user data replaces the entry's user and keys. */
-  private boolean getsProxmoxUserData() {
-    return NewGuestDefaults.usesCloudInit(template)
-        && requested.stream()
-            .noneMatch(one ->
-                one.matches("cloud_init\\.(enable=false|user_data=.+)|.*cicustom=.*user=.*"));
   }
 
   private boolean isSet(String field) {

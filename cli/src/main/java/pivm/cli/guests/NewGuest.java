@@ -410,7 +410,7 @@ final class NewGuest {
             .put("state", "running")
             .build();
     List<String> fields = new ArrayList<>();
-    SequencedMap<String, String> usual = defaults.of(type, image.volume());
+    SequencedMap<String, String> usual = defaults.of(type, image.volume(), fields());
     new DefaultLogin(call, type, image.volume(), fields(), defaults).addTo(usual);
     usual.forEach((field, value) -> fields.add(field + "=" + value));
     fields.addAll(fields());

@@ -3,6 +3,7 @@ package pivm.cli.guests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.ExitCode;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.workspace.SafeFile;
+import pivm.simulator.api.call.SimRequest;
 
 /** New entries get what their guests need to boot, and to let their owners in. */
 @Order(1)
@@ -92,6 +94,62 @@ class BootableGuestsTest extends GuestFilesScene {
             run(
                 "guest add pw --vm --image debian-13 --ip 10.7.0.6/24 cloud_init.password.secret=env:WORD --yes"))
         .contains("refuse passwords over ssh", "pivm guest console pw");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ubuntu-24.04-server-cloudimg-amd64, ubuntu, ''",
+    "noble-server-cloudimg-amd64, ubuntu, ''",
+    "debian-13-generic-amd64, admin, ''",
+    "nocloud_alpine-3.22.1-x86_64-uefi-cloudinit-r0, admin, ovmf"
+  })
+  void aCloudImageGetsAUserAndFirmwareThatWorkWithIt(String name, String user, String bios) {
+    assertThat(run(ADD + "--vm --image " + image("local:import/" + name + ".qcow2")))
+        .contains("ssh " + user + "@")
+        .doesNotContain("Consequences");
+    assertThat(value("ciuser")).isEqualTo(user);
+    assertThat(setting(210, "bios")).isEqualTo(bios);
+  }
+
+  @Test
+  void aUserThatUbuntuCannotCreateNeedsApproval() {
+    String ubuntu = image("local:import/ubuntu-24.04-server-cloudimg-amd64.qcow2");
+    assertThat(pivm((ADD + "--vm ciuser=admin --image " + ubuntu).split(" ")).exit())
+        .isEqualTo(ExitCode.UNCONFIRMED);
+    run(ADD + "--vm state=template --image " + ubuntu);
+    assertThat(said("guest clone new copy ciuser=admin --yes".split(" ")))
+        .contains("has a group admin", "set cloud_init.user=ubuntu");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"storage=20G, rootfs", "storage=20 --vm, scsi0"})
+  void aSizeAloneGoesToTheStorageThatPivmChooses(String words, String disk) {
+    run(ADD + "--image debian-13 " + words);
+    assertThat(value(disk)).startsWith("ceph:").contains("size=20G");
+    for (String size : List.of("ceph:ten", "ceph:")) {
+      assertThat(said("guest", "set", "new", "storage=" + size)).contains("use a number of GiB");
+    }
+  }
+
+  @Test
+  void theFirstGuestBehindItsNodeGetsThatAsItsGateway() {
+    SimRequest bridge = SimRequest.of("POST", "/nodes/pve-1/network").root().with("type", "bridge");
+    simulation.cluster().complete(bridge.with("iface", "vmbr2").with("cidr", "10.50.0.1/24"));
+    simulation.cluster().complete(SimRequest.of("PUT", "/nodes/pve-1/network").root());
+    assertThat(run(ADD + "--image debian-13 --ip 10.50.0.5/24 --bridge vmbr2"))
+        .doesNotContain("Consequences");
+    assertThat(value("net0")).contains("gw=10.50.0.1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10.60.0.5/24 net0.tag=60, it has no gateway",
+    "10.7.0.0/24 gw=10.7.0.1, that of its network",
+    "10.7.0.1/24 gw=10.7.0.1, isn't a neighbour",
+    "10.7.0.5/24 gw=10.8.0.1, isn't a neighbour"
+  })
+  void anAddressThatLeadsNowhereIsNamed(String words, String warning) {
+    assertThat(run(ADD + "--image debian-13 --ip " + words)).contains(warning);
   }
 
   @Test
@@ -195,7 +253,7 @@ class BootableGuestsTest extends GuestFilesScene {
   @Test
   void anUnknownImageIsPromisedNoLoginAndKeepsItsSize() {
     assertThat(run(ADD + "--vm --image " + image("local:import/nextcloud-31.qcow2")))
-        .contains("only works if its image has cloud-init", "ssh admin@", "Look for bc:24:11:")
+        .contains("only works if its image has cloud-init", "ssh sysadmin@", "Look for bc:24:11:")
         .doesNotContain("It gets your key");
     assertThat(value("scsi0")).doesNotContain("size=32G");
   }

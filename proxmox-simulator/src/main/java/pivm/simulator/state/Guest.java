@@ -18,6 +18,7 @@ public final class Guest {
   private int pid;
   private Map<String, String> startedUnderNftables = Map.of();
   private int memoryPercent;
+  private long mostNeeded = Long.MAX_VALUE;
   private boolean paused;
   private boolean cooperative = true;
   private Predicate<Guest> failsToStart = _ -> false;
@@ -315,11 +316,19 @@ public final class Guest {
     workload = other;
   }
 
-  /** How much of its memory the guest uses while it runs. */
-  public int memoryPercent() {
-    return memoryPercent;
+  /** Call this before its memory changes: a guest doesn't need more because it is given more. */
+  public void keepMemoryNeed() {
+    if (mostNeeded == Long.MAX_VALUE) {
+      mostNeeded = memory();
+    }
   }
 
+  /** Returns the bytes that a guest without a workload uses under a limit. */
+  public long memoryUnder(long limit) {
+    return Math.min(limit * memoryPercent / 100, mostNeeded);
+  }
+
+  /** Sets how much of its memory the guest uses while it runs. */
   public void memoryPercent(int percent) {
     memoryPercent = percent;
   }

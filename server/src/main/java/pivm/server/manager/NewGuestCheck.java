@@ -40,7 +40,7 @@ final class NewGuestCheck {
     // These come from the fields that are left out here.
     List<String> expected = faults(chosen);
     for (String field : request.fields()) {
-      // A manifest would take any other text for the name of an existing volume.
+      // A manifest would also take no size, or the name of an existing volume.
       if (field.startsWith("storage=") && !Size.isSize(field.substring(field.indexOf(':') + 1))) {
         problems.add(
             "The disk's size is '"

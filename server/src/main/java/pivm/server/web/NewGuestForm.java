@@ -3,6 +3,7 @@ package pivm.server.web;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import pivm.engine.model.boot.SystemImage;
 import pivm.engine.model.manifest.edit.NewGuestDefaults;
 import pivm.server.page.NewGuestPage;
 import pivm.server.service.AccessRefused;
@@ -43,7 +44,7 @@ final class NewGuestForm {
     put(fields, "template", template.replaceFirst("^\\S+ (?=[\\w.+-]+$)", ""));
     put(fields, "memory", form.text("memory"));
     put(fields, "cores", form.text("cores"));
-    if (!form.text("storage").isEmpty() && !form.text("disk").isBlank()) {
+    if (!form.text("storage").isEmpty() && form.fields().containsKey("disk")) {
       put(fields, "storage", form.text("storage") + ":" + form.text("disk").strip());
     }
     put(fields, "net0", container ? "name=eth0," + bridge + "," + address : "virtio," + bridge);
@@ -57,7 +58,7 @@ final class NewGuestForm {
       put(fields, "password.secret", password(form));
     } else if (cloud) {
       fields.add("cloud_init.enable=true");
-      fields.add("cloud_init.user=admin");
+      fields.add("cloud_init.user=" + SystemImage.of(template).user());
       fields.add("cloud_init.ipconfig0=" + address);
       put(fields, "cloud_init.sshkeys", form.text("key"));
       put(fields, "cloud_init.password.secret", password(form));

@@ -46,6 +46,22 @@ public final class BootCheck {
     return problems;
   }
 
+  /**
+   * Returns why cloud-init can't create the user of a new VM.
+   *
+   * @param origin where its system comes from, through any templates
+   */
+  public static Optional<String> impossibleUser(ResultingGuest vm, Origin origin) {
+    String user = vm.value("ciuser");
+    return origin instanceof Origin.DiskImage(String volume)
+            && SystemImage.of(volume).hasGroup(user)
+            && vm.snippet(FileRole.USER) == null
+        ? Optional.of(
+            "its image has a group %s, so cloud-init can't create that user, and nobody can log in; set cloud_init.user=%s"
+                .formatted(user, SystemImage.of(volume).user()))
+        : Optional.empty();
+  }
+
   private KnownNetworks networks() {
     networks = networks == null ? new KnownNetworks().add(cluster) : networks;
     return networks;
@@ -55,6 +71,7 @@ public final class BootCheck {
     boolean routed = KnownNetworks.isRouted(cards);
     for (NetworkCard card : cards) {
       for (Subnet address : card.networks()) {
+        slip(card, address).ifPresent(problems::add);
         List<Subnet> expected = expected(card, address, routed);
         if (!expected.isEmpty()
             && expected.stream().noneMatch(one -> one.holds(address.address()))) {
@@ -72,12 +89,43 @@ public final class BootCheck {
       }
     }
     if (!routed) {
-      cards.stream()
-          .flatMap(card -> networks().gateway(card).map(one -> card.key() + ".gw=" + one).stream())
-          .findFirst()
+      missingGateway(cards)
           .ifPresent(field ->
               problems.add("it has no gateway, so it only reaches its own network; set " + field));
     }
+  }
+
+  /** Guests that share a network without a gateway are meant to be on their own. */
+  private Optional<String> missingGateway(List<NetworkCard> cards) {
+    return cards.stream()
+        .flatMap(card -> networks().gateway(card).map(one -> card.key() + ".gw=" + one).stream())
+        .findFirst()
+        .or(() ->
+            cards.stream()
+                .filter(card -> KnownNetworks.address(card).isPresent() && isFirstOnSegment(card))
+                .map(card -> card.key() + ".gw if it has a router")
+                .findFirst());
+  }
+
+  private boolean isFirstOnSegment(NetworkCard card) {
+    return cluster.guests().values().stream()
+        .flatMap(guest -> NetworkCard.of(guest.config()).stream())
+        .noneMatch(other -> Objects.equals(other.segment(), card.segment()));
+  }
+
+  /** Networks of one or two addresses have none that is reserved, and any gateway. */
+  private static Optional<String> slip(NetworkCard card, Subnet address) {
+    if (address.isV6() || address.prefix() > 30) {
+      return Optional.empty();
+    }
+    String has = card.key() + " has the address " + address;
+    if (address.equals(address.network())) {
+      return Optional.of(has + ", which is that of its network; choose another");
+    }
+    return card.gateways().stream()
+        .filter(one -> !one.contains(":") && (one.equals(address.address()) || !address.holds(one)))
+        .map(one -> has + ", and the gateway " + one + " isn't a neighbour; check both")
+        .findFirst();
   }
 
   /** Returns the networks that an address should be in; empty if it can be in any. */

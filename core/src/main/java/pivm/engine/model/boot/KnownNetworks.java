@@ -1,5 +1,7 @@
 package pivm.engine.model.boot;
 
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,17 +21,20 @@ public final class KnownNetworks {
   /** The gateways by segment and network, each with its number of users. */
   private final SortedMap<String, Map<Subnet, Map<String, Integer>>> segments = new TreeMap<>();
 
+  /** The nodes' own addresses by segment. */
+  private final Map<String, Set<String>> ofNodes = new HashMap<>();
+
   /** Adds what was read of a cluster. */
   public KnownNetworks add(Inventory inventory) {
     inventory.guests().values().forEach(guest -> NetworkCard.of(guest.config()).forEach(this::add));
     AddressFacts facts = inventory.objects().addresses();
     facts.nodes().values().stream()
         .flatMap(node -> node.addresses().stream())
-        .forEach(own ->
-            add(
-                own.name().replace(".", " VLAN "),
-                own.address(),
-                Stream.ofNullable(own.gateway())));
+        .forEach(own -> {
+          String segment = own.name().replace(".", " VLAN ");
+          add(segment, own.address(), Stream.ofNullable(own.gateway()));
+          ofNodes.computeIfAbsent(segment, _ -> new HashSet<>()).add(own.address().address());
+        });
     facts
         .vnets()
         .forEach((name, vnet) ->
@@ -71,7 +76,8 @@ public final class KnownNetworks {
   }
 
   /**
-   * Returns the gateway that most of a card's neighbours use; empty if the card is that gateway.
+   * Returns the gateway that most of a card's neighbours use, or else the node's own address in its
+   * network; empty if the card is that gateway.
    */
   public Optional<String> gateway(NetworkCard card) {
     return address(card)
@@ -82,7 +88,17 @@ public final class KnownNetworks {
                 .filter(one -> address.holds(one.getKey()))
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
+                .or(() -> routingNode(card, address))
                 .filter(one -> !one.equals(address.address())));
+  }
+
+  /** If the nodes have different addresses in a network, something else routes it. */
+  private Optional<String> routingNode(NetworkCard card, Subnet address) {
+    List<String> own =
+        ofNodes.getOrDefault(Objects.toString(card.segment(), ""), Set.of()).stream()
+            .filter(address::holds)
+            .toList();
+    return own.size() == 1 ? Optional.of(own.getFirst()) : Optional.empty();
   }
 
   /** True if one of a guest's cards has an IPv4 gateway, or may get one by DHCP. */

@@ -50,7 +50,7 @@ public record SystemImage(String name) {
 
   /** True for a system that sets up its own logins and network. */
   public boolean isAppliance() {
-    return needsUefi()
+    return isHomeAssistant()
         || has("(opn|pf)sense|openwrt|routeros|^chr-|talos|truenas|debian-\\d+-nocloud");
   }
 
@@ -59,6 +59,28 @@ public record SystemImage(String name) {
     return !isAppliance()
         && !has("coreos")
         && has("(?<!next|own)cloud|debian|ubuntu|fedora|" + ENTERPRISE_LINUX);
+  }
+
+  /** Returns a name for cloud-init's user that isn't {@linkplain #hasGroup a group's}. */
+  public String user() {
+    if (isUbuntu()) {
+      return "ubuntu";
+    }
+    // Any other image may be built on Ubuntu.
+    return has("debian|fedora|alpine|" + ENTERPRISE_LINUX) ? "admin" : "sysadmin";
+  }
+
+  /**
+   * True if the image is known to have a group of this name. Cloud-init's {@code useradd} then
+   * fails, and the image's own user isn't created either (cloud-init, distros/__init__.py).
+   */
+  boolean hasGroup(String user) {
+    return (isUbuntu() && user.equals("admin"))
+        || ((isUbuntu() || has("debian")) && user.matches("adm|operator|staff|sudo|users"));
+  }
+
+  private boolean isUbuntu() {
+    return has("ubuntu|(server|minimal)-cloudimg|focal|jammy|noble");
   }
 
   /** True for a distribution's cloud image, which is nearly full until its disk is enlarged. */
@@ -76,8 +98,12 @@ public record SystemImage(String name) {
     return has("(cloudimg|genericcloud|openwrt|^chr-).*\\.img$");
   }
 
-  /** Home Assistant OS only boots with UEFI, and without Secure Boot. */
+  /** Home Assistant OS only boots with UEFI, and so does an image that is named after it. */
   public boolean needsUefi() {
+    return isHomeAssistant() || has("(?<![a-z])uefi");
+  }
+
+  private boolean isHomeAssistant() {
     return has("(?<![a-z])haos|hassos|home-?assistant");
   }
 

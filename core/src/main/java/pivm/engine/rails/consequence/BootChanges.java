@@ -21,7 +21,8 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * The problems of a {@link BootCheck} that a plan brings about. They are warnings, because PIVM
- * can't look into a guest. Only taking another guest's address needs approval.
+ * can't look into a guest. Only taking another guest's address, and a user that can't be created,
+ * need approval.
  */
 public final class BootChanges {
   private final Inventory before;
@@ -61,6 +62,11 @@ public final class BootChanges {
             .filter(one -> !known.contains(one))
             .forEach(one -> found.add(warning(will, one, null)));
       }
+      if (created.contains(vmid)) {
+        var approval = Consequence.Approval.of("create {} without a login").about("user");
+        BootCheck.impossibleUser(will, origin(vmid))
+            .ifPresent(problem -> found.add(warning(will, problem, approval)));
+      }
       BootCheck.sharedNetworkFile(will, after)
           .flatMap(file -> sharing(was, will, file))
           .ifPresent(found::add);
@@ -96,6 +102,19 @@ public final class BootChanges {
         0,
         approval,
         null);
+  }
+
+  /** Returns the origin of a guest, or of the declared template that it is cloned from. */
+  private Origin origin(int vmid) {
+    DesiredGuest entry = desired.guest(vmid);
+    DesiredGuest source =
+        entry != null && entry.origin() instanceof Origin.Clone clone
+            ? desired.guest(clone.source())
+            : null;
+    if (source != null && source.power() == DesiredGuest.Power.TEMPLATE) {
+      return source.origin();
+    }
+    return entry == null ? new Origin.Existing() : entry.origin();
   }
 
   private List<DesiredGuest> entries(int vmid) {

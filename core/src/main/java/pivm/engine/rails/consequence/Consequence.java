@@ -85,6 +85,10 @@ public record Consequence(
     START,
     /** Whether it boots, and lets its owner in. */
     BOOT,
+    /** Whether it keeps the memory that it uses. */
+    MEMORY,
+    /** Whether its storages could ever hold its disks. */
+    DISK_SIZE,
     NODE_FAILURE,
     WAY_BACK,
     /** Whether HA moves the guest although no node fails. */

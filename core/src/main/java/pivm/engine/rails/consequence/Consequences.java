@@ -165,6 +165,9 @@ public final class Consequences {
     }
     List<Step> its = own.getOrDefault(vmid, List.of());
     DiskChanges.compare(guest);
+    if (its.stream().noneMatch(Consequences::goesBack)) {
+      SizeChanges.compare(guest);
+    }
     ReplicaChanges.compare(guest);
     ReplicaChanges.storages(guest);
     HostingChanges.start(guest);

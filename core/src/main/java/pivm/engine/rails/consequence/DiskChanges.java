@@ -87,9 +87,7 @@ record DiskChanges(GuestComparison guest, List<GuestDisk> before, List<GuestDisk
           "the new disk "
               + key
               + " won't be backed up: "
-              + (disk.type() == GuestType.LXC
-                  ? "a mount point needs backup=1"
-                  : "it has backup=0"));
+              + (disk.type() == GuestType.LXC ? "it lacks backup=1" : "it has backup=0"));
     }
   }
 

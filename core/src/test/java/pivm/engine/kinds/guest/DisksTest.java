@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Plan;
 
@@ -39,6 +40,8 @@ class DisksTest {
         "running vm | scsi1: V1,size=8G | 'scsi1': 'V1'",
         "running vm | - | 'scsi1': null",
         "running vm | scsi1: V1,size=8G | 'scsi1': 'local-lvm:8,import-from=local:import/a.raw'",
+        "running lxc | mp0: V1,mp=/a,size=8G | 'mp0': 'local-lvm:8,mp=/a'",
+        "running lxc | mp0: V1,mp=/a,backup=1,size=8G | 'mp0': 'local-lvm:8,mp=/a'",
         "running lxc | mp0: /srv/a,mp=/a | 'mp0': '/srv/a,mp=/a'",
         "running lxc | mp0: /dev/sdb,mp=/a | 'mp0': '/dev/sdb,mp=/a'",
       })
@@ -177,5 +180,20 @@ class DisksTest {
     Plan gone = plan("stopped vm", "unused0: V1", "'unused0': null");
     assertThat(fields(gone)).isEqualTo("unused0: " + V1 + " → null");
     assertThat(steps(gone)).isEqualTo("delete-unused0");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          local-lvm:8,mp=/a          | local-lvm:8,mp=/a,backup=1
+          local-lvm:8,backup=0,mp=/a | local-lvm:8,backup=0,mp=/a
+          /srv/a,mp=/a               | /srv/a,mp=/a
+          """)
+  void aContainersNewVolumeIsBackedUp(String declared, String sent) {
+    Plan plan = plan("stopped lxc", null, "'mp0': '" + declared + "'");
+    assertThat(((Operation.Configure) step(plan, "310/configure").operation()).set())
+        .containsEntry("mp0", Setting.of(sent));
   }
 }

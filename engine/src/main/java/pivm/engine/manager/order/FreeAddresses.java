@@ -69,7 +69,7 @@ public final class FreeAddresses {
                 rewritten(
                     changes,
                     (_, fields) ->
-                        separated(fields).stream()
+                        separated(NewGuestFields.withoutSize(fields)).stream()
                             .filter(NEXT.asMatchPredicate().negate())
                             .toList()));
     this.declared = texts.guests();

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.guest.compare.NewGuestSettings;
 import pivm.engine.kinds.guest.create.TemplateNames;
 import pivm.engine.kinds.guest.create.WizardFields;
 import pivm.engine.manager.ClusterManager;
@@ -43,6 +44,9 @@ import pivm.proxmox.config.GuestConfig;
 public final class NewGuestFields {
   private static final Pattern NO_GATEWAY = Pattern.compile(".*\\.gw=");
 
+  private static final Pattern ONLY_SIZE =
+      Pattern.compile("(?:storage|options\\.(?:scsi0|rootfs))(?:\\.size)?=(\\d[^:,]*)");
+
   private final Workspace workspace;
   private final ManifestChange.AddGuest added;
   private final ManifestTexts texts;
@@ -59,7 +63,9 @@ public final class NewGuestFields {
       texts.apply(
           new ManifestChange.AddGuest(
               added.entry(),
-              added.fields().stream().filter(one -> !GuestLikeness.takesKeys(one)).toList()));
+              withoutSize(added.fields()).stream()
+                  .filter(one -> !GuestLikeness.takesKeys(one))
+                  .toList()));
       declared = texts.sketched();
     } catch (IOException unreadable) {
       throw new UncheckedIOException("the guest manifest can't be read", unreadable);
@@ -82,8 +88,24 @@ public final class NewGuestFields {
         .toList();
   }
 
+  /** Leaves out a first disk that is only a size, which an entry can't have. */
+  static List<String> withoutSize(List<String> fields) {
+    return fields.stream().filter(ONLY_SIZE.asMatchPredicate().negate()).toList();
+  }
+
   public boolean areMissing() {
-    return entry != null && (WizardFields.needStorage(entry) || lacksGateway(entry));
+    return entry != null
+        && (WizardFields.needStorage(entry) || size(entry).isPresent() || lacksGateway(entry));
+  }
+
+  /** Returns the size of a first disk for which nothing names a storage. */
+  private Optional<String> size(DesiredGuest guest) {
+    return added.fields().stream()
+        .map(ONLY_SIZE::matcher)
+        .filter(one -> one.matches() && NewGuestSettings.choosesStorage(guest))
+        .filter(_ -> !guest.origin().mayBringSettings())
+        .map(one -> one.group(1))
+        .findFirst();
   }
 
   /** A clone's entry may have an address without its card. */
@@ -116,8 +138,14 @@ public final class NewGuestFields {
     if (seen.guest(guest.vmid()) != null) {
       return added;
     }
-    List<String> fields = new ArrayList<>();
-    if (WizardFields.needStorage(guest)) {
+    List<String> fields = new ArrayList<>(added.fields());
+    String size = size(guest).orElse(null);
+    if (size != null) {
+      fields.replaceAll(one ->
+          ONLY_SIZE.matcher(one).matches()
+              ? "storage=" + WizardFields.storageId(guest, seen) + ":" + size
+              : one);
+    } else if (WizardFields.needStorage(guest)) {
       WizardFields.storage(guest, seen).ifPresent(fields::add);
     }
     if (lacksGateway(guest)) {
@@ -135,7 +163,7 @@ public final class NewGuestFields {
               seen.guests(),
               card -> ofPool(manager, seen, card).or(() -> known.gateway(card))));
     }
-    return with(fields);
+    return new ManifestChange.AddGuest(added.entry(), fields);
   }
 
   /** The same for a cluster that can't be reached. */

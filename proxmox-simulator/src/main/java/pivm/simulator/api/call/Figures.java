@@ -30,7 +30,7 @@ public final class Figures {
 
   private static long memoryUnder(Guest guest, long limit) {
     var workload = guest.workload();
-    return workload == null ? limit * guest.memoryPercent() / 100 : workload.memory(limit);
+    return workload == null ? guest.memoryUnder(limit) : workload.memory(limit);
   }
 
   static double cpu(Guest guest) {

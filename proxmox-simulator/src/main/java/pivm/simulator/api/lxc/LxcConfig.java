@@ -293,7 +293,11 @@ final class LxcConfig {
 
   private void change(String key, String value) {
     switch (key) {
-      case "cpulimit", "cpuunits", "memory", "swap" -> live(key, value);
+      case "memory" -> {
+        guest.keepMemoryNeed();
+        live(key, value);
+      }
+      case "cpulimit", "cpuunits", "swap" -> live(key, value);
       default -> {
         if (Keys.isNet(key)) {
           guest.running().change(key, value);

@@ -230,6 +230,9 @@ public final class QemuConfig {
     Locks.check(guest);
     cluster.checkWritable(guest);
     checkBalloon(config);
+    if (keys.containsKey("memory") && guest.isRunning()) {
+      guest.keepMemoryNeed();
+    }
     return guest;
   }
 

@@ -274,7 +274,9 @@ final class DiskComparison {
    */
   private KeyDifference placed(
       GuestKey key, String name, DiskSetting declared, @Nullable String replaced) {
-    String sent = DiskParameter.text(declared, formats.forNewDisk(type, declared), GIB);
+    String sent =
+        DiskParameter.text(
+            DiskParameter.backedUp(name, declared), formats.forNewDisk(type, declared), GIB);
     String now = config.value(name);
     EffectRules.Outcome outcome = effects.of(key, name, now, sent);
     return new KeyDifference.Set(

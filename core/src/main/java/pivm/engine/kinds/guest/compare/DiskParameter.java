@@ -1,6 +1,7 @@
 package pivm.engine.kinds.guest.compare;
 
 import java.math.BigDecimal;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DiskSetting;
@@ -26,6 +27,19 @@ public final class DiskParameter {
       case DiskSetting.Attach(String volume, Long _, var options) -> joined(volume, options);
       case DiskSetting.CdRom _, DiskSetting.Passthrough _, DiskSetting.BindMount _ -> disk.text();
     };
+  }
+
+  /**
+   * Includes a container's new volume in backups unless it says otherwise, as Proxmox's wizard does
+   * (pve-manager, www/manager6/lxc/MPEdit.js). The API's default leaves it out.
+   */
+  public static DiskSetting backedUp(String key, DiskSetting disk) {
+    if (key.startsWith("mp") && disk instanceof DiskSetting.Allocate made) {
+      var options = new LinkedHashMap<>(made.options());
+      options.putIfAbsent("backup", "1");
+      return new DiskSetting.Allocate(made.storage(), made.bytes(), options);
+    }
+    return disk;
   }
 
   private static String withFormat(Map<String, String> options, @Nullable String format) {

@@ -152,6 +152,7 @@ public final class GuestValues {
             case Setting.Secret(var reference) -> values.put(name, reference.toString());
           }
         });
+    entry.settings().forEach((name, setting) -> exclusion(values, name, setting));
     files(values, entry.files());
     put(values, NAME, entry.hostname());
     put(values, "pool", entry.pool());
@@ -232,6 +233,15 @@ public final class GuestValues {
     put(values, "ha.failback", failback);
     put(values, "ha.max_restart", restarts);
     put(values, "ha.max_relocate", relocations);
+  }
+
+  /** A mount point's {@code backup=0} is Proxmox's default, but differs from leaving it out. */
+  private static void exclusion(Map<String, String> values, String name, Setting setting) {
+    if (name.startsWith("mp")
+        && setting instanceof Setting.Value(String text)
+        && text.contains(",backup=")) {
+      values.putIfAbsent(name + ".backup", "0");
+    }
   }
 
   /** Returns the fields of one config key. */

@@ -16,7 +16,7 @@ import pivm.proxmox.GuestType;
  * settings that the manifest leaves out.
  */
 public final class NewGuestSettings {
-  private static final String DEFAULT_STORAGE = "local";
+  public static final String DEFAULT_STORAGE = "local";
 
   /** Size of the first disk if none is declared. */
   public static final int DEFAULT_GIB = 8;

@@ -44,6 +44,10 @@ public final class OmittedParts {
         || before.named(desired.vmid(), name + "." + ValueComparer.normalName(part))) {
       return Handling.TAKEN_AWAY;
     }
+    if (key.base().equals("mp") && part.equals("backup")) {
+      // A new volume gets it without being declared.
+      return Handling.LEFT_ALONE;
+    }
     if (isShort(desired, name)) {
       return byOthers();
     }

@@ -69,7 +69,7 @@ final class CreationParameters {
     boolean firmware = DiskSetting.isFirmware(name);
     return Setting.of(
         DiskParameter.text(
-            disk,
+            DiskParameter.backedUp(name, disk),
             formats.forNewDisk(guest.type(), disk),
             firmware ? FIRMWARE_BYTES : DEFAULT_BYTES));
   }

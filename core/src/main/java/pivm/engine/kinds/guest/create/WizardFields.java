@@ -3,6 +3,7 @@ package pivm.engine.kinds.guest.create;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import pivm.engine.kinds.guest.compare.CloudInitDrive;
 import pivm.engine.kinds.guest.compare.NewGuestSettings;
@@ -102,6 +103,13 @@ public final class WizardFields {
                 DefaultStorage.of(entry, NewGuestSettings.DEFAULT_GIB * Size.GIB, inventory)))
         .map(id ->
             "storage=" + (id.matches(".*:.+") ? id : wizard.disk(id.replace(":", ""), inventory)));
+  }
+
+  /** Returns the storage that a plan would choose for an entry that names none. */
+  public static String storageId(DesiredGuest entry, Inventory inventory) {
+    return Objects.requireNonNullElse(
+        DefaultStorage.of(entry, NewGuestSettings.DEFAULT_GIB * Size.GIB, inventory),
+        NewGuestSettings.DEFAULT_STORAGE);
   }
 
   /** A storage that reserves a disk's whole size may only have room for a small one. */

@@ -25,6 +25,9 @@ final class FieldPart {
       Pattern.compile(
           "(storage|options\\.(?:scsi|virtio|sata|ide|mp)\\d+)=([\\d.]+ ?[KMGTiB]*)",
           Pattern.CASE_INSENSITIVE);
+  private static final Pattern NO_SIZE =
+      Pattern.compile("(storage|options\\.\\w+)=([\\w.-]+:)\\s*(?:,.*)?");
+
   private static final Pattern CLOUD_INIT =
       Pattern.compile(
           "(?s)options\\.(ciuser|cicustom|sshkeys|nameserver|searchdomain|ipconfig\\d+)([.=].*)");
@@ -47,6 +50,7 @@ final class FieldPart {
    * @throws IllegalArgumentException if the guest doesn't declare the field
    */
   static String toFullField(String text, int vmid, String typed) {
+    requireSize(text, vmid, typed);
     Matcher size = DISK_SIZE.matcher(typed);
     String field =
         size.matches() ? size.replaceFirst("$1.size=$2") : inCloudInit(text, vmid, typed);
@@ -111,6 +115,19 @@ final class FieldPart {
         + PropertyString.parseLeniently(key, declared)
             .with(part.group(2), value.isEmpty() ? null : value)
             .print();
+  }
+
+  /** An emptied size would only stop being compared. Another storage takes the disk as it is. */
+  private static void requireSize(String text, int vmid, String typed) {
+    Matcher disk = NO_SIZE.matcher(typed);
+    DesiredGuest guest = disk.matches() ? ManifestReader.read("", text).value().guest(vmid) : null;
+    String declared =
+        guest == null
+            ? null
+            : DeclaredField.declaredValue(guest, List.of(disk.group(1).split("\\.")));
+    if (declared != null && declared.matches(Pattern.quote(disk.group(2)) + "\\d.*")) {
+      throw new IllegalArgumentException(typed + " has no size; use a number of GiB");
+    }
   }
 
   /** A manifest writes a disk's volume and size in a form of its own, which is left as it is. */

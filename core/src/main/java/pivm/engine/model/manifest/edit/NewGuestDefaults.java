@@ -52,8 +52,20 @@ public record NewGuestDefaults(Map<String, String> declared) {
     return template.contains(":import/") && !SystemImage.of(template).isAppliance();
   }
 
-  /** Returns the fields that a new guest needs and that the manifest's defaults lack. */
-  public SequencedMap<String, String> of(GuestType type, String template) {
+  /** A file with user data replaces the entry's user and keys. */
+  public static boolean getsProxmoxUserData(String template, List<String> requested) {
+    return usesCloudInit(template)
+        && requested.stream()
+            .noneMatch(one ->
+                one.matches("cloud_init\\.(enable=false|user_data=.+)|.*cicustom=.*user=.*"));
+  }
+
+  /**
+   * Returns the fields that a new guest needs and that the manifest's defaults lack.
+   *
+   * @param requested the fields that were asked for, as {@code memory=4096}
+   */
+  public SequencedMap<String, String> of(GuestType type, String template, List<String> requested) {
     SequencedMap<String, String> fields = new LinkedHashMap<>();
     boolean container = type == GuestType.LXC;
     if (isClone(template)) {
@@ -72,6 +84,10 @@ public record NewGuestDefaults(Map<String, String> declared) {
       if (!container && !declared.containsKey("cloud_init") && usesCloudInit(template)) {
         fields.put("cloud_init.enable", "true");
         fields.put("cloud_init.ipconfig0", "ip=dhcp");
+        if (getsProxmoxUserData(template, requested)
+            && requested.stream().noneMatch(one -> one.matches("(options\\.)?ciuser=.*"))) {
+          fields.put("cloud_init.user", SystemImage.of(template).user());
+        }
       }
     }
     fields.keySet().removeAll(declared.keySet());
