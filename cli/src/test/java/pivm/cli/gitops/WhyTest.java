@@ -51,6 +51,22 @@ class WhyTest extends FollowedScene {
   }
 
   @Test
+  void aCardsNewAddressIsShown() throws Exception {
+    String card =
+        "\"net0\": \"name=eth0,bridge=vmbr0,firewall=1,gw=10.213.8.1,hwaddr=BC:24:11:00:00:07,ip=10.213.8.%d/24\"";
+    commit("Begin", CONTAINER.formatted(100, card.formatted(140) + ", \"restart\": \"allowed\""));
+    follow();
+    look(ExitCode.DONE);
+    commit("Move", CONTAINER.formatted(100, card.formatted(141)));
+    look(ExitCode.DONE);
+
+    assertThat(run(ExitCode.DONE, "why", "ct100", "net0").out().lines().findFirst().orElseThrow())
+        .contains("ip=10.213.8.141/24");
+    assertThat(run(ExitCode.PARTLY_DONE, "changes", "ct100").out())
+        .contains("net0 ip=10.213.8.140/24 → ip=10.213.8.141/24");
+  }
+
+  @Test
   void theCommitThatSetTheValueIsNamedAndNotLaterOnesThatTouchItsLine() throws Exception {
     commit("Begin", memory(100, 512));
     follow();

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -78,12 +79,22 @@ public final class ObservedText {
                         || (!freeText
                             && (OthersText.isText(field.path(), value)
                                 || value.matches("(?s).*\\p{L}\\s+\\p{L}.*")))));
-    String values = field.values().strip().replace("\n", " | ");
+    String values = field.values();
+    if (values.length() > LONGEST && field.from() != null && field.to() != null) {
+      values = only(field.from(), field.to()) + " → " + only(field.to(), field.from());
+    }
     return field.path()
         + " "
         + (withheld || field.changesHidden() || values.length() > LONGEST
             ? field.from() == null ? "set" : field.to() == null ? "removed" : "changed"
-            : values);
+            : values.strip().replace("\n", " | "));
+  }
+
+  /** Returns the comma-separated parts of a value that the other one lacks. */
+  private static String only(String value, String other) {
+    var parts = new ArrayList<>(List.of(value.split(",")));
+    parts.removeAll(Set.copyOf(List.of(other.split(","))));
+    return parts.isEmpty() ? "none" : String.join(",", parts);
   }
 
   /** Splits the values as plans do, so that only what differs is shown. */

@@ -22,7 +22,9 @@ import pivm.gitops.reason.GuestReasons.SetByRun;
  * @param foreign prepares names, values and titles that users have written
  */
 public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
-  private static final int LONGEST = 60;
+  /** Enough for a network card with all its addresses. */
+  private static final int LONGEST = 200;
+
   private static final int SHORT_COMMIT = 7;
 
   /** Returns a paragraph for each field, followed by a list of what couldn't be determined. */
