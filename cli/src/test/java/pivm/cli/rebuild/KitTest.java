@@ -291,4 +291,33 @@ class KitTest extends CollectionsFixture {
                 .output())
         .isEmpty();
   }
+
+  @Test
+  void aKitWithAFormerBackupKeyIsNeverDeleted() throws Exception {
+    variables.put("PIVM_KIT_KEEP", "1");
+    variables.put("PBS", "hunter3");
+    variables.put("KEY", "autogen");
+    pivm(
+        "storage add pbs type=pbs server=pbs.example datastore=d username=a@pbs password=env:PBS encryption-key=env:KEY --apply --yes"
+            .split(" "));
+    written();
+    Path former = kits().getFirst();
+    // Names have whole seconds, and the last kit of a day stays anyway.
+    Path older = Path.of(former.toString().replaceFirst("\\d{8}T\\d{6}Z", "20200101T000000Z"));
+    Files.move(former, older);
+    for (String month : List.of("02", "03", "04")) {
+      Files.copy(older, Path.of(older.toString().replace("202001", "2020" + month)));
+    }
+    simulation
+        .cluster()
+        .change(cluster -> cluster.privateFiles().put("priv/storage/pbs.enc", "another key"));
+    written();
+    assertThat(kits()).contains(older).hasSize(5);
+  }
+
+  private List<Path> kits() throws IOException {
+    try (var files = Files.list(outside.resolve("kits"))) {
+      return files.toList();
+    }
+  }
 }

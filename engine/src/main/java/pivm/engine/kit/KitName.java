@@ -12,42 +12,58 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.TextDigest;
 
 /**
  * The name of a kit's file. Earlier kits can't be opened without the offline key, so their names
  * decide which are kept.
  *
  * @param cluster the start of the cluster's fingerprint
+ * @param keys identifies the kit's backup keys; empty if it has none
  * @param grade empty for a complete kit, {@code -token} without root, {@code -partial} if something
  *     couldn't be read
  */
-record KitName(String file, String cluster, String time, String grade) {
+record KitName(String file, String keys, String cluster, String time, String grade) {
   private static final Pattern NAME =
       Pattern.compile(
-          "pivm-kit-[\\w-]*-([0-9a-f]{12})-(\\d{8}T\\d{6})Z(|-token|-partial)\\.tar\\.age");
+          "pivm-kit-[\\w-]*?(|-keys_[0-9a-f]{8})-([0-9a-f]{12})-(\\d{8}T\\d{6})Z(|-token|-partial)\\.tar\\.age");
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
   private static final int MONTHS = 3;
 
-  static KitName of(KitSummary kit) {
+  static KitName of(Kit whole) {
+    KitSummary kit = whole.summary();
+    String keys = keys(whole.files());
     String cluster =
         kit.cluster().toLowerCase(Locale.ROOT).replaceAll("[^0-9a-f]", "").substring(0, 12);
     String time = TIME.format(kit.written());
     String grade = !kit.unread().isEmpty() ? "-partial" : kit.root() ? "" : "-token";
     return new KitName(
-        "pivm-kit-%s-%s-%sZ%s.tar.age"
-            .formatted(kit.name().replaceAll("[^\\w-]", "-"), cluster, time, grade),
+        "pivm-kit-%s%s-%s-%sZ%s.tar.age"
+            .formatted(kit.name().replaceAll("[^\\w-]", "-"), keys, cluster, time, grade),
+        keys,
         cluster,
         time,
         grade);
+  }
+
+  private static String keys(KitFiles files) {
+    String folder = KitFiles.PVE + "priv/storage/";
+    String keys =
+        files.below(folder).stream()
+            .filter(name -> name.endsWith(".enc"))
+            .map(name -> files.text(folder + name))
+            .collect(Collectors.joining());
+    return keys.isEmpty() ? "" : "-keys_" + TextDigest.of(keys, 4);
   }
 
   /** Returns null for any other file. */
   static @Nullable KitName parse(String file) {
     Matcher found = NAME.matcher(file);
     return found.matches()
-        ? new KitName(file, found.group(1), found.group(2), found.group(3))
+        ? new KitName(file, found.group(1), found.group(2), found.group(3), found.group(4))
         : null;
   }
 
@@ -60,8 +76,8 @@ record KitName(String file, String cluster, String time, String grade) {
   }
 
   /**
-   * Returns the files that this kit displaces: older ones of the same cluster and grade. The last
-   * of some days and months stay, so that one bad day can't displace them all.
+   * Returns the files that this kit displaces: older ones of the same cluster, grade and backup
+   * keys. The last of some days and months stay, so that one bad day can't displace them all.
    */
   List<String> displaced(Collection<String> files, int keep) {
     List<KitName> older =
@@ -69,6 +85,7 @@ record KitName(String file, String cluster, String time, String grade) {
             .filter(one ->
                 one.cluster.equals(cluster)
                     && one.grade.equals(grade)
+                    && one.keys.equals(keys)
                     && one.time.compareTo(time) < 0)
             .toList();
     var days = new HashSet<>(Set.of(time.substring(0, 8)));

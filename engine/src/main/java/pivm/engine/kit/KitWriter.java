@@ -104,7 +104,7 @@ public final class KitWriter {
     if (encrypted == null) {
       encrypted = kit.encrypt();
     }
-    String file = KitName.of(kit.summary()).file();
+    String file = KitName.of(kit).file();
     destination.write(file, encrypted);
     if (!Arrays.equals(destination.read(file), encrypted)) {
       destination.delete(file);
@@ -122,7 +122,7 @@ public final class KitWriter {
   private void prune(KitDestination destination, List<String> present, Outcome outcome)
       throws InterruptedException {
     try {
-      for (String old : KitName.of(kit.summary()).displaced(present, keep)) {
+      for (String old : KitName.of(kit).displaced(present, keep)) {
         destination.delete(old);
       }
     } catch (IOException failed) {

@@ -143,8 +143,7 @@ class KitFileTest {
     List<String> files = new ArrayList<>(others);
     for (int hour = 0; hour < 100 * 24; hour += 6) {
       KitName name =
-          KitName.of(
-              kit(1, Instant.parse("2026-01-01T00:00:00Z").plus(Duration.ofHours(hour))).summary());
+          KitName.of(kit(1, Instant.parse("2026-01-01T00:00:00Z").plus(Duration.ofHours(hour))));
       files.add(name.file());
       files.removeAll(name.displaced(files, 2));
     }
