@@ -76,6 +76,20 @@ public final class ChecksumList {
     return files.size() == 1 ? strongest(all) : null;
   }
 
+  /**
+   * True if a list in which {@link #find} has found nothing may still be meant for the file. Some
+   * servers answer for a missing list with a web page, or with JSON.
+   */
+  public static boolean isUnclear(String text, String name, String list) {
+    if (text.isBlank() || text.stripLeading().matches("(?s)[<{].*")) {
+      return false;
+    }
+    return isOwn(list, name)
+        || text.lines()
+            .map(String::strip)
+            .noneMatch(line -> GNU.matcher(line).matches() || BSD.matcher(line).matches());
+  }
+
   private static boolean isOwn(String list, String name) {
     return list.regionMatches(true, 0, name, 0, name.length())
         && OWN.matcher(list.substring(name.length())).matches();

@@ -115,48 +115,73 @@ final class SourceReader {
       Checksum checksum =
           ChecksumList.find(page.text(), file.name(), WebListing.name(page.address()));
       if (checksum == null) {
-        throw new WebException(
-            WebAddresses.shown(checksumUrl) + " has no checksum for " + file.name(), true, null);
+        throw noChecksum(page, file);
       }
       return checksum;
     }
     URI address = parsed(file.address());
+    Checksum guessed =
+        firstChecksum(ChecksumList.candidateUrls(address, listed), listed != null, file);
+    if (guessed != null || listed != null) {
+      return guessed;
+    }
+    // Uses the directory listing, if the server provides one, to find the checksum lists.
+    WebClient.Page folder;
     try {
-      Checksum guessed = firstChecksum(ChecksumList.candidateUrls(address, listed), file);
-      if (guessed != null || listed != null) {
-        return guessed;
-      }
-      // Uses the directory listing, if the server provides one, to find the checksum lists.
-      WebClient.Page folder = web.page(address.resolve("."));
-      return firstChecksum(
-          ChecksumList.candidateUrls(address, WebListing.files(folder.text(), folder.address())),
-          file);
+      folder = web.page(address.resolve("."));
     } catch (WebException silent) {
       return null;
     }
+    return firstChecksum(
+        ChecksumList.candidateUrls(address, WebListing.files(folder.text(), folder.address())),
+        true,
+        file);
   }
 
   /**
    * Returns the checksum from the first list that contains the file; null if not found.
    *
-   * @throws WebException if the server doesn't respond
+   * @param exist true if a page has named these lists, false if their names are guesses
+   * @throws WebException if a list that may have the checksum can't be loaded or understood
    */
-  private @Nullable Checksum firstChecksum(List<URI> lists, OfferedFile file)
+  private @Nullable Checksum firstChecksum(List<URI> lists, boolean exist, OfferedFile file)
       throws WebException, InterruptedException {
+    WebClient.Page unclear = null;
     for (URI list : lists) {
       try {
-        Checksum checksum =
-            ChecksumList.find(web.page(list).text(), file.name(), WebListing.name(list));
+        WebClient.Page page = web.page(list);
+        Checksum checksum = ChecksumList.find(page.text(), file.name(), WebListing.name(list));
         if (checksum != null) {
           return checksum;
         }
+        if (unclear == null
+            && ChecksumList.isUnclear(page.text(), file.name(), WebListing.name(list))) {
+          unclear = page;
+        }
       } catch (WebException absent) {
         if (!absent.lasting()) {
-          throw absent;
+          if (exist) {
+            throw absent;
+          }
+          break;
         }
       }
     }
+    if (unclear != null) {
+      throw noChecksum(unclear, file);
+    }
     return null;
+  }
+
+  private static WebException noChecksum(WebClient.Page list, OfferedFile file) {
+    return new WebException(
+        WebAddresses.shown(list.address().toString())
+            + (list.text().indexOf(0) < 0
+                ? " has no checksum for " + file.name() + " in the form HEX NAME; mend it"
+                : " is not UTF-8 text; save it as UTF-8")
+            + ", or declare the image's checksum",
+        true,
+        null);
   }
 
   /**

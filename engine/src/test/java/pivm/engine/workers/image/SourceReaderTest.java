@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.URI;
+import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -180,5 +181,21 @@ class SourceReaderTest {
         .containsAnyOf("unknown host", "did not respond within");
     assertThatThrownBy(() -> reader.newest("http://127.0.0.1:1/", "x", null, null))
         .hasMessageContaining("refused");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SHA256SUMS, UTF-16, HEX  a-1.iso, not UTF-8 text",
+    "a-1.iso.sha256, UTF-8, SHA256 HEX a-1.iso, has no checksum for a-1.iso"
+  })
+  void aListOfChecksumsThatIsNotUnderstoodStopsTheDownload(
+      String list, String charset, String line, String reason) {
+    mirror
+        .put("/iso/a-1.iso", ONE)
+        .put(
+            "/iso/" + list,
+            line.replace("HEX", Mirror.sha256(ONE)).getBytes(Charset.forName(charset)));
+    assertThatThrownBy(() -> reader.newest(mirror.url("/iso/"), "a-.*iso$", null, null))
+        .hasMessageContainingAll(list, reason);
   }
 }
