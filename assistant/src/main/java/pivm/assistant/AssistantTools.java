@@ -22,6 +22,7 @@ import pivm.engine.workspace.Workspace;
 import pivm.gitops.cluster.ManagedClusters;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
+import pivm.proxmox.config.SecretText;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
@@ -147,7 +148,12 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
                         arguments.text("id", ""),
                         arguments.text("cursor", ""))
                 : call(
-                    context, plans, new Visibility(callerRights.user().rights()), tool, arguments);
+                        context,
+                        plans,
+                        new Visibility(callerRights.user().rights()),
+                        tool,
+                        arguments)
+                    .masked();
         answer = new TimeZoneNote(context).addedTo(answer);
       } catch (PivmException | ProxmoxException | UncheckedIOException refused) {
         answer = refusal(refused);
@@ -202,7 +208,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
   }
 
   private static String cut(String text) {
-    String shown = PrintableText.text(text);
+    String shown = PrintableText.text(SecretText.masked(text));
     return shown.length() <= LONGEST_ERROR ? shown : shown.substring(0, LONGEST_ERROR) + "…";
   }
 

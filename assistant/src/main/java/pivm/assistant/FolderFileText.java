@@ -6,8 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -15,7 +13,6 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DeclaredContent;
 import pivm.engine.kinds.collection.DesiredObject;
-import pivm.engine.kinds.datacenter.system.SystemImport;
 import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.ManagerCaller;
@@ -33,18 +30,13 @@ import pivm.engine.text.UserText;
 import pivm.engine.workers.system.SystemReading;
 import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.UserFiles;
-import pivm.proxmox.config.RedactedValue;
+import pivm.proxmox.config.SecretText;
 
 /** Reads the files that entries name, and the texts that an assistant's plans write. */
 record FolderFileText(ToolContext context, ManagerCaller caller, UserRights user) {
   private static final int MOST_NAMED = 20;
   private static final String UNREAD = "unread";
   private static final String TO_COPY = "To let you read it, the user runs: pivm import node-files";
-
-  /** A line that is only {@code USER:PASSWORD}, as chpasswd and cloud-init take it. */
-  private static final Pattern LOGIN = Pattern.compile("[\\s\"'-]*[a-z_][\\w.-]*:(?!//)\\S+\\s*");
-
-  private static final Pattern NAMED = Pattern.compile("\\s*(?:[\\w.-]{1,20} ?[=:] ?(?=[^=\\s]))?");
 
   /**
    * Returns text that this client has written itself; null if it isn't that.
@@ -128,7 +120,8 @@ record FolderFileText(ToolContext context, ManagerCaller caller, UserRights user
             UntrustedText.value(path)
                 + " isn't known to be readable by all users, here and on its nodes, so only a person reads it.");
       }
-      return new UntrustedTool.Found(masked(text.stripTrailing()), comparedWithNodes(path, text));
+      return new UntrustedTool.Found(
+          SecretText.maskedFile(text.stripTrailing()), comparedWithNodes(path, text));
     } catch (IOException unreadable) {
       throw new PivmException(
           ExitCode.FAILED,
@@ -174,18 +167,6 @@ record FolderFileText(ToolContext context, ManagerCaller caller, UserRights user
   private boolean mayChange(FileUses.Use use) {
     var edit = new Edit(Edit.Verb.CHANGE, use.kind(), use.id(), List.of(use.field() + "="));
     return edit.object().contract().mayDeclare(user.rights(), edit);
-  }
-
-  /** Also hides all of each line that would keep an import from copying the file. */
-  static String masked(String text) {
-    return RedactedValue.ofLines(text)
-        .lines()
-        .map(line ->
-            SystemImport.seemsSecret(line) || LOGIN.matcher(line).matches()
-                ? NAMED.matcher(line).results().findFirst().orElseThrow().group()
-                    + RedactedValue.HIDDEN
-                : line)
-        .collect(Collectors.joining("\n"));
   }
 
   /** A node's file without a declared mode keeps the one that it has. */

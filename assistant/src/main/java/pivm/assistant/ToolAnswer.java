@@ -1,6 +1,8 @@
 package pivm.assistant;
 
 import java.util.List;
+import pivm.engine.report.OthersText;
+import pivm.proxmox.config.SecretText;
 import pivm.proxmox.json.Json;
 
 /**
@@ -27,6 +29,11 @@ public record ToolAnswer(String text, boolean error, Json.Obj data) {
 
   public static ToolAnswer error(String text) {
     return new ToolAnswer(text, true);
+  }
+
+  /** Masks what looks like a secret. */
+  ToolAnswer masked() {
+    return new ToolAnswer(SecretText.masked(text), error, OthersText.masked(data).asObject());
   }
 
   ToolAnswer with(Json.Obj structured) {

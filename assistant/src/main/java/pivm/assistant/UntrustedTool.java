@@ -2,7 +2,6 @@ package pivm.assistant;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,10 +26,12 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.observe.trouble.TaskLists;
 import pivm.engine.run.history.History;
 import pivm.engine.workspace.ManifestFile;
+import pivm.engine.workspace.SafeFile;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.git.GitException;
 import pivm.gitops.reason.ManifestCommits;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.config.SecretText;
 import pivm.proxmox.json.Json;
 
 /**
@@ -95,7 +96,7 @@ record UntrustedTool(ToolContext context, ManagerCaller caller, UserRights user)
   /** For a source whose errors may quote its text. */
   private Found recordedFirst(Source source) throws InterruptedException {
     AssistantPolicy.read(context.store(), true);
-    return new Found(source.text(), List.of());
+    return new Found(SecretText.masked(source.text()), List.of());
   }
 
   private String commit(String id) throws InterruptedException {
@@ -167,7 +168,7 @@ record UntrustedTool(ToolContext context, ManagerCaller caller, UserRights user)
     try {
       var text = new StringBuilder();
       for (Path file : ManifestFile.of(context.workspace(), wanted).files()) {
-        text.append(Files.readString(file));
+        text.append(SafeFile.read(file));
       }
       String shown = UntrustedText.ENCRYPTED.matcher(text).replaceAll("\"(encrypted)\"");
       return user.rights().everything() && !hasPrivateText()

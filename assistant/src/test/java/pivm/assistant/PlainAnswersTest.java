@@ -126,4 +126,14 @@ class PlainAnswersTest {
           .contains("nofail", "30 seconds");
     }
   }
+
+  @Test
+  void aPasswordInNotesReachesNoModel() throws Exception {
+    try (var place = new Place(folder, false)) {
+      place.meanwhile("description", "101 Wiki, admin password: hunter2");
+      assertThat(place.call("read_untrusted", "{'source': 'description', 'id': '101'}").text())
+          .contains("Wiki, admin password: (hidden)")
+          .doesNotContain("hunter2");
+    }
+  }
 }

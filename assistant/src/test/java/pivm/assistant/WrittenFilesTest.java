@@ -91,23 +91,6 @@ class WrittenFilesTest {
   }
 
   @Test
-  void othersFilesLoseEachLineThatMayHoldASecret() {
-    String file =
-        """
-        #cloud-config
-        chpasswd:
-          list: |
-            root:s3cret
-        MONITOR ups@localhost 1 mon s3cret primary
-        s3cretlXXJte14tji3zlMNq0hd2rYUIgJBgB3fBmk=
-        packages: [git]
-        """;
-    assertThat(FolderFileText.masked(file))
-        .doesNotContain("s3cret")
-        .contains("#cloud-config", "packages: [git]");
-  }
-
-  @Test
   void aGuestGetsAFileOfItsOwnInsideTheFolder() throws Exception {
     Path folder = temporary.resolve("folder");
     Path outside = Files.createDirectories(temporary.resolve("outside"));

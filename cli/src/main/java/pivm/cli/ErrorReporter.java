@@ -1,5 +1,6 @@
 package pivm.cli;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -15,6 +16,7 @@ import pivm.engine.PivmException;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.ScreenStyle;
 import pivm.engine.report.WrappedText;
+import pivm.engine.store.FileFailure;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.ProxmoxException;
 
@@ -67,6 +69,8 @@ final class ErrorReporter {
       case PivmException known -> known;
       case ProxmoxException proxmox -> ProxmoxFailure.of(proxmox);
       case FileSystemException file -> ofFile(file);
+      case UncheckedIOException file when file.getCause() instanceof FileFailure cause ->
+          ofFile(cause);
       case UncheckedIOException file when file.getCause() instanceof FileSystemException cause ->
           new PivmException(
               ExitCode.FAILED,
@@ -77,6 +81,13 @@ final class ErrorReporter {
               file);
       case UncheckedIOException file ->
           new PivmException(ExitCode.FAILED, List.of(file.getMessage() + "."), file);
+      case IOException failed ->
+          new PivmException(
+              ExitCode.FAILED,
+              List.of(
+                  "Reading or writing failed: " + SafeFile.why(failed) + ".",
+                  "To see where, run this command with --debug."),
+              failed);
       default ->
           new PivmException(
               ExitCode.FAILED,

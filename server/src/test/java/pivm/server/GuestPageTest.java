@@ -208,6 +208,14 @@ class GuestPageTest {
   }
 
   @Test
+  void aFormPastItsLimitIsRefusedWhole() throws Exception {
+    Visitor root = site.root();
+    String form = root.form("/guests/100") + "&of=100&x=" + "x".repeat(300_000) + "&with=4h";
+    assertThat(root.post("/hold", form).statusCode()).isEqualTo(413);
+    assertThat(root.get("/guests/100").body()).doesNotContain("held by");
+  }
+
+  @Test
   void aGuestIsHeldAndReleased() throws Exception {
     Visitor root = site.root();
     assertThat(root.post("/hold", root.form("/guests/100") + "&of=100&with=7d").statusCode())

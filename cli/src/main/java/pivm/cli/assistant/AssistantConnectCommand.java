@@ -108,7 +108,7 @@ public final class AssistantConnectCommand implements Command {
     var parts = extension == null ? parts(call, client) : extension(call, extension);
     for (var part : parts.entrySet()) {
       Path file = call.shell().directory().resolve(part.getKey());
-      String before = Files.exists(file) ? Files.readString(file) : "";
+      String before = Files.exists(file) ? SafeFile.read(file) : "";
       String after =
           ManifestFormatter.format(JsonText.write(merged(file, before, part.getValue())));
       if (dry) {
@@ -128,7 +128,7 @@ public final class AssistantConnectCommand implements Command {
       Path instructionsFile =
           call.shell().directory().resolve(extension).resolve(INSTRUCTIONS_FILE);
       SafeFile.write(
-          instructionsFile, Files.readString(call.shell().shipped().resolve(INSTRUCTIONS_FILE)));
+          instructionsFile, SafeFile.read(call.shell().shipped().resolve(INSTRUCTIONS_FILE)));
       call.printProgress("To use it in Gemini CLI: gemini extensions link " + extension);
     }
     if (url != null) {

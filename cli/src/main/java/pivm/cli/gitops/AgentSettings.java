@@ -21,6 +21,7 @@ import pivm.engine.model.settings.StoreKeys;
 import pivm.engine.model.settings.VariablesFile;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.text.ManifestFormatter;
+import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
@@ -138,7 +139,7 @@ final class AgentSettings {
     for (ManagedCluster other : clusters.all()) {
       boolean own = other.name().equals(name);
       var variables =
-          VariablesFile.read(other.file().toString(), Files.readString(other.file())).entries();
+          VariablesFile.read(other.file().toString(), SafeFile.read(other.file())).entries();
       VariablesFile.Entry followed = variables.get(GitKeys.URL.path());
       boolean same = followed != null && followed.text().equals(url);
       for (SettingKey key : SettingKeys.ALL) {
@@ -159,7 +160,7 @@ final class AgentSettings {
 
   /** Writes a draft of the settings that contains the changed values. */
   Path changed(Map<SettingKey, String> values) throws IOException {
-    String text = Files.readString(file);
+    String text = SafeFile.read(file);
     for (var one : values.entrySet()) {
       SettingKey key = one.getKey();
       text = SectionEditor.set(text, key.section(), key.name(), json(key, one.getValue()));

@@ -1,7 +1,6 @@
 package pivm.cli.guests;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,6 +31,7 @@ import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.schema.FieldNames;
 import pivm.engine.workspace.AllManifests;
 import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
 
@@ -165,7 +165,7 @@ public final class GuestAddCommand implements Command {
                 + call.shell().relative(file)
                 + (offered ? "." : ". Next: pivm plan, then " + next));
     DesiredGuest entry =
-        ManifestReader.read(file.toString(), Files.readString(file)).value().guest(vmid);
+        ManifestReader.read(file.toString(), SafeFile.read(file)).value().guest(vmid);
 
     if (!add && fields.contains("backup_job=")) {
       call.printProgress(BackupJobMembers.STILL_LISTED);

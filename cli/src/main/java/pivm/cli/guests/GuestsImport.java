@@ -1,7 +1,6 @@
 package pivm.cli.guests;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +36,7 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.SameReasons;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestEditLock;
+import pivm.engine.workspace.SafeFile;
 
 /** The part of {@code pivm import} for guests. */
 final class GuestsImport {
@@ -251,7 +251,7 @@ final class GuestsImport {
     if (!adoption.guests().isEmpty()) {
       manager.base().imported(adoption.guests());
       GuestAdoption.Result result =
-          adoption.readBack(Files.readString(file), NewerKeys.of(call.workspace()));
+          adoption.readBack(SafeFile.read(file), NewerKeys.of(call.workspace()));
       SameReasons.ofLines(result.kept()).forEach(line -> call.printProgress("warning: " + line));
       SameReasons.ofLines(result.differing())
           .forEach(line -> call.printProgress("warning: " + line));

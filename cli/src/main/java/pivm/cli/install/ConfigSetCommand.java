@@ -77,7 +77,7 @@ public final class ConfigSetCommand implements Command {
    */
   static ExitCode set(CommandCall call, Map<SettingKey, String> values) throws IOException {
     Path file = file(call);
-    String before = Files.exists(file) ? Files.readString(call.workspace().trusted(file)) : "";
+    String before = Files.exists(file) ? SafeFile.read(call.workspace().trusted(file)) : "";
     String after = edited(call.shell().relative(file), before.isBlank() ? "{}\n" : before, values);
     String names = values.keySet().stream().map(SettingKey::path).collect(Collectors.joining(", "));
     call.stopIfDryRun("set " + names + " in " + call.shell().relative(file));

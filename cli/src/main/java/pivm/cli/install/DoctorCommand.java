@@ -1,8 +1,10 @@
 package pivm.cli.install;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Command;
@@ -12,6 +14,7 @@ import pivm.cli.terminal.DisplayUnits;
 import pivm.cli.terminal.ProxmoxFailure;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.manager.connection.AllStoreFiles;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.CountedNouns;
@@ -23,6 +26,7 @@ import pivm.engine.store.StoreUnavailable;
 import pivm.engine.store.postgres.Database;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Stores;
+import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ProxmoxException;
 
 /** {@code pivm doctor}: checks that everything needed for plans, runs and timers is in place. */
@@ -48,7 +52,7 @@ public final class DoctorCommand implements Command {
     // If the settings can't be read, this command fails in the same way as every other command.
     call.settings();
     try {
-      state(StateFolder.of(call.workspace()));
+      state(call.workspace());
       NoticeSender.undelivered(call.workspace())
           .forEach(one -> report.bad("notices", one + "; try again with pivm notify"));
       NoticeSender.check(
@@ -95,7 +99,8 @@ public final class DoctorCommand implements Command {
     }
   }
 
-  private void state(Path folder) {
+  private void state(Workspace workspace) {
+    Path folder = StateFolder.of(workspace);
     Path existingFolder = folder;
     while (existingFolder.getParent() != null && !Files.exists(existingFolder)) {
       existingFolder = existingFolder.getParent();
@@ -106,11 +111,14 @@ public final class DoctorCommand implements Command {
     }
     // Files.getFileStore searches for a mount point, which may not exist in a chroot.
     long free = existingFolder.toFile().getUsableSpace();
+    List<String> unreadable =
+        AllStoreFiles.of(workspace).stream().flatMap(one -> one.unreadable().stream()).toList();
+    unreadable.forEach(problem -> report.bad("state folder", problem));
     if (free < LEAST_SPACE) {
       report.bad(
           "state folder",
           folder + " has only " + (free >> 20) + " MiB free; free some space for PIVM's records");
-    } else {
+    } else if (unreadable.isEmpty()) {
       report.fine("state folder", folder + ", " + DisplayUnits.size(free) + " free");
     }
   }
@@ -137,6 +145,8 @@ public final class DoctorCommand implements Command {
       seen.unknown().forEach(one -> report.bad(one.subject(), one.reason()));
     } catch (PivmException unconnected) {
       report.bad("Proxmox VE", unconnected.lines().getFirst(), unconnected.exit());
+    } catch (UncheckedIOException unreadable) {
+      report.bad("Proxmox VE", "not all was checked: " + unreadable.getMessage());
     } catch (ProxmoxException refused) {
       ExitCode end = ProxmoxFailure.exit(refused);
       ProxmoxFailure.lines(refused).forEach(line -> report.bad("Proxmox VE", line, end));

@@ -225,7 +225,7 @@ public final class LoginCommand implements Command {
       SettingKey key = SettingKeys.EXPIRE_COPIES;
       SafeFile.write(
           settings,
-          SectionEditor.set(Files.readString(settings), key.section(), key.name(), key.json("7d")));
+          SectionEditor.set(SafeFile.read(settings), key.section(), key.name(), key.json("7d")));
     }
     if (folder.equals(Workspace.treeAbove(folder)) && claim(call, folder, login)) {
       files.write(login.withManifests(folder));

@@ -1,7 +1,6 @@
 package pivm.cli.manifests;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import pivm.cli.terminal.Command;
@@ -42,7 +41,7 @@ public final class FmtCommand implements Command {
             .distinct()
             .toList();
     for (Path file : files) {
-      String text = Files.readString(ManifestSize.checked(call.workspace(), file));
+      String text = SafeFile.read(ManifestSize.checked(call.workspace(), file));
       String formatted = formatted(call, file, text);
       if (!formatted.equals(text)) {
         different++;

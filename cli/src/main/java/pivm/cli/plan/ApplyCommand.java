@@ -17,6 +17,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.request.Request;
+import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
@@ -102,7 +103,7 @@ public final class ApplyCommand implements Command {
     if (words.size() == 1) {
       Path file = call.shell().directory().resolve(words.getFirst());
       if (Files.isRegularFile(file)) {
-        SavedPlan savedPlan = read(Files.readString(file));
+        SavedPlan savedPlan = read(SafeFile.read(file));
         if (savedPlan == null) {
           throw call.parsed().usage(words.getFirst() + " is not a saved plan");
         }

@@ -25,7 +25,7 @@ import pivm.engine.request.Request;
 import pivm.engine.workspace.AllManifests;
 import pivm.engine.workspace.FileEdits;
 import pivm.gitops.proposal.GitProposals;
-import pivm.proxmox.config.RedactedValue;
+import pivm.proxmox.config.SecretText;
 import pivm.proxmox.json.Json;
 
 /** Saves an edit in the manifests, or proposes it if the cluster follows git. */
@@ -162,7 +162,7 @@ public final class EditFlow {
               });
       draft
           .lines()
-          .forEach(line -> call.printProgress(PrintableText.line(RedactedValue.ofText(line))));
+          .forEach(line -> call.printProgress(PrintableText.line(SecretText.masked(line))));
       if (request == null) {
         call.stopIfDryRun("leave the cluster as it is");
         return ExitCode.DONE;

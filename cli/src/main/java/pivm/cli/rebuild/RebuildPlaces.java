@@ -79,7 +79,7 @@ record RebuildPlaces(CommandCall call) {
     if (connection.node() == null || own || !Files.isRegularFile(file)) {
       return;
     }
-    String before = Files.readString(file);
+    String before = SafeFile.read(file);
     String text = before;
     for (SettingKey key :
         List.of(

@@ -49,7 +49,7 @@ final class SecretRotation {
     // Entries that share a value go on sharing one.
     var renewed = new HashMap<String, String>();
     for (Path file : manifests) {
-      String text = Files.readString(call.workspace().trusted(file));
+      String text = SafeFile.read(call.workspace().trusted(file));
       var edited = new StringBuilder();
       Matcher sealed = SEALED.matcher(text);
       while (sealed.find()) {

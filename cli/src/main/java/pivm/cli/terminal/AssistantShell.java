@@ -9,14 +9,15 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.report.OthersText;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.config.SecretText;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.proxmox.json.ReadValues;
 
 /**
- * Marks other people's text in everything that a command prints for an AI assistant, and records
- * that the assistant has read it. It listens to what the command reads and filters both of its
- * streams, so the command itself has nothing to do.
+ * Masks secrets and marks other people's text in everything that a command prints for an AI
+ * assistant, and records that the assistant has read it. It listens to what the command reads and
+ * filters both of its streams, so the command itself has nothing to do.
  */
 public final class AssistantShell implements AutoCloseable {
   private static final String NOTICE =
@@ -66,14 +67,16 @@ public final class AssistantShell implements AutoCloseable {
   private String marked(String line) {
     Json value = json(line);
     if (value == null) {
-      return !texts.isIn(line) ? line : record() ? OthersText.MARK + line : WITHHELD + "\n";
+      String shown = SecretText.masked(line);
+      return !texts.isIn(line) ? shown : record() ? OthersText.MARK + shown : WITHHELD + "\n";
     }
     Json marked = texts.marked(value);
-    if (marked.equals(value)) {
+    Json shown = OthersText.masked(marked);
+    if (shown.equals(value)) {
       return line;
     }
-    return (record()
-            ? JsonText.write(marked)
+    return (marked.equals(value) || record()
+            ? JsonText.write(shown)
             : JsonText.write(Json.object().put("withheld", WITHHELD).build()))
         + "\n";
   }

@@ -404,4 +404,15 @@ class GitopsTest extends FollowedScene {
     look(ExitCode.DONE);
     assertThat(memoryOf(100)).isEqualTo("gone");
   }
+
+  @Test
+  void aPasswordIsNotProposed() throws Exception {
+    commit("Begin", memory(100, 512));
+    follow();
+    look(ExitCode.DONE);
+    var refused = pivm().run("gitops", "propose", "100", "description=password: hunter2");
+    assertThat(refused.exit()).isEqualTo(ExitCode.BLOCKED);
+    assertThat(refused.err()).contains("100 seems to hold a password", "Nothing was proposed");
+    assertThat(git.run("log", "--all", "-p")).doesNotContain("hunter2");
+  }
 }

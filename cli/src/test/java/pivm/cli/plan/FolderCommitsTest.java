@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -184,6 +185,39 @@ class FolderCommitsTest {
     assertThat(done("guest set wiki description=password:hunter2 --apply --yes"))
         .contains("101 wasn't committed");
     assertThat(git.run("log", "-p")).doesNotContain("hunter2");
+  }
+
+  @Test
+  void whatMayBeASecretStaysOutOfCommits() throws Exception {
+    switchedFolder();
+    done("config set notifications.webhook=https://ntfy.invalid/hunter2");
+    done("config set notifications.events=backup");
+    done(
+        "notification-target add chat type=webhook method=post --apply --yes"
+            + " url=https://chat.invalid/in/hunter2aaaaaaaaaaaaaaaaaaaa");
+    done("guest set wiki env=TS_AUTHKEY=hunter2 restart=allowed --apply --yes");
+    git.write("cluster/pools.json", "// root password: hunter2\n{\"pools\": []}\n");
+    assertThat(done("apply --yes"))
+        .contains("variables.json wasn't", "101 wasn't", "chat wasn't", "pools.json wasn't");
+    assertThat(git.run("log", "-p")).doesNotContain("hunter2");
+  }
+
+  @Test
+  void notesWithAPasswordAreMaskedInPlansAndComeBackWhole() {
+    switchedFolder();
+    done("guest set wiki description=password:hunter2 --apply --yes");
+    done("guest set wiki description=gone");
+    assertThat(pivm.run("plan", "--output", "markdown").screen())
+        .contains("gone")
+        .doesNotContain("hunter2");
+    done("apply --yes");
+    done("undo --yes");
+    assertThat(done("guest show wiki --output json")).contains("password:hunter2");
+    var variables = new HashMap<>(pivm.environment());
+    variables.put("PIVM_ACTOR", "assistant");
+    assertThat(pivm.with(variables).run("guest", "show", "wiki", "--output", "json").screen())
+        .contains("password:(hidden)")
+        .doesNotContain("hunter2");
   }
 
   private void assertNotCommitted(int swap, String reason) throws Exception {

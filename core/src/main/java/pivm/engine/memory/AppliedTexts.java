@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.ManifestParts.Part;
 
@@ -53,9 +52,13 @@ public final class AppliedTexts {
     this.judge = judge;
   }
 
-  /** Returns null if the applied edits aren't valid without the others. */
-  public @Nullable Result separate() {
-    List<Part> secret = withPasswords();
+  /**
+   * Returns null if the applied edits aren't valid without the others.
+   *
+   * @param privateFiles the files that other users can't read
+   */
+  public @Nullable Result separate(Set<String> privateFiles) {
+    List<Part> secret = HiddenPasswords.gained(committed, texts, privateFiles);
     leaveOut(secret);
     List<Part> waiting = new ArrayList<>();
     List<Part> mixed = new ArrayList<>();
@@ -107,23 +110,6 @@ public final class AppliedTexts {
         .filter(file -> texts.values().stream().noneMatch(text -> text.contains(file + "\"")))
         .map(file -> new Part(file, List.of()))
         .toList();
-  }
-
-  private List<Part> withPasswords() {
-    Map<String, String> hidden = HiddenPasswords.includingNotes().hide(texts);
-    Stream<Part> files =
-        texts.entrySet().stream()
-            .filter(file ->
-                !ManifestParts.isManifest(file.getKey())
-                    && HiddenPasswords.areAdded(
-                        file.getKey(), committed.get(file.getKey()), file.getValue()))
-            .map(file -> new Part(file.getKey(), List.of()));
-    Stream<Part> values =
-        parts.smallestChanged(committed, texts).stream()
-            .filter(part -> hidden.containsKey(part.file()) && parts.differs(part, texts, hidden))
-            .map(part -> parts.entry(part, texts))
-            .distinct();
-    return Stream.concat(files, values).toList();
   }
 
   /** Returns a third version, such as git's index, with the changes between two others. */

@@ -20,7 +20,7 @@ import pivm.engine.model.inventory.RandomId;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.text.JsonParts;
 import pivm.engine.text.JsonTree;
-import pivm.proxmox.config.RedactedValue;
+import pivm.proxmox.config.SecretText;
 
 /** Describes the difference between two versions of the manifests, with a line for each entry. */
 public final class CommitMessage {
@@ -259,7 +259,7 @@ public final class CommitMessage {
           object.members().stream()
               .map(one -> one.name() + "=" + String.join(",", items(one.value())))
               .toList();
-      case JsonTree.Text text -> List.of(RedactedValue.ofText(text.value()).split(","));
+      case JsonTree.Text text -> List.of(SecretText.masked(text.value()).split(","));
       default -> List.of(value.describe());
     };
   }

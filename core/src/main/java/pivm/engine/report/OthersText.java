@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.rails.OwnSnapshot;
+import pivm.proxmox.config.SecretText;
 import pivm.proxmox.json.Json;
 
 /**
@@ -204,6 +205,11 @@ public final class OthersText {
                     || (isField(member) && !text.isBlank() && !OwnSnapshot.isUnedited(text))
                 ? text.lines().map(line -> MARK + line).collect(Collectors.joining("\n"))
                 : text);
+  }
+
+  /** Masks what looks like a secret in each string of a value. */
+  public static Json masked(Json value) {
+    return rewrite(value, "", (_, text) -> SecretText.masked(text));
   }
 
   /**

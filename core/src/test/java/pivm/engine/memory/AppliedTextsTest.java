@@ -64,7 +64,7 @@ class AppliedTextsTest {
     AppliedTexts.Result result =
         Objects.requireNonNull(
             new AppliedTexts(with(""), now, changed, unapplied, all ? null : now, judge)
-                .separate());
+                .separate(Set.of()));
     assertThat(result.texts()).isEqualTo(with(expected));
     assertThat(result.withPasswords()).hasSize(edits.contains("password") ? 1 : 0);
     assertThat(
@@ -94,7 +94,7 @@ class AppliedTextsTest {
                     FieldSet.NONE,
                     null,
                     new GuestTextJudge(_ -> null))
-                .separate());
+                .separate(Set.of()));
     assertThat(result.texts()).isEqualTo(withFile(expected));
     assertThat(result.withPasswords()).hasSize(warnings);
   }
@@ -190,5 +190,29 @@ class AppliedTextsTest {
                     FieldSet.NONE)
                 .text(false, List.of(), List.of()))
         .startsWith(subject + "\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          "text": "sesame", "mode": "0600" |   | cluster/nodes.json, files */etc/a
+          "text": "sesame", "mode": 640    |   | cluster/nodes.json, files */etc/a
+          "text": "sesame", "mode": "0644" |   |
+          "source": "a", "mode": "0600"    |   | a
+          "source": "a"                    | a | a
+          "source": "a"                    |   |
+          """)
+  void aPrivateFileIsNotCommitted(String fields, @Nullable String closed, @Nullable String left) {
+    Map<String, String> texts =
+        Map.of(
+            "cluster/nodes.json",
+            "{\"files\": [{\"id\": \"*/etc/a\", " + fields + "}]}",
+            "a",
+            "sesame");
+    assertThat(HiddenPasswords.gained(Map.of(), texts, closed == null ? Set.of() : Set.of(closed)))
+        .extracting(ManifestParts.Part::words)
+        .isEqualTo(left == null ? List.of() : List.of(left));
   }
 }

@@ -16,6 +16,7 @@ import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.model.settings.UnitKeys;
 import pivm.engine.text.calendar.CalendarExpression;
+import pivm.engine.workspace.SafeFile;
 
 /** Reads the schedules of jobs from their manifests. */
 public final class JobSchedules {
@@ -80,9 +81,7 @@ public final class JobSchedules {
   private static @Nullable String declared(Timer timer, Path file) throws IOException {
     try {
       String set =
-          Files.isRegularFile(file)
-              ? TopLevelFields.text(Files.readString(file), "schedule")
-              : null;
+          Files.isRegularFile(file) ? TopLevelFields.text(SafeFile.read(file), "schedule") : null;
       return set == null ? null : checked(set);
     } catch (IllegalArgumentException wrong) {
       throw new IllegalArgumentException(timer.kind().path() + ": " + wrong.getMessage(), wrong);

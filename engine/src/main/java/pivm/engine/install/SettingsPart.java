@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import pivm.engine.model.manifest.edit.SectionEditor;
 import pivm.engine.model.settings.VariablesFile;
+import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.Json;
 
 /**
@@ -50,7 +51,7 @@ public record SettingsPart(
   }
 
   private SequencedMap<String, Json> missing() throws IOException {
-    VariablesFile now = VariablesFile.read(path, Files.readString(place));
+    VariablesFile now = VariablesFile.read(path, SafeFile.read(place));
     if (!now.findings().isEmpty()) {
       throw new IOException(now.findings().getFirst().toString());
     }
@@ -73,7 +74,7 @@ public record SettingsPart(
 
   @Override
   public void make() throws IOException {
-    String text = Files.readString(place);
+    String text = SafeFile.read(place);
     for (var setting : missing().entrySet()) {
       List<String> steps = new ArrayList<>(List.of(setting.getKey().split("\\.", 2)));
       text = SectionEditor.set(text, steps.getFirst(), steps.getLast(), setting.getValue());

@@ -9,6 +9,7 @@ import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.TroubleText;
 import pivm.engine.report.plan.ServicesText;
+import pivm.proxmox.config.SecretText;
 
 /**
  * A notification.
@@ -40,7 +41,8 @@ public record Notice(Event event, String title, List<String> details, String nex
   }
 
   public Notice {
-    details = List.copyOf(details);
+    title = SecretText.masked(title);
+    details = details.stream().map(SecretText::masked).toList();
   }
 
   /** Creates a notification without a link. */

@@ -1,8 +1,10 @@
 package pivm.engine.store;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,10 +40,12 @@ public record FileStore(Path folder) implements Store {
       }
       String text = Files.readString(file);
       if (text.isBlank()) {
-        throw new IOException("it is empty, so its contents were lost. Restore or delete it");
+        throw new EOFException();
       }
       return JsonText.read(text);
-    } catch (IOException | JsonText.Malformed unreadable) {
+    } catch (EOFException | CharacterCodingException | JsonText.Malformed damaged) {
+      throw new DamagedDocument(file, document, damaged);
+    } catch (IOException unreadable) {
       throw failed("cannot read " + file, unreadable);
     }
   }
@@ -134,8 +138,7 @@ public record FileStore(Path folder) implements Store {
     return RunLock.holder(folder);
   }
 
-  private static UncheckedIOException failed(String message, Exception why) {
-    IOException cause = why instanceof IOException io ? io : new IOException(why.getMessage(), why);
-    return new UncheckedIOException(message + ": " + why.getMessage(), cause);
+  private static UncheckedIOException failed(String message, IOException why) {
+    return new UncheckedIOException(message + ": " + FileFailure.reason(why), why);
   }
 }

@@ -75,6 +75,14 @@ public final class OwnerOnly {
 
   /** Variant for binary content. */
   public static void replace(Path file, byte[] content) throws IOException {
+    try {
+      put(file, content);
+    } catch (IOException failed) {
+      throw FileFailure.of(file, failed);
+    }
+  }
+
+  private static void put(Path file, byte[] content) throws IOException {
     Path folder = file.toAbsolutePath().resolveSibling("");
     makeFolder(folder);
     Path fresh = Files.createTempFile(folder, ".new-", ".tmp", attributes(folder, "rw-------"));

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -28,6 +29,9 @@ public record StoreFiles(FileStore own, @Nullable Path pmxcfs) {
       Pattern.compile(
           "(local|runs|queue|images/cache|backup-servers|troubles|observed)(/.*)?|in-database|cluster-locks|synced-values|images/tags|forecast/(backups|servers)");
 
+  private static final Pattern NO_DOCUMENT =
+      Pattern.compile("(local/)?(runs|queue|images/cache|observed)");
+
   private List<FileStore> parts() {
     return pmxcfs == null ? List.of(own) : List.of(own, NodeStore.sharedIn(pmxcfs));
   }
@@ -40,13 +44,30 @@ public record StoreFiles(FileStore own, @Nullable Path pmxcfs) {
   /** Returns the names of the documents that managers have to share. */
   public SortedSet<String> documents() {
     var names = new TreeSet<String>();
-    parts().forEach(part -> collect(part.folder(), "", names));
+    parts().forEach(part -> collect(part.folder(), "", STAYS, names));
     Store contents = contents();
     names.removeIf(name -> contents.read(name).isNull());
     return names;
   }
 
-  private static void collect(Path folder, String prefix, Set<String> names) {
+  /** Reads each document, and returns a sentence for those that can't be read. */
+  public List<String> unreadable() {
+    List<String> problems = new ArrayList<>();
+    for (FileStore part : parts()) {
+      var names = new TreeSet<String>();
+      collect(part.folder(), "", NO_DOCUMENT, names);
+      for (String name : names) {
+        try {
+          var _ = part.read(name);
+        } catch (UncheckedIOException damaged) {
+          problems.add(String.valueOf(damaged.getMessage()));
+        }
+      }
+    }
+    return problems;
+  }
+
+  private static void collect(Path folder, String prefix, Pattern skipped, Set<String> names) {
     if (!Files.isDirectory(folder)) {
       return;
     }
@@ -54,13 +75,13 @@ public record StoreFiles(FileStore own, @Nullable Path pmxcfs) {
       for (Path file : files.toList()) {
         String path = prefix + file.getFileName();
         String name = path.replaceFirst("\\.jsonl?$", "");
-        if (STAYS.matcher(name).matches()) {
+        if (skipped.matcher(name).matches()) {
           continue;
         }
         if (!name.equals(path) || FormerFiles.FOLDERS.contains(name)) {
           names.add(name);
         } else {
-          collect(file, path + "/", names);
+          collect(file, path + "/", skipped, names);
         }
       }
     } catch (IOException unreadable) {

@@ -38,7 +38,7 @@ public final class FileEdits {
       boolean same =
           edit.before() == null
               ? !Files.exists(edit.file())
-              : Files.exists(edit.file()) && Files.readString(edit.file()).equals(edit.before());
+              : Files.exists(edit.file()) && SafeFile.read(edit.file()).equals(edit.before());
       if (!same) {
         throw new SafeFile.Changed(edit.file());
       }
@@ -75,7 +75,7 @@ public final class FileEdits {
       try {
         if (edit.before() != null) {
           SafeFile.replace(edit.file(), edit.after() == null ? "" : edit.after(), edit.before());
-        } else if (Files.readString(edit.file()).equals(edit.after())) {
+        } else if (SafeFile.read(edit.file()).equals(edit.after())) {
           Files.delete(edit.file());
         }
       } catch (IOException changed) {

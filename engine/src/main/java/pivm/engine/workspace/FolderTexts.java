@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.memory.ManifestParts;
 import pivm.engine.model.settings.GitKeys;
 
 /** Reads the manifests of a folder, and the files that their entries name, without parsing them. */
@@ -62,7 +64,7 @@ public record FolderTexts(Workspace workspace, Path root) {
       if (file.toString().endsWith(".json")
           && !file.endsWith("variables.json")
           && Files.isRegularFile(file)) {
-        String text = Files.readString(ManifestSize.checked(workspace, workspace.trusted(file)));
+        String text = SafeFile.read(ManifestSize.checked(workspace, workspace.trusted(file)));
         texts.put(name(file), text);
         findNamed(text, named);
       }
@@ -84,6 +86,26 @@ public record FolderTexts(Workspace workspace, Path root) {
     return own == null || own.equals(root) || new FolderTexts(workspace, own).read().equals(texts)
         ? texts
         : null;
+  }
+
+  /**
+   * Returns those of some files, other than manifests, that other users can't read. That says
+   * nothing in a folder whose manifests are all private too.
+   */
+  public Set<String> privateFiles(Set<String> files) throws IOException {
+    var own = new UserFiles(workspace, root);
+    var closed = new TreeSet<String>();
+    boolean open = false;
+    for (String file : files) {
+      if (ManifestParts.isManifest(file)) {
+        open |=
+            Files.getPosixFilePermissions(root.resolve(file))
+                .contains(PosixFilePermission.OTHERS_READ);
+      } else if (own.isPrivate(file)) {
+        closed.add(file);
+      }
+    }
+    return open ? closed : Set.of();
   }
 
   /** Returns a file's path in the folder. */

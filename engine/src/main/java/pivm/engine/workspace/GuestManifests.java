@@ -128,7 +128,7 @@ public final class GuestManifests {
     for (Path file : of(workspace).files()) {
       sources.add(
           new ManifestReader.Source(
-              workspace.relative(file), EntryEdit.apply(Files.readString(file), without)));
+              workspace.relative(file), EntryEdit.apply(SafeFile.read(file), without)));
     }
     DesiredState inherited = ManifestReader.read(sources, keys).value();
     return edits.stream().map(edit -> edit.simplify(inherited)).toList();
@@ -164,6 +164,6 @@ public final class GuestManifests {
   /** Returns the defaults of the manifest that new guests are added to. */
   public NewGuestDefaults defaults() throws IOException {
     Path file = main();
-    return NewGuestDefaults.in(Files.exists(file) ? Files.readString(file) : "[]");
+    return NewGuestDefaults.in(Files.exists(file) ? SafeFile.read(file) : "[]");
   }
 }

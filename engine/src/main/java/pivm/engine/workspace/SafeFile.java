@@ -3,7 +3,6 @@ package pivm.engine.workspace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AtomicMoveNotSupportedException;
@@ -17,6 +16,7 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.store.FileFailure;
 import pivm.engine.store.OwnerOnly;
 
 /**
@@ -40,6 +40,15 @@ public final class SafeFile {
     }
   }
 
+  /** Reads UTF-8 text. A failure names the file. */
+  public static String read(Path file) throws IOException {
+    try {
+      return Files.readString(file);
+    } catch (IOException failed) {
+      throw FileFailure.of(file, failed);
+    }
+  }
+
   /** Writes a file and replaces any earlier content. */
   public static void write(Path file, String text) throws IOException {
     put(file, null, text);
@@ -55,7 +64,16 @@ public final class SafeFile {
     put(file, before, text);
   }
 
-  private static void put(Path named, @Nullable String before, String text) throws IOException {
+  private static void put(Path file, @Nullable String before, String text) throws IOException {
+    try {
+      putWhole(file, before, text);
+    } catch (IOException failed) {
+      throw FileFailure.of(file, failed);
+    }
+  }
+
+  private static void putWhole(Path named, @Nullable String before, String text)
+      throws IOException {
     Path file = Files.isSymbolicLink(named) ? named.toRealPath() : named.toAbsolutePath();
     Path folder = file.resolveSibling("");
     boolean exists = Files.exists(file);
@@ -138,10 +156,8 @@ public final class SafeFile {
     return switch (cause) {
       case NoSuchFileException _ -> "there is no such file";
       case AccessDeniedException _ -> "access denied";
-      case CharacterCodingException _ -> "it is not UTF-8 text; save it as UTF-8";
-      case FileSystemException file when file.getReason() != null -> file.getReason();
-      case FileSystemException _ -> "it can't be read or written";
-      default -> String.valueOf(cause.getMessage());
+      case FileSystemException file when file.getReason() == null -> "it can't be read or written";
+      default -> FileFailure.reason(cause);
     };
   }
 

@@ -62,7 +62,7 @@ public final class UserFiles {
 
   /** Returns the text of a file as it is stored, so that writing it gives the same bytes. */
   public String exactText(String path) throws IOException {
-    return Files.readString(checked(path));
+    return SafeFile.read(checked(path));
   }
 
   /** True if other users can't read the file. */

@@ -267,7 +267,7 @@ public final class Workspace {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         if (!file.toString().endsWith(".sh")
             && !file.endsWith(ResourceKinds.CONTAINER_UPDATES.path())
-            && !Files.readString(file).strip().equals("[]")) {
+            && !SafeFile.read(file).strip().equals("[]")) {
           return false;
         }
       }

@@ -333,4 +333,10 @@ class NoticeSenderTest {
     notices(slow).again(NOW.plusSeconds(300));
     assertThat(attempts).hasValue(2);
   }
+
+  @Test
+  void aNoticeHasNoPassword() {
+    var failed = new Notice(Notice.Event.FAILED, "TOKEN=hunter2", List.of("pw: hunter2"), "");
+    assertThat(failed.text()).contains("TOKEN=").doesNotContain("hunter2");
+  }
 }

@@ -11,6 +11,7 @@ import pivm.engine.PivmException;
 import pivm.engine.model.manifest.row.VmidRange;
 import pivm.engine.text.JsonTree;
 import pivm.engine.text.JsonTreeReader;
+import pivm.engine.workspace.SafeFile;
 
 /**
  * Counts the declared guests before their entries are expanded, since a short entry can declare
@@ -27,7 +28,7 @@ final class GuestCountLimit {
     long guests = 0;
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.filter(one -> one.toString().endsWith(".json")).toList()) {
-        guests += guests(Files.readString(file));
+        guests += guests(SafeFile.read(file));
       }
     } catch (IOException unreadable) {
       throw new UncheckedIOException("its manifests can't be read", unreadable);

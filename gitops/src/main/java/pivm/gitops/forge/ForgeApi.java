@@ -175,7 +175,11 @@ final class ForgeApi {
   private Response answer(HttpResponse<InputStream> response) throws IOException, GitException {
     byte[] text;
     try (InputStream body = response.body()) {
-      text = body.readNBytes(LARGEST);
+      text = body.readNBytes(LARGEST + 1);
+    }
+    if (text.length > LARGEST) {
+      throw new GitException(
+          GitException.Kind.UNUSABLE, "the forge's answer is larger than 32 MiB");
     }
     if (response.statusCode() / 100 == 3) {
       throw new GitException(

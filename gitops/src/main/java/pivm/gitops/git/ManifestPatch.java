@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.proxmox.config.RedactedValue;
+import pivm.proxmox.config.SecretText;
 import pivm.proxmox.config.Variables;
 
 /**
@@ -78,14 +79,14 @@ public record ManifestPatch(List<String> lines, int omitted, int otherFiles) {
 
   /** Hides what plans hide. A line of a diff is no whole JSON text, so it can't be parsed. */
   public static String masked(String line) {
-    return RedactedValue.ofText(
+    return SecretText.masked(
         MEMBER.matcher(line).replaceAll(member -> Matcher.quoteReplacement(masked(member))));
   }
 
   private static String masked(MatchResult member) {
     String name = member.group(2).toLowerCase(Locale.ROOT);
     boolean variable = member.group(2).matches("[A-Z0-9_]+");
-    if (RedactedValue.isSecretName(name)
+    if (SecretText.isName(name)
         || (variable && RedactedValue.hasPassword(Variables.KEY, name + "=value"))
         || ClusterCollections.ALL.stream().anyMatch(row -> row.isSecret(name))) {
       return member.group(1) + RedactedValue.HIDDEN;

@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -21,12 +23,14 @@ import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.EditChanges;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.memory.HiddenPasswords;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 import pivm.engine.store.Store;
 import pivm.engine.workers.network.NetworkConfirmation;
+import pivm.engine.workspace.FolderTexts;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.MergePreview;
 import pivm.gitops.agent.RepositorySettings;
@@ -39,6 +43,7 @@ import pivm.gitops.git.RepositoryMirror;
 import pivm.gitops.reason.CommitOrigin;
 import pivm.gitops.reason.GuestReasons;
 import pivm.proxmox.TimeSource;
+import pivm.proxmox.config.SecretText;
 
 /** Proposes changes in the repository that a cluster follows. */
 public final class GitProposals implements Proposals {
@@ -177,7 +182,8 @@ public final class GitProposals implements Proposals {
             null);
       }
       String requester = PrintableText.line(by.label());
-      String message = PrintableText.line(title) + "\n\nRequested-by: " + requester + "\n";
+      String message =
+          SecretText.masked(PrintableText.line(title)) + "\n\nRequested-by: " + requester + "\n";
       Commit commit = OutgoingCommits.commit(preview.mirror(), head, files, message, time.now());
       List<String> lines = new ArrayList<>(preview.mirror().difference(head, commit));
       lines.addAll(warnings);
@@ -221,15 +227,35 @@ public final class GitProposals implements Proposals {
           manager == null
               ? new ManifestTexts(workspace)
               : new ManifestTexts(workspace, new FirewallAdoption(manager)::observe);
-      texts
-          .apply(changes)
-          .changed()
-          .forEach((path, text) -> files.put(below.isEmpty() ? path : below + "/" + path, text));
+      SortedMap<String, String> changed = texts.apply(changes).changed();
+      refusePasswords(workspace, changed);
+      changed.forEach((path, text) -> files.put(below.isEmpty() ? path : below + "/" + path, text));
       warnings.addAll(texts.warnings());
     } catch (IOException unreadable) {
       throw new UncheckedIOException("the manifests can't be read", unreadable);
     }
     return files;
+  }
+
+  private static void refusePasswords(Workspace newest, Map<String, String> changed)
+      throws IOException {
+    var committed = new FolderTexts(newest, newest.directory()).read();
+    var proposed = new TreeMap<>(committed);
+    proposed.putAll(changed);
+    List<String> parts =
+        HiddenPasswords.gained(committed, proposed, Set.of()).stream()
+            .map(part -> PrintableText.line(part.words()) + " seems to hold a password.")
+            .toList();
+    if (!parts.isEmpty()) {
+      throw new PivmException(
+          ExitCode.BLOCKED,
+          Stream.concat(
+                  parts.stream(),
+                  Stream.of(
+                      "Nothing was proposed. Take that out or use a secret, or commit it yourself."))
+              .toList(),
+          null);
+    }
   }
 
   /**

@@ -24,6 +24,7 @@ import pivm.gitops.git.GitException;
 import pivm.gitops.git.OutgoingCommits;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
+import pivm.proxmox.config.SecretText;
 
 /**
  * Predicts the effect of merging a pull request on each cluster that follows its branch.
@@ -52,6 +53,11 @@ record MergeEffects(
    * @param complete true if every affected cluster could be reached
    */
   record Summary(boolean good, boolean complete, String status, String text) {
+    Summary {
+      status = SecretText.masked(status);
+      text = SecretText.masked(text);
+    }
+
     static Summary failed(String status, String text) {
       return new Summary(false, true, status, text);
     }

@@ -1,7 +1,6 @@
 package pivm.gitops.reason;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +16,7 @@ import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.edit.FieldSource;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestFile;
+import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.RepositorySettings;
 import pivm.gitops.git.Commit;
@@ -79,7 +79,7 @@ final class DeclaredReason {
       if (file == null) {
         return null;
       }
-      String text = Files.readString(file);
+      String text = SafeFile.read(file);
       for (String path : field.isEmpty() ? List.of("") : paths.apply(field)) {
         FieldSource source = object.contract().source(text, object.id(), path);
         if (source != null) {

@@ -1,10 +1,8 @@
 package pivm.proxmox.config;
 
-import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Masks secrets in config values before they are shown. Some keys contain text for other programs,
@@ -14,14 +12,11 @@ public final class RedactedValue {
   /** Stands in the place of a secret. */
   public static final String HIDDEN = "(hidden)";
 
-  /** Matches the end of a name that announces a secret. */
-  private static final String NAME = "(?:(?<!by)pass|passw(?:or)?d|secret|token|api[_-]?key)";
-
   private static final Set<String> HANDED_ON = Set.of("args", "entrypoint", "lxc");
 
   /**
-   * Matches passwords in QEMU options and environment variables. In QEMU options, a double comma is
-   * an escaped comma and doesn't end the value.
+   * Matches the options and variables that merely might be passwords. In QEMU options, a double
+   * comma is an escaped comma and doesn't end the value.
    */
   private static final Pattern SECRET =
       Pattern.compile(
@@ -29,66 +24,9 @@ public final class RedactedValue {
               + "\\s*=\\s*)(?:[^,\\s\\x00]|,,)+");
 
   /** Only a null character ends the value of a container's variable. */
-  private static final Pattern VARIABLE =
-      Pattern.compile(
-          "(?i)((?:^|\\x00)\\w*(?:(?:pass|secret|token|credential|api_?key)\\w*|_key|_pwd?)=)[^\\x00]+");
-
-  /** Matches {@code --password VALUE}, but neither the next option nor {@code --password-file}. */
-  private static final Pattern OPTION =
-      Pattern.compile(
-          "(?i)((?<!\\S)--?(?!no-)[\\w.-]{0,40}"
-              + NAME
-              + "\\s+)(?:\"[^\"]*\"|'[^']*'|[^-\\s\\x00][^\\s\\x00]*)");
-
-  private static final Pattern LOGIN = Pattern.compile("(//[^/@\\s:]*:)[^/@\\s]+(?=@)");
-
-  /** How logs, scripts and YAML write secrets. The first group of each stays. */
-  private static final List<Pattern> IN_LINES =
-      Stream.of(
-              "(?i)((?:pass(?:w(?:or)?d|phrase)?|secret|token|credentials?|key|_pwd?)[\"']?\\s*=\\s*)(?:\"[^\"]*\"|'[^']*')",
-              "(?i)(\\w(?:[_-]?key|psk)[\"']?\\h*[=:]\\h*|\\bpsk\\h*[=:]\\h*)(?!(?:yes|no|true|false)\\b)\\S+",
-              "(\\w:)[^\\s|]+(?=.*\\|\\s*(?:sudo )?chpasswd)",
-              "(chpasswd\\s*<<<\\s*)\\S.*",
-              "(\\s[\\w.+-]+@[\\w.-]+:)(?![/\\d])\\S+$",
-              "(?i)(" + NAME + "[\"']?:\\s+)\\S.*",
-              "(?i)(\\b(?:bearer|authorization: basic)\\s+)\\S{8,}",
-              "(\\s(?:-u|-U|--user)\\s*[\"']?[^\\s:%]+[:%])\\S+",
-              "(https?://\\S*?[/=])(?:bot\\d+:)?(?=[\\w-]*\\d)\\w[\\w-]{23,}(?![\\w.-])",
-              "(\\bPVE(?:AuthCookie|APIToken)?[:=][^\\s:=]+@[^\\s:=]+[:=])\\S+",
-              "()\\$(?:[156y]|2[aby])\\$\\S{20,}",
-              "()AGE-SECRET-KEY-\\S+")
-          .map(Pattern::compile)
-          .toList();
-
-  private static final int LONGEST_LINE = 1000;
-
-  private static final Pattern PRIVATE_KEY =
-      Pattern.compile("(?s)(-----BEGIN [A-Z ]*PRIVATE KEY[A-Z ]*-----).*?(-----END |\\z)");
+  private static final Pattern VARIABLE = Pattern.compile("(?<![^\\x00])(\\w+)=[^\\x00]+");
 
   private RedactedValue() {}
-
-  /**
-   * Masks possible secrets in a line of a log, a script or a configuration file, and the end of a
-   * very long line.
-   */
-  public static String ofLine(String line) {
-    // The patterns take quadratic time.
-    String shown = line.length() > LONGEST_LINE ? line.substring(0, LONGEST_LINE) + HIDDEN : line;
-    for (Pattern secret : IN_LINES) {
-      shown = secret.matcher(shown).replaceAll("$1" + HIDDEN);
-    }
-    return ofText(OPTION.matcher(shown).replaceAll("$1" + HIDDEN));
-  }
-
-  /** The same for a whole file. */
-  public static String ofLines(String text) {
-    return PRIVATE_KEY
-        .matcher(text)
-        .replaceAll("$1" + HIDDEN + "$2")
-        .lines()
-        .map(RedactedValue::ofLine)
-        .collect(Collectors.joining("\n"));
-  }
 
   /**
    * Returns the value with possible secrets masked.
@@ -97,22 +35,20 @@ public final class RedactedValue {
    */
   public static String of(String key, String value) {
     if (key.equals("env")) {
-      return ofText(VARIABLE.matcher(Variables.masked(value)).replaceAll("$1" + HIDDEN));
+      return handedOn(
+          VARIABLE
+              .matcher(Variables.masked(value))
+              .replaceAll(one ->
+                  Matcher.quoteReplacement(
+                      SecretText.isName(one.group(1)) || SECRET.matcher(one.group()).lookingAt()
+                          ? one.group(1) + "=" + HIDDEN
+                          : one.group())));
     }
-    return HANDED_ON.contains(key)
-        ? ofText(OPTION.matcher(value).replaceAll("$1" + HIDDEN))
-        : value;
+    return HANDED_ON.contains(key) ? handedOn(value) : value;
   }
 
-  /** Masks possible secrets in text that may contain the values of any key. */
-  public static String ofText(String value) {
-    String shown = SECRET.matcher(value).replaceAll("$1" + HIDDEN);
-    return LOGIN.matcher(shown).replaceAll("$1" + HIDDEN);
-  }
-
-  /** True if a field's name suggests that its whole value is a secret. */
-  public static boolean isSecretName(String name) {
-    return name.matches("(?i).*" + NAME);
+  private static String handedOn(String value) {
+    return SECRET.matcher(SecretText.masked(value)).replaceAll("$1" + HIDDEN);
   }
 
   /** True if a part of the text has been masked. */
@@ -127,6 +63,7 @@ public final class RedactedValue {
     }
     return !of(key, value).equals(value)
         && (key.equals("env")
-            || value.matches("(?is).*(pass(?!through)|secret|token|credential|api[_-]?key|@).*"));
+            || SecretText.isIn(value)
+            || value.matches("(?is).*(pass(?!through)|secret|token|credential|api[_-]?key).*"));
   }
 }

@@ -35,9 +35,14 @@ record FormData(Map<String, List<String>> fields) {
     return new FormData(fields);
   }
 
-  static FormData sent(Request request, int largest) throws IOException {
+  /** Returns null if the form is too large; a part of it could ask for something else. */
+  static @Nullable FormData sent(Request request, int largest) throws IOException {
     try (InputStream body = Content.Source.asInputStream(request)) {
-      byte[] bytes = body.readNBytes(largest);
+      byte[] bytes = body.readNBytes(largest + 1);
+      if (bytes.length > largest) {
+        body.skip(LARGEST_UNREAD);
+        return null;
+      }
       return of(new String(bytes, StandardCharsets.UTF_8));
     }
   }

@@ -243,6 +243,11 @@ final class PageRoutes extends Handler.Abstract {
                 session));
   }
 
+  private void tooLarge(Request request, Response response, Callback callback) {
+    String page = problem("This form is too large. Nothing was done; shorten its text.", request);
+    show(response, callback, HttpStatus.PAYLOAD_TOO_LARGE_413, page);
+  }
+
   private void post(String path, Request request, Response response, Callback callback)
       throws IOException {
     if (!CrossSiteGuard.ownForm(request)) {
@@ -250,19 +255,26 @@ final class PageRoutes extends Handler.Abstract {
     }
     if (path.equals("/login")) {
       FormData form = FormData.sent(request, FormData.LARGEST_LOGIN);
-      reply(loginHandler.login(form, request, response), response, callback);
+      if (form == null) {
+        tooLarge(request, response, callback);
+      } else {
+        reply(loginHandler.login(form, request, response), response, callback);
+      }
       return;
     }
     Session session = loginHandler.sender(request);
     if (session == null) {
-      if (path.equals(APPLY)) {
-        loginHandler
-            .unsent()
-            .keep(FormData.sent(request, FormData.LARGEST_LOGIN), request, response);
+      FormData unsent = path.equals(APPLY) ? FormData.sent(request, FormData.LARGEST_LOGIN) : null;
+      if (unsent != null) {
+        loginHandler.unsent().keep(unsent, request, response);
       }
       throw new AccessRefused(true, "Your session has expired. Log in again; nothing was done.");
     }
     FormData form = FormData.sent(request, FormData.LARGEST);
+    if (form == null) {
+      tooLarge(request, response, callback);
+      return;
+    }
     if (!session.token().equals(form.text("token"))) {
       throw new AccessRefused(false, "This form has expired. Nothing was done; reload the page.");
     }

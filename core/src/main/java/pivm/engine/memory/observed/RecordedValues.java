@@ -20,6 +20,7 @@ import pivm.engine.model.operation.SentValueCheck;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.RedactedValue;
+import pivm.proxmox.config.SecretText;
 import pivm.proxmox.config.ValueComparison;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
@@ -91,12 +92,11 @@ public final class RecordedValues {
     if (Notes.seemToHoldPassword(field.startsWith("comment") ? "comment" : field, value)) {
       return RedactedValue.HIDDEN;
     }
-    return COMMENT
-        .matcher(RedactedValue.ofText(value))
-        .replaceAll(comment ->
-            Notes.seemToHoldPassword("comment", comment.group(1))
-                ? "# " + RedactedValue.HIDDEN
-                : "$0");
+    return SecretText.masked(
+        COMMENT
+            .matcher(value)
+            .replaceAll(
+                comment -> SecretText.isIn(comment.group(1)) ? "# " + RedactedValue.HIDDEN : "$0"));
   }
 
   static @Nullable String withoutHash(@Nullable String value) {

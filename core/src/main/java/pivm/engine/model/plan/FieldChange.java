@@ -2,12 +2,14 @@ package pivm.engine.model.plan;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.manifest.MemoryKeys;
 import pivm.engine.model.manifest.Size;
 import pivm.proxmox.config.RedactedValue;
+import pivm.proxmox.config.SecretText;
 import pivm.proxmox.config.Variables;
 
 /**
@@ -32,6 +34,7 @@ public record FieldChange(
   private static final String UPGRADED = "upgraded";
   private static final String KEPT = "manual_changes: keep";
   private static final String HIDDEN = "Proxmox doesn't show the present value";
+  private static final Set<String> FREE_TEXT = Set.of("description", "comment", "url");
   private static final Pattern MEMORY = Pattern.compile("\\d{1,12}");
   private static final Pattern DISK =
       Pattern.compile("\\d{1,9}(?:\\.\\d+)?[KMG]|\\d{1,6}(?:\\.\\d+)?T");
@@ -105,6 +108,10 @@ public record FieldChange(
 
   /** Returns both values for people: {@code 12 → 16 GiB}, {@code none → web}. */
   public String values() {
+    return withMaskedText().bothValues();
+  }
+
+  private String bothValues() {
     if (changesHidden()) {
       return "changes a hidden value";
     }
@@ -118,6 +125,18 @@ public record FieldChange(
         : counted(Objects.requireNonNullElse(shownFrom(), "none"))
             + " → "
             + (to == null ? "none" : counted(to));
+  }
+
+  /** The change itself keeps a password in free text, so that an undo can bring it back. */
+  private FieldChange withMaskedText() {
+    return FREE_TEXT.contains(path)
+        ? new FieldChange(
+            path,
+            from == null ? null : SecretText.masked(from),
+            to == null ? null : SecretText.masked(to),
+            effect,
+            why)
+        : this;
   }
 
   /** Describes the change for people, omitting long values: {@code memory 1 → 1.5 GiB}. */

@@ -17,6 +17,7 @@ import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
 import pivm.engine.report.ValueText;
 import pivm.engine.report.plan.PlanGroup.Category;
+import pivm.proxmox.config.SecretText;
 
 /** Formats a plan as Markdown, for example for a code review. */
 public final class PlanMarkdown {
@@ -131,7 +132,7 @@ public final class PlanMarkdown {
   }
 
   private static String escaped(String text) {
-    return PrintableText.markdown(text.replace(LineWrapper.TIE, ' '));
+    return PrintableText.markdown(SecretText.masked(text.replace(LineWrapper.TIE, ' ')));
   }
 
   private static void list(StringBuilder text, String title, List<String> entries) {

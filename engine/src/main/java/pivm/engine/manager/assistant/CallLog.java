@@ -3,10 +3,10 @@ package pivm.engine.manager.assistant;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import pivm.engine.report.PrintableText;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
+import pivm.proxmox.config.SecretText;
 import pivm.proxmox.json.Json;
 
 /**
@@ -24,13 +24,6 @@ public record CallLog(Store store) {
   private static final int LONGEST = 200;
 
   /**
-   * Passwords aren't allowed in manifests, but one could still reach the log, because an
-   * assistant's refused calls are recorded too.
-   */
-  private static final Pattern PASSWORD =
-      Pattern.compile("(?i)(password\\\\*\"?\\s*[=:]\\s*\"?)(?:[^\"\\\\]|\\\\.)*+");
-
-  /**
    * A call of a tool.
    *
    * @param client the assistant
@@ -41,7 +34,7 @@ public record CallLog(Store store) {
   public record Entry(
       Instant at, String client, String user, String tool, String asked, String answer) {
     public Entry {
-      asked = cut(PASSWORD.matcher(asked).replaceAll("$1…"));
+      asked = cut(SecretText.masked(asked));
       answer = cut(answer.lines().findFirst().orElse(""));
     }
 

@@ -15,6 +15,7 @@ import pivm.engine.PivmException;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.read.ScriptDigests;
 import pivm.engine.workspace.FileEdits;
+import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -63,7 +64,7 @@ final class EditedTexts {
   void edit(Path file, String empty, UnaryOperator<String> edit, @Nullable Check check)
       throws IOException {
     Edited known = edited.get(file);
-    String read = known != null ? known.read() : Files.exists(file) ? Files.readString(file) : null;
+    String read = known != null ? known.read() : Files.exists(file) ? SafeFile.read(file) : null;
     String text = known != null ? known.after() : read;
     String before = text == null || text.strip().equals(EMPTY_LIST.strip()) ? empty : text;
     String after = edit.apply(before);
@@ -83,7 +84,7 @@ final class EditedTexts {
   void add(Path file, String text) throws IOException {
     if (!Files.exists(file)) {
       edited.put(file, new Edited(null, text, text, null));
-    } else if (!Files.readString(file).equals(text)) {
+    } else if (!SafeFile.read(file).equals(text)) {
       throw new IllegalArgumentException(
           workspace.relative(file)
               + " exists with another text; declare it as a source, or move it");
@@ -95,7 +96,7 @@ final class EditedTexts {
    * @throws IllegalArgumentException if it has neither that text nor the new one
    */
   void rewrite(Path file, String text, String replaces) throws IOException {
-    String read = Files.exists(file) ? Files.readString(file) : null;
+    String read = Files.exists(file) ? SafeFile.read(file) : null;
     if (!text.equals(read) && !replaces.equals(read == null ? "" : ScriptDigests.of(read))) {
       throw new IllegalArgumentException(
           workspace.relative(file) + " has been edited since the plan was made");
@@ -128,7 +129,7 @@ final class EditedTexts {
   /** Returns the current text of a file. */
   String text(Path file) throws IOException {
     Edited known = edited.get(file);
-    return known != null ? known.after() : Files.exists(file) ? Files.readString(file) : EMPTY_LIST;
+    return known != null ? known.after() : Files.exists(file) ? SafeFile.read(file) : EMPTY_LIST;
   }
 
   /** Returns the edited files. */

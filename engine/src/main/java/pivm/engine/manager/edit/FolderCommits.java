@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
@@ -23,10 +24,10 @@ import pivm.engine.manager.identity.IdentityFile;
 import pivm.engine.memory.AppliedTexts;
 import pivm.engine.memory.CommitMessage;
 import pivm.engine.memory.FieldSet;
-import pivm.engine.memory.HiddenPasswords;
 import pivm.engine.memory.ManifestParts;
 import pivm.engine.memory.Run;
 import pivm.engine.model.settings.FolderKeys;
+import pivm.engine.model.settings.NotificationKeys;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
@@ -34,7 +35,9 @@ import pivm.engine.run.progress.RunResult;
 import pivm.engine.workspace.FolderRepository;
 import pivm.engine.workspace.FolderTexts;
 import pivm.engine.workspace.ManifestEditLock;
+import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
+import pivm.proxmox.config.SecretText;
 
 /**
  * Commits what a manager has applied or adopted, in a folder that asks for that. It keeps no
@@ -52,6 +55,8 @@ public final class FolderCommits {
   /** What PIVM's commands write besides manifests. It is committed when the settings are. */
   private static final Pattern WRITTEN_FILE =
       Pattern.compile(Pattern.quote(IdentityFile.PATH) + "|recipients\\.txt|schemas/[^/]+\\.json");
+
+  private static final Pattern URL = Pattern.compile("\\w+://[^\\s\"]+");
 
   private final Workspace workspace;
   private final Actor actor;
@@ -201,9 +206,8 @@ public final class FolderCommits {
           && ((settings || WRITTEN_FILE.matcher(file).matches())
               ? first || appliesAll
               : first && INITIAL_FILE.matcher(file).matches() && !git.files().contains(file))) {
-        String text = Files.readString(path);
-        // Apart from URLs, the settings only accept references to secrets.
-        if (settings && HiddenPasswords.areInNewUrl(git.text(file), text)) {
+        String text = SafeFile.read(path);
+        if (settings && hasNewSecret(git.text(file), text)) {
           workspace.remark(
               "warning: "
                   + file
@@ -220,6 +224,19 @@ public final class FolderCommits {
     }
     base.committed();
     return id.substring(0, 7);
+  }
+
+  /**
+   * Apart from URLs, the settings only accept references to secrets. Whoever knows a webhook's URL
+   * can usually post to it, or read its messages.
+   */
+  private boolean hasNewSecret(@Nullable String committed, String settings) {
+    String webhook = workspace.settings().text(NotificationKeys.WEBHOOK);
+    return URL.matcher(settings)
+        .results()
+        .map(MatchResult::group)
+        .filter(url -> committed == null || !committed.contains(url))
+        .anyMatch(url -> url.equals(webhook) || SecretText.isIn(url));
   }
 
   private Map<String, String> applied(
@@ -244,7 +261,7 @@ public final class FolderCommits {
                 judge.notInEffect(changed, known),
                 first || appliesAll ? null : before,
                 judge)
-            .separate();
+            .separate(folder.privateFiles(now.keySet()));
     if (result == null) {
       throw new IOException("they depend on edits that aren't applied");
     }

@@ -2,7 +2,6 @@ package pivm.engine.manager.edit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +15,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.text.JsonTree;
 import pivm.engine.text.JsonTreeReader;
 import pivm.engine.workspace.ManifestFile;
+import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
 
 /** The edits that steer scheduled jobs: the manifests that no plan compares, and schedules. */
@@ -56,7 +56,7 @@ final class JobSettingEdits {
     Path file = ManifestFile.of(workspace, kind).file();
     SortedMap<String, String> fields = new TreeMap<>();
     try {
-      String text = file == null ? "" : Files.readString(file);
+      String text = file == null ? "" : SafeFile.read(file);
       if (!text.isBlank() && JsonTreeReader.parse(text) instanceof JsonTree.Obj top) {
         top.members().stream()
             .filter(one -> !one.comment() && !one.name().equals("$schema"))

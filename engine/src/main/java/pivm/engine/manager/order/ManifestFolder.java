@@ -24,6 +24,7 @@ import pivm.engine.store.OwnerOnly;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestFile;
 import pivm.engine.workspace.ManifestSize;
+import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
 
@@ -154,7 +155,7 @@ record ManifestFolder(Workspace workspace, Path root) {
         if (file.toString().endsWith(".json")
             && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
             && Files.size(file) <= ManifestSize.LARGEST) {
-          texts.put(root.relativize(file).toString(), Files.readString(file));
+          texts.put(root.relativize(file).toString(), SafeFile.read(file));
         }
       }
     }

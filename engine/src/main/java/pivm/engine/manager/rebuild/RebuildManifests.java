@@ -1,7 +1,6 @@
 package pivm.engine.manager.rebuild;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -50,7 +49,7 @@ record RebuildManifests(Stages stages, @Nullable Kit kit) {
             .flatMap(one -> one.files().stream())
             .distinct()
             .toList()) {
-      String before = Files.readString(file);
+      String before = SafeFile.read(file);
       String after =
           record
               .choices()

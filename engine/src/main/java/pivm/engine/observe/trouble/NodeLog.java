@@ -23,7 +23,7 @@ import pivm.engine.report.DateText;
 import pivm.engine.report.PrintableText;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
-import pivm.proxmox.config.RedactedValue;
+import pivm.proxmox.config.SecretText;
 import pivm.proxmox.json.Json;
 
 /**
@@ -267,8 +267,8 @@ public record NodeLog(Proxmox proxmox, Inventory seen, @Nullable String user) {
       String line = lines.get(i);
       if (isBoot(line)) {
         found.add(line);
-      } else if (wanted.test(line) && wanted.test(RedactedValue.ofLine(line))) {
-        found.add(RedactedValue.ofLine(line));
+      } else if (wanted.test(line) && wanted.test(SecretText.masked(line))) {
+        found.add(SecretText.masked(line));
         entries++;
       }
     }

@@ -197,11 +197,14 @@ public final class RegistryClient {
       int status = connection.getResponseCode();
       location = connection.getHeaderField("Location");
       if (status / 100 != 3 || location == null || redirects == 0) {
-        String body =
+        byte[] read =
             status == HttpURLConnection.HTTP_OK
-                ? new String(
-                    connection.getInputStream().readNBytes(LARGEST), StandardCharsets.UTF_8)
-                : "";
+                ? connection.getInputStream().readNBytes(LARGEST + 1)
+                : new byte[0];
+        if (read.length > LARGEST) {
+          throw new IOException("its answer is larger than 4 MiB");
+        }
+        String body = new String(read, StandardCharsets.UTF_8);
         return new Reply(
             address,
             status,

@@ -10,25 +10,15 @@ import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.SecretForm;
 import pivm.proxmox.config.RedactedValue;
+import pivm.proxmox.config.SecretText;
 
 /** Converts and checks a webhook's URL and headers. */
 final class WebhookText {
   private static final String HIDDEN = RedactedValue.HIDDEN;
 
-  /** Other names that end in "key", such as dedup_key, usually identify a message. */
-  private static final String TOKEN_NAME =
-      "\\w*(?:token|secret|password|passwd)|(?:api|app|access|auth|device|integration|private|push|routing|secret|send|service|user)[_-]?key";
-
-  /** Matches the text before a token in the URLs of well-known services, or in a query. */
-  private static final String BEFORE_TOKEN =
-      "hooks\\.slack\\.com/services/\\w+/\\w+/|/api/webhooks/\\d+/|api\\.telegram\\.org/bot\\d+:"
-          + "|/IncomingWebhook/|hc-ping\\.com/|/api/(?:push|webhook)/|/hooks/(?=[a-z0-9]{26}$)"
-          + "|/with/key/|api\\.day\\.app/(?!push\\b)|[?&](?:"
-          + TOKEN_NAME
-          + "|key|auth|sig)=";
-
   /** Matches the text before a token in JSON or in a form. */
-  private static final String BODY_TOKEN = "(?<!\\w)(?:" + TOKEN_NAME + ")(?:\"\\s*:\\s*\"|=)";
+  private static final String BODY_TOKEN =
+      "(?<!\\w)(?:" + SecretText.TOKEN_NAME + ")(?:\"\\s*:\\s*\"|=)";
 
   private static final String CREDENTIALS =
       "(?i)(.*-)?(auth(orization|entication)?|token|(api|auth|access|gotify)-?key|secret|password|cookie): (?!.*\\{\\{).*";
@@ -106,7 +96,7 @@ final class WebhookText {
   }
 
   static String withoutTokens(String url) {
-    return url.replaceAll("(?i)(" + BEFORE_TOKEN + ")[^/?&{]+", "$1" + HIDDEN);
+    return url.replaceAll("(?i)(" + SecretText.BEFORE_TOKEN + ")[^/?&{]+", "$1" + HIDDEN);
   }
 
   private static boolean isUrl(String url) {

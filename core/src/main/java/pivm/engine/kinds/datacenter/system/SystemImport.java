@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DeclaredContent;
@@ -17,6 +16,7 @@ import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.text.UserText;
+import pivm.proxmox.config.SecretText;
 import pivm.proxmox.json.Json;
 
 /**
@@ -28,17 +28,7 @@ public final class SystemImport {
   public static final String NOT_LOOKED_AT =
       "the import doesn't look at /etc/fstab's mounts, folders, services that were turned on or off by hand, Linux accounts, crontabs, programs from installers, or new files outside the usual folders; declare what you need of these";
 
-  private static final Pattern SECRET =
-      Pattern.compile(
-          "(?i)PRIVATE KEY|://[^\\s/]+:[^\\s/]+@|(pass(word|wd|phrase)?|pwd?|secret|token|(api|access)key|[_-]key|community|bearer|authorization)[\"']?\\h*[=:\\h]\\h*+[\"']?+(?!(yes|no)\\b|\\$)\\S|(?=[a-z_+-]{0,40}\\d)(?=[\\d_+-]{0,40}[a-z])[a-z\\d_+]{24}|(?<!uuid[/=])\\p{XDigit}{8}-\\p{XDigit}{4}-|^MONITOR |\\h((-u|--user)\\h*\\S+:|-p\\S|(?-i:-P)\\h)|sshpass|(?-i:\\bKEY)=[\"']?+[^\\s$]|/bot\\d+:|/(api/push|api/webhooks|ping)/\\S|hc-ping\\.com/|\\h-U\\h*\\S+%|upscmd.*\\h-p\\h");
-  private static final Pattern COMMENT = Pattern.compile("\\s*[#;][^=:]*");
-
   private SystemImport() {}
-
-  /** True if a line of a file or script seems to hold a secret. */
-  public static boolean seemsSecret(String line) {
-    return !COMMENT.matcher(line).matches() && SECRET.matcher(line).find();
-  }
 
   /** Returns why a file's text stays on its node; null if it may go into git. */
   static @Nullable String whyNotCopied(String path, NodeSystem system) {
@@ -49,10 +39,7 @@ public final class SystemImport {
     if (!new FileVersions(system).isPublic(path) || system.has("private", path)) {
       return "it is private, so it may hold a secret; declare it yourself";
     }
-    return !text.startsWith("-----BEGIN PGP PUBLIC KEY")
-            && text.lines().anyMatch(SystemImport::seemsSecret)
-        ? "it seems to hold a secret; declare it yourself"
-        : null;
+    return SecretText.isInFile(text) ? "it seems to hold a secret; declare it yourself" : null;
   }
 
   /**

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.Finding;
@@ -16,6 +17,8 @@ public final class Findings implements VmidText.Listener {
   /** A section of the manifest's text, and the name that messages use for that section. */
   private record Part(int start, int end, String name) {}
 
+  private static final int MOST = 100;
+
   private final SourceText source;
   private final List<Finding> found = new ArrayList<>();
   private final Set<String> seen = new HashSet<>();
@@ -25,6 +28,7 @@ public final class Findings implements VmidText.Listener {
   private String guest = "";
   private Address address = Address.NONE;
   private int errors;
+  private int keptErrors;
 
   public Findings(SourceText source) {
     this.source = source;
@@ -80,7 +84,9 @@ public final class Findings implements VmidText.Listener {
   @Override
   public void error(int offset, String message) {
     errors++;
-    add(offset, finding(Finding.Severity.ERROR, offset, message));
+    if (!isFull()) {
+      add(offset, finding(Finding.Severity.ERROR, offset, message));
+    }
   }
 
   public void warning(int offset, String message) {
@@ -106,9 +112,15 @@ public final class Findings implements VmidText.Listener {
   }
 
   private void keep(Finding finding, String key) {
-    if (seen.add(finding.place() + key)) {
+    if (!isFull() && seen.add(finding.place() + key)) {
       found.add(finding);
+      keptErrors += finding.isError() ? 1 : 0;
     }
+  }
+
+  /** True if the file has so many errors that further findings are dropped. */
+  boolean isFull() {
+    return keptErrors >= MOST;
   }
 
   /** The number of errors, including repeated ones. */
@@ -121,10 +133,23 @@ public final class Findings implements VmidText.Listener {
     if (found.isEmpty()) {
       return List.of();
     }
-    return found.stream()
-        .sorted(
-            Comparator.comparingInt((Finding finding) -> finding.place().line())
-                .thenComparingInt(finding -> finding.place().column()))
-        .toList();
+    List<Finding> all =
+        found.stream()
+            .sorted(
+                Comparator.comparingInt((Finding finding) -> finding.place().line())
+                    .thenComparingInt(finding -> finding.place().column()))
+            .toList();
+    if (!isFull()) {
+      return all;
+    }
+    var more =
+        new Finding(
+            Finding.Severity.ERROR,
+            all.getLast().place(),
+            "",
+            "only the first "
+                + MOST
+                + " errors of this file are shown; if it isn't a manifest, move it out of this folder");
+    return Stream.concat(all.stream(), Stream.of(more)).toList();
   }
 }
