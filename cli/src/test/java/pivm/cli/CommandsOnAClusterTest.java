@@ -149,6 +149,20 @@ class CommandsOnAClusterTest {
   }
 
   @Test
+  void aCopyOfTheFilesIsPlannedWithoutTaskLogs(@TempDir Path node) throws IOException {
+    Path pmxcfs = simulation.clusterFilesystem(node.resolve("pve"));
+    Files.writeString(pmxcfs.resolve("nodes/pve-1/lxc/210.conf"), "hostname: odd\ntty: 2\n");
+    declare(container(210, 512));
+    var files =
+        InProcess.in(folder).with(Map.of("PIVM_SETUP_STATE_DIR", node.resolve("state").toString()));
+    for (int time = 0; time < 2; time++) {
+      InProcess.Result plan = files.run("plan", "--pmxcfs", pmxcfs.toString());
+      assertThat(plan.exit()).as(plan.toString()).isNotEqualTo(ExitCode.UNREACHABLE);
+      assertThat(plan.out()).contains("210");
+    }
+  }
+
+  @Test
   void withoutANodesCommandsTheWayByThemIsExplained(@TempDir Path node) {
     String pmxcfs = simulation.clusterFilesystem(node.resolve("pve")).toString();
     InProcess.Result result =

@@ -146,7 +146,10 @@ public final class IdentityReader {
 
   private List<NodeLog> logs() {
     if (logs == null) {
-      logs = ParallelReads.map(List.copyOf(seen.nodes().keySet()), this::read);
+      logs =
+          proxmox instanceof FilesOnly
+              ? List.of()
+              : ParallelReads.map(List.copyOf(seen.nodes().keySet()), this::read);
     }
     return logs;
   }

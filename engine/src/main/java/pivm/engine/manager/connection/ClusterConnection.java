@@ -16,6 +16,7 @@ import pivm.engine.model.settings.SettingSource;
 import pivm.engine.model.settings.SettingType;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.observe.ClusterIdentity;
+import pivm.engine.observe.FilesOnly;
 import pivm.engine.observe.Observer;
 import pivm.engine.run.history.UnfinishedJournal;
 import pivm.engine.run.lock.ClusterLock;
@@ -34,7 +35,6 @@ import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
-import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.CommandProxmox;
 import pivm.proxmox.command.NodeShell;
@@ -218,7 +218,7 @@ public record ClusterConnection(
     }
     if (endpoint == null) {
       return new ClusterConnection(
-          new ReadOnly(folder),
+          new FilesOnly(folder),
           Observer.overFiles(folder),
           null,
           folder.toString(),
@@ -278,7 +278,7 @@ public record ClusterConnection(
 
   /** False if PIVM only has a copy of the cluster file system. */
   public boolean hasApi() {
-    return !(proxmox instanceof ReadOnly);
+    return !(proxmox instanceof FilesOnly);
   }
 
   /** True if PIVM can run commands as root on the nodes. */
@@ -428,7 +428,7 @@ public record ClusterConnection(
     if (authority != null) {
       return authority.text();
     }
-    if (files != null && proxmox instanceof ReadOnly) {
+    if (files != null && proxmox instanceof FilesOnly) {
       byte[] place = files.toAbsolutePath().normalize().toString().getBytes(StandardCharsets.UTF_8);
       return CertificateFingerprint.of(place).text();
     }
@@ -494,20 +494,5 @@ public record ClusterConnection(
   @Override
   public void close() {
     proxmox.close();
-  }
-
-  /** Copied files are read-only. */
-  private record ReadOnly(Path folder) implements Proxmox {
-    @Override
-    public Response answer(ApiCall call) {
-      throw new ProxmoxException.Unreachable(
-          call,
-          folder + " only contains files, so PIVM can't call the Proxmox VE API",
-          false,
-          null);
-    }
-
-    @Override
-    public void close() {}
   }
 }
