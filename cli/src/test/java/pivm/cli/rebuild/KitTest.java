@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,7 @@ import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kit.Kit;
+import pivm.engine.kit.KitFiles;
 import pivm.engine.kit.KitLocation;
 import pivm.engine.kit.KitRestore;
 import pivm.engine.kit.OfflineKey;
@@ -44,6 +47,9 @@ import pivm.simulator.state.User;
 
 @Tag("user")
 class KitTest extends CollectionsFixture {
+  private static final String PBS =
+      "storage add pbs type=pbs server=pbs.example datastore=d username=a@pbs password=env:PBS encryption-key=env:KEY --apply --yes";
+
   @TempDir Path outside;
   private final Map<String, String> variables = new HashMap<>();
 
@@ -294,12 +300,10 @@ class KitTest extends CollectionsFixture {
 
   @Test
   void aKitWithAFormerBackupKeyIsNeverDeleted() throws Exception {
-    variables.put("PIVM_KIT_KEEP", "1");
+    variables.put("PIVM_KIT_KEEP", "2");
     variables.put("PBS", "hunter3");
     variables.put("KEY", "autogen");
-    pivm(
-        "storage add pbs type=pbs server=pbs.example datastore=d username=a@pbs password=env:PBS encryption-key=env:KEY --apply --yes"
-            .split(" "));
+    pivm(PBS.split(" "));
     written();
     Path former = kits().getFirst();
     // Names have whole seconds, and the last kit of a day stays anyway.
@@ -313,6 +317,26 @@ class KitTest extends CollectionsFixture {
         .change(cluster -> cluster.privateFiles().put("priv/storage/pbs.enc", "another key"));
     written();
     assertThat(kits()).contains(older).hasSize(5);
+  }
+
+  @Test
+  void aReplacedBackupKeyIsInEveryLaterKit() throws Exception {
+    variables.put("PBS", "hunter3");
+    variables.put("KEY", "autogen");
+    pivm(PBS.split(" "));
+    String former = written().files().text("pve/priv/storage/pbs.enc");
+    pivm("storage", "set", "pbs", "encryption-key=");
+    Matcher asked = Pattern.compile("--confirm (\\w+)").matcher(pivm("apply", "--yes"));
+    assertThat(asked.find()).isTrue();
+    applied(here().run("apply", "--yes", "--confirm", asked.group(1)));
+    for (Path kit : kits()) {
+      Files.delete(kit);
+    }
+    KitFiles files = written().files();
+    assertThat(files.below("pve/priv/storage/pbs.enc"))
+        .singleElement()
+        .matches(
+            end -> !end.isEmpty() && files.text("pve/priv/storage/pbs.enc" + end).equals(former));
   }
 
   private List<Path> kits() throws IOException {

@@ -15,6 +15,8 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DeclaredElsewhere;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.storage.StorageRows;
+import pivm.engine.kit.FormerKeys;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.manager.observed.Readings;
 import pivm.engine.model.inventory.Inventory;
@@ -64,6 +66,8 @@ record CollectionParts(
             row.family().commit().covers(row)
                 ? new CommittedObjectWorker()
                 : new ObjectWorker(row, new SecretSender(row, secrets, versions))));
+    workers.computeIfPresent(
+        StorageRows.STORAGES.kind(), (_, storages) -> new FormerKeys(storages, shell));
     return workers;
   }
 
