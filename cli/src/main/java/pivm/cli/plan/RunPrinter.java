@@ -15,6 +15,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.progress.RunProgress;
 import pivm.engine.progress.RunSummary;
+import pivm.engine.report.PendingRestart;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.request.Request;
 import pivm.engine.run.follow.StopSignal;
@@ -135,8 +136,12 @@ final class RunPrinter {
         print("What can't be undone is listed above.");
       }
       if (!delayed.restarts().isEmpty()) {
+        int vmid = delayed.restarts().first();
         call.printProgress(
-            "Next: " + PlanPrinter.restart(delayed.restarts().first(), now.inventory()));
+            "Next: "
+                + (PendingRestart.isReboot(vmid, now.inventory())
+                    ? PlanPrinter.restart(vmid, now.inventory())
+                    : "pivm guest reboot " + vmid));
       }
       return ExitCode.DONE;
     }

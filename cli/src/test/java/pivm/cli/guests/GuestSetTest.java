@@ -118,7 +118,7 @@ class GuestSetTest {
         .isEqualTo(ExitCode.DONE);
     InProcess.Result sent =
         here("OPS", "second-Word-2")
-            .run("guest", "set", "310", "--secret-refresh", "cloud_init.password", "--yes");
+            .confirmed("guest", "set", "310", "--secret-refresh", "cloud_init.password", "--yes");
     assertThat(sent.exit()).as(sent.toString()).isEqualTo(ExitCode.DONE);
     assertThat(sent.toString()).contains("(secret env:OPS)").doesNotContain("second-Word-2");
     assertThat(value(310, "cipassword")).isNotEqualTo(first).isNotEqualTo("none");

@@ -149,7 +149,7 @@ class ReplacedByHandTest extends GuestsFixture {
 
   @Test
   void anEditOfBothNameAndCardAppliesAndIsUndone() {
-    done("guest", "set", "100", "hostname=photos", "net0=" + CARD);
+    done("guest", "set", "100", "hostname=photos", "net0=" + CARD, "restart=allowed");
     done("apply", "photos", "--yes");
     assertThat(value(100, "hostname")).isEqualTo("photos");
     done("undo", "--yes");

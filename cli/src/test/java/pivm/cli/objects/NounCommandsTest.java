@@ -179,7 +179,7 @@ class NounCommandsTest {
     done("guest set 100 tags=web ONBOOT=1 name=web-1 disk=10G vlan=30 --memory 1G");
     done("guest set 101 scsi0.size=64G power=stopped");
     done("guest resize 100 rootfs +2G");
-    done("apply --yes");
+    done("apply --ask-restarts --yes");
     assertThat(List.of("tags", "onboot", "hostname", "memory"))
         .map(key -> value(100, key))
         .containsExactly("web", "1", "web-1", "1024");

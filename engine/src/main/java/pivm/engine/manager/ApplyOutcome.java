@@ -13,6 +13,7 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.memory.Duty;
 import pivm.engine.memory.OwedStart;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
@@ -109,6 +110,14 @@ public record ApplyOutcome(
     return prepared.planned().plan().steps().stream()
         .filter(step -> done.contains(step.id()))
         .map(Step::operation);
+  }
+
+  /** True if the run has started or restarted a guest. */
+  boolean hasBooted(int vmid) {
+    Set<String> done = run == null ? Set.of() : run.done();
+    return prepared.planned().plan().steps().stream()
+        .filter(step -> step.vmid() == vmid && done.contains(step.id()))
+        .anyMatch(step -> step.boots() || step.effect() == ChangeEffect.RESTART);
   }
 
   /** Returns a sentence for each step that the plan allowed, but that the run then left out. */

@@ -15,6 +15,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.EffectTable;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.request.Request;
@@ -22,7 +23,8 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * What a run has set, but Proxmox hasn't put into effect yet. Planning again doesn't always show
- * it: an undo takes pending values for the present ones, and HA's state is only a request.
+ * it: some values are stored long before a guest has them, an undo takes pending values for the
+ * present ones, and HA's state is only a request.
  *
  * @param sentences one for each such effect
  * @param restarts the guests that have to restart
@@ -40,7 +42,7 @@ public record DelayedEffects(List<String> sentences, SortedSet<Integer> restarts
         continue;
       }
       if (operation instanceof Operation.Configure change && guest.running()) {
-        List<String> keys = pending(change, guest);
+        List<String> keys = pending(change, guest, outcome);
         if (!keys.isEmpty()) {
           restarts.add(guest.vmid());
           sentences.add(
@@ -79,14 +81,18 @@ public record DelayedEffects(List<String> sentences, SortedSet<Integer> restarts
         .anyMatch(warning -> warning.contains("Failed to update the container's filesystem"));
   }
 
-  private static List<String> pending(Operation.Configure change, ObservedGuest guest) {
-    GuestConfig config = guest.config();
-    return config == null
-        ? List.of()
-        : PendingChange.of(config).stream()
-            .map(PendingChange::key)
-            .filter(key -> change.set().containsKey(key) || change.delete().contains(key))
-            .toList();
+  private static List<String> pending(
+      Operation.Configure change, ObservedGuest guest, ApplyOutcome outcome) {
+    var keys = new TreeSet<String>();
+    if (guest.config() != null) {
+      PendingChange.of(guest.config()).forEach(one -> keys.add(one.key()));
+    }
+    keys.removeIf(key -> !change.set().containsKey(key) && !change.delete().contains(key));
+    ObservedGuest was = outcome.prepared().planned().inventory().guest(guest.vmid());
+    if (was != null && was.running() && was.config() != null && !outcome.hasBooted(guest.vmid())) {
+      keys.addAll(EffectTable.stored(change, was.config()));
+    }
+    return List.copyOf(keys);
   }
 
   public boolean isEmpty() {

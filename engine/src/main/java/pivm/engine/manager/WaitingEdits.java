@@ -13,13 +13,16 @@ import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.compare.GuestDiff;
 import pivm.engine.kinds.guest.compare.GuestSides;
 import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.kinds.guest.compare.KeyDifference;
 import pivm.engine.kinds.guest.compare.RawLineComparison;
+import pivm.engine.kinds.guest.compare.WithheldValues;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.pipeline.WaitingLines;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.GuestFileOperation;
@@ -28,9 +31,11 @@ import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Comparison;
+import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ManualChoice;
 import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
@@ -44,9 +49,9 @@ import pivm.engine.run.history.History;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * The edits that Proxmox can't keep pending: raw lines, and the values that wait with them. A start
- * or reboot applies them, with their snapshot and their way back. Any plan that starts a container
- * without them {@linkplain WaitingLines says so}.
+ * The edits that Proxmox can't keep pending: some changes of cards, raw lines, and the values that
+ * wait with those. A start or reboot applies them, with their snapshot and their way back. Any plan
+ * that starts a container without them {@linkplain WaitingLines says so}.
  */
 public record WaitingEdits(ClusterManager manager) {
 
@@ -71,7 +76,7 @@ public record WaitingEdits(ClusterManager manager) {
       return act;
     }
     var declaring = new TreeSet<>(act.vmids());
-    declaring.removeIf(vmid -> WaitingLines.declared(manager.declared().guests(), vmid) == null);
+    declaring.removeIf(vmid -> manager.declared().guests().guest(vmid) == null);
     if (declaring.isEmpty() || manager.source() != null) {
       return act;
     }
@@ -92,11 +97,19 @@ public record WaitingEdits(ClusterManager manager) {
     PlanningResult planned = manager.plan(both).planned();
     return !planned.reviewed().blocked()
             && (attended || asks(plain) || !asks(planned))
-            && edits.guests().stream()
-                .allMatch(vmid ->
-                    lines(vmid, planned.plan().steps().stream().map(Step::operation)) != null)
+            && edits.guests().stream().allMatch(vmid -> writes(planned.plan(), vmid, starts))
         ? both
         : act;
+  }
+
+  /** True if a plan changes a guest, and does so while it is stopped. */
+  private static boolean writes(Plan plan, int vmid, boolean isStopped) {
+    return plan.steps().stream()
+        .map(Step::operation)
+        .filter(one -> one.vmid() == vmid)
+        .dropWhile(one -> !isStopped && !one.stopsGuest())
+        .anyMatch(one ->
+            one instanceof Operation.Configure || one instanceof GuestFileOperation.SetRawLines);
   }
 
   private static boolean asks(PlanningResult planned) {
@@ -118,43 +131,64 @@ public record WaitingEdits(ClusterManager manager) {
             ? Set.of(Side.MANIFEST)
             : Set.of(Side.MANIFEST, Side.UNKNOWN);
     var fields = new TreeMap<String, FieldSelection>();
+    Set<Integer> started = WaitingLines.startedBy(plain.plan());
     for (Change change : plain.plan().changes()) {
       int vmid = change.about().address().vmid();
-      GuestConfig config = differing.get(vmid);
       DesiredGuest entry = plain.desired().guest(vmid);
-      List<String> written = config == null ? null : lastWritten(vmid);
-      // People delete a line on the node when it keeps their container from starting.
-      if (config != null
-          && entry != null
-          && (!starts || RawLines.own(config).equals(written))
-          && RawLineComparison.isEdit(
-              Objects.requireNonNull(RawLines.declared(entry)), RawLines.own(config), written)) {
-        var sides =
-            new Comparison(
-                List.of(
-                    GuestSides.compare(
-                        entry.compared(),
-                        Objects.requireNonNull(seen.guest(vmid)).withConfig(config),
-                        false,
-                        List.of(),
-                        seen,
-                        options.with(new Sides(before, ManualChoice.USUAL)))),
-                List.of());
-        // Even a stopped container is compared as if it ran, which tells what needs a restart.
+      ObservedGuest guest = seen.guest(vmid);
+      GuestConfig config = guest == null ? null : differing.getOrDefault(vmid, guest.config());
+      if (entry == null
+          || guest == null
+          || config == null
+          || guest.type() != entry.type()
+          || !started.contains(vmid)) {
+        continue;
+      }
+      boolean lines = differing.containsKey(vmid) && hasEditedLines(entry, config, starts);
+      // Even a stopped guest is compared as if it ran, which tells what needs a restart.
+      List<KeyDifference> waiting =
+          lines
+              ? new GuestDiff(entry.compared(), config, seen, before, true).differences()
+              : WithheldValues.cards(entry, config, seen, before);
+      if (waiting.isEmpty()) {
+        continue;
+      }
+      var sides =
+          new Comparison(
+              List.of(
+                  GuestSides.compare(
+                      entry.compared(),
+                      guest.withConfig(config),
+                      false,
+                      List.of(),
+                      seen,
+                      options.with(new Sides(before, ManualChoice.USUAL)))),
+              List.of());
+      List<FieldChange> wanted =
+          waiting.stream()
+              .flatMap(one -> one.fields().stream())
+              .filter(one -> one.effect() == ChangeEffect.PENDING)
+              .filter(one ->
+                  one.path().startsWith(GuestConfig.RAW)
+                      || edited.contains(sides.side(change, one)))
+              .toList();
+      if (!wanted.isEmpty()) {
         fields.put(
             Integer.toString(vmid),
-            GuestValues.selecting(
-                new GuestDiff(entry.compared(), config, seen, before, true)
-                    .differences().stream()
-                        .flatMap(one -> one.fields().stream())
-                        .filter(one -> one.effect() == ChangeEffect.PENDING)
-                        .filter(one ->
-                            one.path().startsWith(GuestConfig.RAW)
-                                || edited.contains(sides.side(change, one)))
-                        .toList()));
+            lines
+                ? GuestValues.selecting(wanted)
+                : FieldSelection.of(wanted.stream().map(FieldChange::path).toList()));
       }
     }
     return RequestedFields.of(ObjectKind.GUESTS, fields);
+  }
+
+  private boolean hasEditedLines(DesiredGuest entry, GuestConfig config, boolean starts) {
+    List<String> written = lastWritten(entry.vmid());
+    // People delete a line on the node when it keeps their container from starting.
+    return (!starts || RawLines.own(config).equals(written))
+        && RawLineComparison.isEdit(
+            Objects.requireNonNull(RawLines.declared(entry)), RawLines.own(config), written);
   }
 
   private @Nullable List<String> lastWritten(int vmid) {

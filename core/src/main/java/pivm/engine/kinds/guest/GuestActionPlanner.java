@@ -393,7 +393,7 @@ public sealed interface GuestActionPlanner {
       Setting.Secret secret,
       List<FieldChange> fields) {
     GuestType type = guest.type();
-    ChangeEffect effect = guest.running() ? ChangeEffect.LIVE : ChangeEffect.NONE;
+    ChangeEffect effect = guest.running() ? ChangeEffect.PENDING : ChangeEffect.NONE;
     var set = new TreeMap<String, Setting>(Map.of(key, secret));
     chain.add(
         "configure", new Operation.Configure(type, guest.vmid(), set, new TreeSet<>()), effect);

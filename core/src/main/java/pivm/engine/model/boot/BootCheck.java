@@ -67,7 +67,18 @@ public final class BootCheck {
     return networks;
   }
 
-  private void addresses(List<NetworkCard> cards, List<String> problems) {
+  /**
+   * True if one of the {@link #problems} is that the guest's only address is in another network.
+   */
+  public boolean strands(ResultingGuest guest, String problem) {
+    List<NetworkCard> cards = guest.connectedCards();
+    return cards.size() == 1
+        && cards.getFirst().networks().size() == 1
+        && misplaced(cards).contains(problem);
+  }
+
+  private List<String> misplaced(List<NetworkCard> cards) {
+    List<String> problems = new ArrayList<>();
     boolean routed = KnownNetworks.isRouted(cards);
     for (NetworkCard card : cards) {
       for (Subnet address : card.networks()) {
@@ -88,7 +99,12 @@ public final class BootCheck {
         }
       }
     }
-    if (!routed) {
+    return problems;
+  }
+
+  private void addresses(List<NetworkCard> cards, List<String> problems) {
+    problems.addAll(misplaced(cards));
+    if (!KnownNetworks.isRouted(cards)) {
       missingGateway(cards)
           .ifPresent(field ->
               problems.add("it has no gateway, so it only reaches its own network; set " + field));

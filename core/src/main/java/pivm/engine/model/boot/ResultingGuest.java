@@ -12,6 +12,7 @@ import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.SnippetTexts;
+import pivm.proxmox.GuestType;
 
 /**
  * A guest as it is at its next start.
@@ -55,6 +56,18 @@ public record ResultingGuest(
     return NetworkCard.of(guest.type(), values).stream()
         .filter(card -> card.segment() != null)
         .toList();
+  }
+
+  /** True if it has no card that is plugged in, or a container has no address, unlike before. */
+  public boolean hasLostNetworkOf(ResultingGuest was) {
+    return (connectedCards().isEmpty() && !was.connectedCards().isEmpty())
+        || (guest.type() == GuestType.LXC && !hasAddress() && was.hasAddress());
+  }
+
+  private boolean hasAddress() {
+    return connectedCards().stream()
+        .anyMatch(card ->
+            !card.networks().isEmpty() || value(card.key()).matches(".*\\bip6?=(dhcp|auto).*"));
   }
 
   /** Returns null if it has no such file. */

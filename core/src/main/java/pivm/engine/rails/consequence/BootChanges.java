@@ -21,10 +21,13 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * The problems of a {@link BootCheck} that a plan brings about. They are warnings, because PIVM
- * can't look into a guest. Only taking another guest's address, and a user that can't be created,
- * need approval.
+ * can't look into a guest. Only taking another guest's address, cutting a running guest off, and a
+ * user that can't be created need approval.
  */
 public final class BootChanges {
+  private static final Consequence.Approval CUT_OFF =
+      Consequence.Approval.of("cut {} off the network").about("cut off");
+
   private final Inventory before;
   private final Inventory after;
   private final DesiredState desired;
@@ -60,7 +63,15 @@ public final class BootChanges {
         List<String> known = was == null || problems.isEmpty() ? List.of() : check.problems(was);
         problems.stream()
             .filter(one -> !known.contains(one))
-            .forEach(one -> found.add(warning(will, one, null)));
+            .forEach(one ->
+                found.add(
+                    warning(
+                        will,
+                        one,
+                        keepsRunning(was, will) && check.strands(will, one) ? CUT_OFF : null)));
+        if (was != null && keepsRunning(was, will) && will.hasLostNetworkOf(was)) {
+          found.add(warning(will, "it has no network any more", CUT_OFF));
+        }
       }
       if (created.contains(vmid)) {
         var approval = Consequence.Approval.of("create {} without a login").about("user");
@@ -72,6 +83,10 @@ public final class BootChanges {
           .ifPresent(found::add);
     }
     return found;
+  }
+
+  private static boolean keepsRunning(@Nullable ResultingGuest was, ResultingGuest will) {
+    return was != null && was.guest().running() && will.guest().running();
   }
 
   private Optional<Consequence> sharing(

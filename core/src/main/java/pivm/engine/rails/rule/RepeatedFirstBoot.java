@@ -1,8 +1,9 @@
 package pivm.engine.rails.rule;
 
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.TreeMap;
+import pivm.engine.model.boot.CloudInitInstance;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.FileRole;
 import pivm.engine.model.manifest.Setting;
@@ -10,41 +11,44 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ProjectedCluster;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
 
-/**
- * Finds the changes of declared cloud-init files that give a VM another instance id. Without custom
- * meta data, that is a hash of the user and network data (qemu-server,
- * src/PVE/QemuServer/Cloudinit.pm).
- */
+/** Finds the steps that give an existing VM another {@link CloudInitInstance}. */
 final class RepeatedFirstBoot {
   private RepeatedFirstBoot() {}
 
   static List<DestructiveAction> actions(Step step, ProjectedCluster before) {
-    String key = FileRole.CLOUD_INIT_KEY;
     if (!(step.operation() instanceof Operation.Configure change)
-        || !(change.set().containsKey(key) || change.delete().contains(key))) {
+        || change.type() != GuestType.QEMU) {
       return List.of();
     }
     ObservedGuest guest = before.inventory().guest(step.vmid());
+    GuestConfig config = guest == null ? null : guest.config();
     if (guest == null
+        || config == null
         || guest.template()
         || before.plan().steps().stream()
             .anyMatch(one -> one.vmid() == step.vmid() && one.operation().makesGuest())) {
       return List.of();
     }
-    String from = guest.value(key);
-    String to = Setting.values(change.set()).get(key);
-    if (Stream.of(FileRole.USER, FileRole.NETWORK, FileRole.META)
-        .allMatch(role ->
-            Objects.equals(
-                FileRole.ownName(role.volumeIn(from)), FileRole.ownName(role.volumeIn(to))))) {
+    var after = new TreeMap<>(config.nextValues());
+    after.keySet().removeAll(change.delete());
+    // Even the same password gets another hash.
+    change
+        .set()
+        .forEach((key, value) ->
+            after.put(key, value instanceof Setting.Value(String text) ? text : "?"));
+    Map<String, String> from = CloudInitInstance.inputs(config.nextValues());
+    Map<String, String> to = CloudInitInstance.inputs(after);
+    if (from.isEmpty() || to.isEmpty() || from.equals(to)) {
       return List.of();
     }
     return List.of(
         new DestructiveAction(
             DestructiveAction.Kind.FIRST_BOOT,
             "repeat the first boot (at its next start, normally with new SSH host keys"
-                + (FileRole.META.volumeIn(to) == null ? "" : ", unless its instance-id stays")
+                + (!to.containsKey(FileRole.META.shown()) ? "" : ", unless its instance-id stays")
                 + ")"));
   }
 }

@@ -146,7 +146,7 @@ class GuestActionPlannerTest {
     does(311, send, ChangeAction.CHANGE, "311/configure");
     assertThat(((Operation.Configure) plan(310, send).steps().getFirst().operation()).set())
         .containsEntry("cipassword", secret);
-    assertThat(plan(310, send).steps().getFirst().effect()).isEqualTo(ChangeEffect.LIVE);
+    assertThat(plan(310, send).steps().getFirst().effect()).isEqualTo(ChangeEffect.PENDING);
     assertThat(plan(311, send).steps().getFirst().effect()).isEqualTo(ChangeEffect.NONE);
   }
 }

@@ -67,8 +67,8 @@ class WholeKeysTest {
     Plan plan =
         container(
             "net0:"
-                + " name=eth0,bridge=vmbr0,firewall=1,hwaddr=BC:24:11:00:00:01,ip=dhcp,tag=40,type=veth",
-            "name=eth0,bridge=vmbr0,ip=dhcp",
+                + " name=eth0,bridge=vmbr0,firewall=1,hwaddr=BC:24:11:00:00:01,ip=10.0.0.5/24,tag=40,type=veth",
+            "name=eth0,bridge=vmbr0,ip=10.0.0.5/24",
             WHOLE);
 
     assertThat(field(plan, "net0.tag").from()).isEqualTo("40");
@@ -77,7 +77,7 @@ class WholeKeysTest {
     assertThat(field(plan, "net0.tag").why()).isEqualTo("may interrupt its connections");
     assertThat(field(plan, "net0.firewall").why()).isEmpty();
     assertThat(sent(plan, 210, "net0"))
-        .isEqualTo("name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:00:01,ip=dhcp,type=veth");
+        .isEqualTo("name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:00:01,ip=10.0.0.5/24,type=veth");
   }
 
   @Test
@@ -99,7 +99,7 @@ class WholeKeysTest {
     Plan plan =
         container(
             "net0: name=eth0,bridge=vmbr0,firewall=1,hwaddr=BC:24:11:00:00:01,tag=40,type=veth",
-            "name=eth0,bridge=vmbr0,ip=dhcp",
+            "name=eth0,bridge=vmbr0,ip=10.0.0.5/24",
             Base.NONE);
 
     assertThat(sent(plan, 210, "net0")).contains("firewall=1").contains("tag=40");

@@ -122,7 +122,8 @@ public final class CloudInitDrive {
   public static String user(GuestConfig config, int vmid) {
     String host = config.get("name", "VM" + vmid);
     var out = new StringBuilder("#cloud-config\nhostname: " + host + "\nmanage_etc_hosts: true\n");
-    out.append("fqdn: ").append(host).append('\n');
+    String domain = config.has("searchdomain") ? "." + config.get("searchdomain") : "";
+    out.append("fqdn: ").append(host).append(host.contains(".") ? "" : domain).append('\n');
     if (config.has("ciuser")) {
       out.append("user: ").append(config.get("ciuser")).append('\n');
     }

@@ -3,9 +3,9 @@ package pivm.server.manager.run;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.plan.EffectTable;
 import pivm.engine.model.plan.FieldChange;
 import pivm.proxmox.config.GuestConfig;
-import pivm.proxmox.config.LiveChangeRules;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
@@ -23,10 +23,8 @@ final class RevertCost {
       if (key == null) {
         return "";
       }
-      switch (LiveChangeRules.effect(key, field.path(), field.to(), field.from(), config)) {
-        case PENDING, CLOUD_INIT -> restarts = true;
-        case NONE, LIVE -> {}
-      }
+      EffectTable.Row row = EffectTable.row(config, field.path(), field.to(), field.from());
+      restarts |= row != null && row.when() != EffectTable.When.AT_ONCE;
     }
     return restarts ? "needs a restart" : "no restart";
   }

@@ -7,8 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.GuestDiff;
 import pivm.engine.kinds.guest.compare.KeyDifference;
-import pivm.engine.kinds.guest.compare.RawLineComparison;
 import pivm.engine.kinds.guest.compare.StepChain;
+import pivm.engine.kinds.guest.compare.WithheldValues;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -125,7 +125,7 @@ public final class GuestChangePlanner {
     List<KeyDifference> first = pinned.neededBefore(differences);
     List<KeyDifference> rest = new ArrayList<>(differences);
     rest.removeAll(first);
-    configure(first);
+    boolean stopped = configure(first) && !running;
     var placing =
         new PlacementPlanner(desired, observed, running, inventory, chain, fields, obstacles);
     placing.move(isAsked(), config);
@@ -137,7 +137,7 @@ public final class GuestChangePlanner {
     }
     if (updatesImage()) {
       image.pull(chain);
-      boolean restarts = configure(rest);
+      boolean restarts = configure(rest) || stopped;
       image.replace(chain, running, runs(restarts), fields, this::note);
       if (haLast) {
         placing.keep();
@@ -145,7 +145,7 @@ public final class GuestChangePlanner {
       power(differences, restarts && !running);
       setUp();
     } else {
-      boolean restarts = configure(rest);
+      boolean restarts = configure(rest) || stopped;
       if (haLast) {
         placing.keep();
       }
@@ -255,18 +255,21 @@ public final class GuestChangePlanner {
     }
     boolean restart = needsRestart(differences);
     boolean stopNeeded =
-        restart && differences.stream().anyMatch(KeyDifference.NeedsStop.class::isInstance);
+        restart && differences.stream().anyMatch(one -> WithheldValues.needsStop(one, config));
     if (stopNeeded) {
       shutdown();
     } else if (restart) {
       steps.checkDevices(differences);
     }
     steps.change(
-        running ? RawLineComparison.sentWhileRunning(differences) : differences,
+        running
+            ? WithheldValues.sentWhileRunning(
+                differences, config, !restart && desired.restart() == DesiredGuest.Restart.WINDOW)
+            : differences,
         running,
         stopNeeded);
-    differences.forEach(
-        difference -> fields.addAll(withRestartPolicy(difference.fields(), restart)));
+    boolean gets = restart || (observed.running() && !running);
+    differences.forEach(difference -> fields.addAll(withRestartPolicy(difference.fields(), gets)));
     return restart;
   }
 
@@ -352,7 +355,7 @@ public final class GuestChangePlanner {
           new MemoryForecast(config).after(differences),
           Set.of());
       if (restarts) {
-        RawLineComparison.startAnyway(chain);
+        WithheldValues.startAnyway(chain);
       } else {
         String from = observed.power() == PowerState.SUSPENDED ? "suspended" : "stopped";
         fields.add(new FieldChange("power", from, "running", ChangeEffect.NONE, ""));

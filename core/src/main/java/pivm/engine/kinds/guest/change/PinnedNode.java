@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.EffectRules;
 import pivm.engine.kinds.guest.compare.KeyDifference;
+import pivm.engine.kinds.guest.compare.WithheldValues;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -96,6 +97,9 @@ final class PinnedNode {
 
   private boolean atOnce(KeyDifference difference) {
     return switch (difference) {
+      // A container restarts for its move anyway.
+      case KeyDifference.Set card when WithheldValues.isCard(card, config) ->
+          !EffectRules.movesLive(desired.type());
       case KeyDifference.Set(String key, Setting.Value(String text), ChangeEffect effect, _) ->
           !running || (effect != ChangeEffect.PENDING && worksHere(key, text));
       case KeyDifference.Delete(_, ChangeEffect effect, _) ->

@@ -2,14 +2,14 @@ package pivm.engine.kinds.guest.compare;
 
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.EffectTable;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.HotplugFeatures;
-import pivm.proxmox.config.LiveChangeRules;
 import pivm.proxmox.schema.ApplyRule;
 import pivm.proxmox.schema.GuestKey;
 
-/** Predicts how a change will affect a guest, and provides the reason that the plan shows. */
+/** Turns the rows of the {@link EffectTable} into the effects and reasons that a plan shows. */
 public final class EffectRules {
 
   /**
@@ -32,16 +32,15 @@ public final class EffectRules {
    * @param to null if the key is to be deleted
    */
   Outcome of(GuestKey key, String name, @Nullable String from, @Nullable String to) {
-    if (!running) {
+    EffectTable.Row row = running ? EffectTable.row(config, name, from, to) : null;
+    if (row == null) {
       return AT_REST;
     }
-    return switch (LiveChangeRules.effect(key, name, from, to, config)) {
-      case NONE -> AT_REST;
-      case LIVE -> new Outcome(ChangeEffect.LIVE, "");
-      case CLOUD_INIT ->
-          new Outcome(
-              ChangeEffect.LIVE, "the guest reads it from its cloud-init drive at its next boot");
+    return switch (row.when()) {
+      case AT_ONCE -> new Outcome(ChangeEffect.LIVE, "");
       case PENDING -> new Outcome(ChangeEffect.PENDING, why(key.apply()));
+      case STORED, WITHHELD -> new Outcome(ChangeEffect.PENDING, row.why());
+      case AT_CREATION -> new Outcome(ChangeEffect.RECREATE, row.why());
     };
   }
 

@@ -13,7 +13,6 @@ import pivm.engine.model.operation.GuestFileOperation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
-import pivm.engine.model.plan.Step;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.RedactedValue;
 
@@ -117,35 +116,6 @@ public final class RawLineComparison {
       fields.addAll(difference.fields());
       write(entry, null, chain);
     }
-  }
-
-  /** Lets the start that was added last end a restart even if the lines couldn't be written. */
-  public static void startAnyway(StepChain chain) {
-    List<Step> steps = chain.steps();
-    Step previous = steps.size() < 2 ? null : steps.get(steps.size() - 2);
-    if (previous != null && previous.operation() instanceof GuestFileOperation.SetRawLines) {
-      List<String> stops =
-          steps.stream().filter(one -> one.operation().stopsGuest()).map(Step::id).toList();
-      chain.changeLast(start -> start.following(List.of(previous.id())).requiring(stops));
-    }
-  }
-
-  /**
-   * Returns the differences that are sent to a running container. While its raw lines wait, no
-   * value is made pending in Proxmox: any restart would apply it without them, such as the removal
-   * of a mount point that a line replaces.
-   */
-  public static List<KeyDifference> sentWhileRunning(List<KeyDifference> all) {
-    return all.stream()
-            .noneMatch(
-                one -> one instanceof KeyDifference.NeedsStop && one.key().equals(GuestConfig.RAW))
-        ? all
-        : all.stream()
-            .filter(one ->
-                !(one instanceof KeyDifference.Set || one instanceof KeyDifference.Delete)
-                    || one.fields().stream()
-                        .noneMatch(field -> field.effect() == ChangeEffect.PENDING))
-            .toList();
   }
 
   /**

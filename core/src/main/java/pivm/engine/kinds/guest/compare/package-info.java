@@ -11,7 +11,7 @@
  *
  * <p>{@code Base} remembers earlier manifest entries, but only to avoid unnecessary prompts.
  *
- * <p>{@code EffectRules} and {@code LiveChangeRules} decide when a change takes effect.
+ * <p>The {@code EffectTable} decides when a change takes effect.
  */
 @NullMarked
 package pivm.engine.kinds.guest.compare;

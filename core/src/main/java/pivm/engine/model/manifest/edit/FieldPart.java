@@ -110,11 +110,14 @@ final class FieldPart {
                   DiskSetting.parse(guest.type(), keyName, declared), part.group(2), value, name)
               : disk(declared, part.group(2), value, name));
     }
-    return name
-        + "="
-        + PropertyString.parseLeniently(key, declared)
-            .with(part.group(2), value.isEmpty() ? null : value)
-            .print();
+    PropertyString changed =
+        PropertyString.parseLeniently(key, declared)
+            .with(part.group(2), value.isEmpty() ? null : value);
+    // A gateway goes with its static address.
+    if (part.group(2).matches("ip6?") && value.matches("|dhcp|auto|manual")) {
+      changed = changed.with(part.group(2).replace("ip", "gw"), null);
+    }
+    return name + "=" + changed.print();
   }
 
   /** An emptied size would only stop being compared. Another storage takes the disk as it is. */

@@ -58,12 +58,12 @@ class ConfigStepsTest {
         "running vm | machine: pc / machine> q35 | 'options': {'machine': null} | configure"
             + " PENDING",
         "running vm | DRIVE / ciuser: root | 'options': {'ciuser': null}"
-            + " | configure LIVE, cloud-init",
+            + " | configure PENDING, cloud-init",
         "running vm | ide2> local-lvm:vm-310-cloudinit,media=cdrom / ciuser: root"
-            + " | 'options': {'ciuser': null} | configure LIVE, cloud-init",
+            + " | 'options': {'ciuser': null} | configure PENDING, cloud-init",
         "running vm | DRIVE / onboot: 1 | 'options': {'onboot': null} | configure LIVE",
         "stopped vm | DRIVE / ciuser: root | 'options': {'ciuser': null} | configure",
-        "running vm | ciuser: root | 'options': {'ciuser': null} | configure LIVE",
+        "running vm | ciuser: root | 'options': {'ciuser': null} | configure PENDING",
         "running vm | boot: order=scsi0 / net0: virtio=BC:24:11:00:00:01,bridge=vmbr0"
             + " | 'memory': 2048, 'options': {'boot': 'order=scsi0;net0'} | configure PENDING",
         "stopped vm | boot: order=ide2;scsi0 / ide2: none,media=cdrom | 'options':"
@@ -163,7 +163,7 @@ class ConfigStepsTest {
         "balloon> 512            | 'balloon': null | balloon: 512 → null         | configure",
         "cipassword: *****       | 'cipassword': {'secret': 'env:CI'} | \"\" | \"\"",
         "-                       | 'cipassword': {'secret': 'env:CI'}"
-            + " | cipassword: null → (secret env:CI) LIVE | configure LIVE",
+            + " | cipassword: null → (secret env:CI) PENDING | configure PENDING",
       })
   void whatIsToBeGoneOrCannotBeSeenIsToldOnce(
       @Nullable String config, String declared, String fields, String steps) {

@@ -7,58 +7,28 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.schema.GuestKey;
 
 /**
- * Predicts the effect of a config change on a running guest (qemu-server src/PVE/QemuServer.pm and
- * pve-container src/PVE/LXC/Config.pm, {@code vmconfig_hotplug_pending}). A stopped guest accepts
- * every change immediately.
+ * Predicts which changes to a running guest Proxmox keeps pending (qemu-server
+ * src/PVE/QemuServer.pm and pve-container src/PVE/LXC/Config.pm, {@code vmconfig_hotplug_pending}).
+ * It stores all others at once, which doesn't mean that the guest has them.
  */
-public final class LiveChangeRules {
-
-  /** The time at which a change to a running guest takes effect. */
-  public enum Effect {
-    /** The values are equal. */
-    NONE,
-    /** Immediately. */
-    LIVE,
-    /**
-     * The config changes immediately, but the guest only sees the change once it reads its
-     * regenerated cloud-init drive. Proxmox regenerates the drive at the next start or with {@code
-     * PUT …/cloudinit}.
-     */
-    CLOUD_INIT,
-    /** The change takes effect after the guest has been stopped. */
-    PENDING
-  }
+public final class PendingRules {
 
   private static final Set<String> DISK_PARTS_PENDING =
       Set.of("aio", "discard", "iothread", "queues", "product", "cache", "ssd", "vendor", "ro");
 
-  private LiveChangeRules() {}
+  private PendingRules() {}
 
   /**
-   * Predicts the effect of changing a key of a running guest.
-   *
    * @param name the key with its number, {@code net0}
    * @param from the current value; null if not set
    * @param to the new value; null to remove the key
    */
-  public static Effect effect(
+  public static boolean isPending(
       GuestKey key, String name, @Nullable String from, @Nullable String to, GuestConfig running) {
-    if (Objects.equals(from, to)) {
-      return Effect.NONE;
-    }
-    return switch (key.apply()) {
-      case LIVE -> Effect.LIVE;
-      case CLOUD_INIT -> Effect.CLOUD_INIT;
-      case PENDING -> Effect.PENDING;
-      default -> live(conditional(key, name, from, to, running));
-    };
+    return !Objects.equals(from, to) && !isStored(key, name, from, to, running);
   }
 
-  private static Effect live(boolean live) {
-    return live ? Effect.LIVE : Effect.PENDING;
-  }
-
-  private static boolean conditional(
+  private static boolean isStored(
       GuestKey key, String name, @Nullable String from, @Nullable String to, GuestConfig running) {
     Set<String> features = HotplugFeatures.parse(running.value("hotplug"));
     return switch (key.apply()) {

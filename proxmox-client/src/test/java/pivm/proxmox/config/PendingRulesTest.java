@@ -11,11 +11,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import pivm.proxmox.GuestType;
-import pivm.proxmox.config.LiveChangeRules.Effect;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.SharedFacts;
 
-class LiveChangeRulesTest {
+class PendingRulesTest {
 
   private static GuestConfig vm(String... keysAndValues) {
     var values = new TreeMap<>(Map.of("ostype", "l26"));
@@ -28,46 +27,40 @@ class LiveChangeRulesTest {
   @Test
   void memoryIsLiveOnlyWithHotplugAndNuma() {
     var memory = key(GuestType.QEMU, "memory");
-    assertThat(LiveChangeRules.effect(memory, "memory", "512", "1024", vm()))
-        .isEqualTo(Effect.PENDING);
-    assertThat(LiveChangeRules.effect(memory, "memory", "512", "1024", vm("hotplug", "memory")))
-        .isEqualTo(Effect.PENDING);
+    assertThat(PendingRules.isPending(memory, "memory", "512", "1024", vm())).isTrue();
+    assertThat(PendingRules.isPending(memory, "memory", "512", "1024", vm("hotplug", "memory")))
+        .isTrue();
     assertThat(
-            LiveChangeRules.effect(
+            PendingRules.isPending(
                 memory, "memory", "512", "1024", vm("hotplug", "memory", "numa", "1")))
-        .isEqualTo(Effect.LIVE);
+        .isFalse();
   }
 
   @Test
   void theBalloonDeviceItselfIsNotSwitchedLive() {
     var balloon = key(GuestType.QEMU, "balloon");
-    assertThat(LiveChangeRules.effect(balloon, "balloon", null, "128", vm()))
-        .isEqualTo(Effect.LIVE);
-    assertThat(LiveChangeRules.effect(balloon, "balloon", null, "0", vm()))
-        .isEqualTo(Effect.PENDING);
-    assertThat(LiveChangeRules.effect(balloon, "balloon", "0", null, vm()))
-        .isEqualTo(Effect.PENDING);
+    assertThat(PendingRules.isPending(balloon, "balloon", null, "128", vm())).isFalse();
+    assertThat(PendingRules.isPending(balloon, "balloon", null, "0", vm())).isTrue();
+    assertThat(PendingRules.isPending(balloon, "balloon", "0", null, vm())).isTrue();
   }
 
   @Test
   void aDiskOfAFixedBusComesAndGoesOnlyWhenStopped() {
     var sata = key(GuestType.QEMU, "sata0");
-    assertThat(LiveChangeRules.effect(sata, "sata0", null, "local:1", vm()))
-        .isEqualTo(Effect.PENDING);
+    assertThat(PendingRules.isPending(sata, "sata0", null, "local:1", vm())).isTrue();
     assertThat(
-            LiveChangeRules.effect(
+            PendingRules.isPending(
                 sata, "sata0", "local:a,media=cdrom", "local:b,media=cdrom", vm("hotplug", "0")))
-        .isEqualTo(Effect.LIVE);
+        .isFalse();
   }
 
   @Test
   void aContainersMountPointIsTakenLiveButNotChanged() {
     var mount = key(GuestType.LXC, "mp0");
     var running = GuestConfig.of(GuestType.LXC, new TreeMap<>());
-    assertThat(LiveChangeRules.effect(mount, "mp0", null, "local:1,mp=/a", running))
-        .isEqualTo(Effect.LIVE);
-    assertThat(LiveChangeRules.effect(mount, "mp0", "local:x,mp=/a", "local:x,mp=/b", running))
-        .isEqualTo(Effect.PENDING);
+    assertThat(PendingRules.isPending(mount, "mp0", null, "local:1,mp=/a", running)).isFalse();
+    assertThat(PendingRules.isPending(mount, "mp0", "local:x,mp=/a", "local:x,mp=/b", running))
+        .isTrue();
   }
 
   /** Replays what was measured on running guests, where the starting value is known. */
@@ -88,11 +81,11 @@ class LiveChangeRulesTest {
         if (result.equals("error") || name.equals("agent")) {
           continue;
         }
-        Effect effect =
-            LiveChangeRules.effect(
+        boolean pending =
+            PendingRules.isPending(
                 key(type, name), name, from, one.text("value"), vm("net0", "virtio"));
         compared++;
-        if ((effect == Effect.PENDING) != result.equals("pending")) {
+        if (pending != result.equals("pending")) {
           wrong.add(type + " " + name + "=" + one.text("value") + " measured " + result);
         }
       }

@@ -1,0 +1,210 @@
+package pivm.cli.guests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.cli.fixture.RestoreScene;
+import pivm.simulator.config.Kind;
+import pivm.simulator.shape.Shape;
+import pivm.simulator.state.Inside;
+
+/** Compares what PIVM says about a change with what the running guest has. */
+class ValuesInsideTest {
+  private static final int FIXED = 200;
+  private static final int LEASED = 201;
+  private static final int VM = 202;
+
+  @TempDir Path folder;
+  private RestoreScene scene;
+
+  @BeforeEach
+  void start() throws IOException {
+    scene = new RestoreScene(Shape.ZFS, folder, "Sys.Modify");
+    addContainer(FIXED, "ip=10.213.8.200/24,gw=10.213.8.1");
+    addContainer(LEASED, "ip=dhcp");
+    String vm =
+        """
+        name: app
+        scsi0: local-zfs:vm-202-disk-0,size=1G
+        ide2: local-zfs:vm-202-cloudinit,media=cdrom
+        net0: virtio=BC:24:11:00:02:02,bridge=vmbr0
+        ipconfig0: ip=10.213.8.202/24,gw=10.213.8.1
+        """;
+    scene.simulation.cluster().addGuest(Kind.QEMU, VM, "pve-1", vm, true);
+    scene.run("import 200-202");
+  }
+
+  private void addContainer(int vmid, String addresses) {
+    String config =
+        """
+        hostname: ct%d
+        rootfs: local-zfs:subvol-%1$d-disk-0,size=1G
+        net0: name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:0%d:0%d,%s,type=veth
+        """
+            .formatted(vmid, vmid / 100, vmid % 100, addresses);
+    scene.simulation.cluster().addGuest(Kind.LXC, vmid, "pve-1", config, true);
+  }
+
+  @AfterEach
+  void stop() {
+    scene.close();
+  }
+
+  private Inside inside(int vmid) {
+    return scene.simulation.cluster().inside(vmid);
+  }
+
+  private void waitsForARestart(int vmid, String fields) {
+    Inside before = inside(vmid);
+    assertThat(scene.run("guest set " + vmid + " " + fields + " --apply --yes"))
+        .containsPattern("at restart|waits for a restart")
+        .doesNotContain("Verified", "taken back");
+    assertThat(inside(vmid)).isEqualTo(before);
+  }
+
+  private void reboot(int vmid) {
+    assertThat(scene.approved("guest reboot " + vmid)).endsWith("exit DONE");
+    assertThat(inside(vmid).connected()).isTrue();
+    assertThat(scene.run("plan " + vmid)).contains("in sync");
+  }
+
+  @Test
+  void aSwitchToDhcpWaitsForARebootAndItsUndoBringsTheRouteBack() {
+    Inside before = inside(FIXED);
+    waitsForARestart(FIXED, "net0.ip=dhcp");
+    assertThat(scene.run("plan")).contains("waits for a restart", "net0.ip");
+
+    reboot(FIXED);
+    assertThat(inside(FIXED).addresses()).containsEntry("net0", List.of("10.213.0.202/24"));
+    assertThat(scene.config(FIXED).split("\\[")[0]).doesNotContain("gw=");
+
+    assertThat(scene.approved("undo")).endsWith("exit DONE");
+    assertThat(inside(FIXED)).isEqualTo(before);
+  }
+
+  @Test
+  void noChangeOfACardWithALeaseCutsItsContainerOff() {
+    for (String fields :
+        List.of(
+            "net0.tag=20",
+            "net0.hwaddr=BC:24:11:00:09:09",
+            "net1=name=eth1,bridge=vmbr0,ip=dhcp",
+            "net0.mtu=1400",
+            "net0.ip=10.20.0.5/24 net0.gw=10.20.0.1")) {
+      waitsForARestart(LEASED, fields);
+      reboot(LEASED);
+    }
+    assertThat(inside(LEASED).addresses()).containsEntry("net0", List.of("10.20.0.5/24"));
+  }
+
+  @Test
+  void otherFieldsDoNotWaitWithACardAndAStartWritesIt() {
+    scene.run("guest set 201 net0.tag=20 cores=3 --apply --yes");
+    assertThat(scene.config(LEASED)).contains("cores: 3").doesNotContain("tag=20");
+
+    scene.api("POST", "/nodes/pve-1/lxc/201/status/stop");
+    assertThat(scene.run("guest start 201 --yes")).endsWith("exit DONE");
+
+    assertThat(scene.config(LEASED)).contains("tag=20");
+    assertThat(inside(LEASED).connected()).isTrue();
+  }
+
+  @Test
+  void aRebootThatLeavesACardWaitingSaysSo() {
+    waitsForARestart(LEASED, "net0.tag=20");
+
+    assertThat(scene.runAs("timer", "guest reboot 201 --dry-run"))
+        .contains("net0 of guest 201 differs from its entry, and stays as it is");
+  }
+
+  @Test
+  void anAllowedRestartGivesAContainerItsCardAndName() {
+    assertThat(scene.run("guest set 200 restart=allowed net0.ip=dhcp hostname=new --apply --yes"))
+        .contains("Verified");
+
+    assertThat(inside(FIXED).connected()).isTrue();
+    assertThat(inside(FIXED).hostname()).isEqualTo("new");
+  }
+
+  @Test
+  void anUndoRestartsAContainerThatGotItsCardWhileItWasStopped() {
+    Inside before = inside(FIXED);
+    scene.api("POST", "/nodes/pve-1/lxc/200/status/stop");
+    scene.run("guest set 200 state=null");
+    scene.run("guest set 200 net0.ip=dhcp --apply --yes");
+    scene.api("POST", "/nodes/pve-1/lxc/200/status/start");
+
+    assertThat(scene.approved("undo")).endsWith("exit DONE");
+
+    assertThat(inside(FIXED)).isEqualTo(before);
+  }
+
+  @Test
+  void oneStaticAddressReplacesAnotherAtOnce() {
+    assertThat(scene.run("guest set 200 net0.ip=10.213.8.210/24 --apply --yes"))
+        .contains("live", "Verified");
+
+    assertThat(inside(FIXED).addresses()).containsEntry("net0", List.of("10.213.8.210/24"));
+  }
+
+  @Test
+  void aStoredNameIsNotVerified() {
+    waitsForARestart(FIXED, "hostname=new");
+    assertThat(scene.run("guest set 200 hostname=newer --apply --yes"))
+        .contains("takes effect when it restarts", "Next: pivm guest reboot 200");
+
+    reboot(FIXED);
+    assertThat(inside(FIXED).hostname()).isEqualTo("newer");
+  }
+
+  @Test
+  void cuttingARunningGuestOffNeedsApproval() {
+    for (String change :
+        List.of(
+            "200 net0.link_down=1",
+            "200 net0.ip=manual",
+            "200 net0.ip=10.9.9.9/24 net0.gw=",
+            "201 net0=null",
+            "202 net0.link_down=1")) {
+      assertThat(scene.run("guest set " + change + " --apply --yes"))
+          .contains("off the network", "--confirm");
+    }
+    assertThat(List.of(FIXED, LEASED, VM)).allMatch(vmid -> inside(vmid).connected());
+  }
+
+  @Test
+  void whateverRepeatsAVmsFirstBootNeedsApproval() {
+    for (String field :
+        List.of(
+            "hostname=app2",
+            "cloud_init.user=ops",
+            "cloud_init.nameserver=10.0.0.1",
+            "cloud_init.searchdomain=lab.example",
+            "ciupgrade=0",
+            "net0.ip=10.213.8.212/24")) {
+      int repeats = inside(VM).repeatedFirstBoots();
+      String line = "guest set 202 " + field + " --apply --yes";
+      assertThat(scene.run(line)).contains("at restart", "the first boot");
+      assertThat(scene.approved(line)).contains("when it restarts").doesNotContain("Verified");
+
+      reboot(VM);
+      assertThat(inside(VM).repeatedFirstBoots()).as(field).isEqualTo(repeats + 1);
+    }
+    assertThat(scene.run("guest set 202 net0.firewall=1 --apply --yes")).contains("Verified");
+  }
+
+  @Test
+  void aVmsNewMacAddressWaitsForCloudInit() {
+    waitsForARestart(VM, "net0.macaddr=BC:24:11:00:09:09");
+
+    assertThat(scene.run("guest reboot 202")).contains("the first boot");
+    reboot(VM);
+    assertThat(scene.config(VM)).contains("09:09");
+  }
+}

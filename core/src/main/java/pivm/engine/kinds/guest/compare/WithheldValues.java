@@ -1,0 +1,88 @@
+package pivm.engine.kinds.guest.compare;
+
+import java.util.List;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.GuestFileOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Base;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.EffectTable;
+import pivm.engine.model.plan.Step;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * The differences that are only written while their guest is stopped, because Proxmox can't keep
+ * them pending. The config then never claims what isn't in effect.
+ */
+public final class WithheldValues {
+  private WithheldValues() {}
+
+  /** True for a card that a running guest would only get in part. */
+  public static boolean isCard(KeyDifference difference, GuestConfig config) {
+    return is(EffectTable.When.WITHHELD, difference, config);
+  }
+
+  private static boolean is(EffectTable.When when, KeyDifference one, GuestConfig config) {
+    return waits(one)
+        && EffectTable.is(
+            when,
+            config,
+            one.key(),
+            one instanceof KeyDifference.Set set ? set.setting() : new Setting.Unset());
+  }
+
+  /** Returns the cards that an entry still has to write, as if the guest ran. */
+  public static List<KeyDifference> cards(
+      DesiredGuest entry, GuestConfig config, Inventory inventory, Base before) {
+    return new GuestDiff(entry.compared(), config, inventory, before, true)
+        .differences().stream().filter(one -> isCard(one, config)).toList();
+  }
+
+  public static boolean needsStop(KeyDifference difference, GuestConfig config) {
+    return difference instanceof KeyDifference.NeedsStop || isCard(difference, config);
+  }
+
+  /**
+   * Returns the differences that are sent to a running guest. While a container's raw lines wait,
+   * no value is made pending in Proxmox: any restart would apply it without them, such as the
+   * removal of a mount point that a line replaces.
+   *
+   * @param awaitsWindow true if the restart is left to a later run, which could not tell that a
+   *     stored value waits for it
+   */
+  public static List<KeyDifference> sentWhileRunning(
+      List<KeyDifference> all, GuestConfig config, boolean awaitsWindow) {
+    boolean lines =
+        all.stream()
+            .anyMatch(
+                one -> one instanceof KeyDifference.NeedsStop && one.key().equals(GuestConfig.RAW));
+    return all.stream()
+        .filter(one -> !(lines ? waits(one) : isCard(one, config)))
+        .filter(one -> !(awaitsWindow && is(EffectTable.When.STORED, one, config)))
+        .toList();
+  }
+
+  /** Lets the start that was added last end a restart even if the values couldn't be written. */
+  public static void startAnyway(StepChain chain) {
+    List<Step> steps = chain.steps();
+    int last = steps.size() - 2;
+    if (last < 1) {
+      return;
+    }
+    Step previous = steps.get(last);
+    if (previous.operation() instanceof GuestFileOperation.SetRawLines
+        || (previous.operation() instanceof Operation.Configure
+            && steps.get(last - 1).operation().stopsGuest())) {
+      List<String> stops =
+          steps.stream().filter(one -> one.operation().stopsGuest()).map(Step::id).toList();
+      chain.changeLast(start -> start.following(List.of(previous.id())).requiring(stops));
+    }
+  }
+
+  private static boolean waits(KeyDifference one) {
+    return (one instanceof KeyDifference.Set || one instanceof KeyDifference.Delete)
+        && one.fields().stream().anyMatch(field -> field.effect() == ChangeEffect.PENDING);
+  }
+}

@@ -1,0 +1,213 @@
+package pivm.engine.model.plan;
+
+import static pivm.proxmox.GuestType.LXC;
+import static pivm.proxmox.GuestType.QEMU;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.schema.ApplyRule;
+import pivm.proxmox.schema.GuestKey;
+import pivm.proxmox.schema.GuestKeys;
+
+/**
+ * Says when a running guest really has a new value. That Proxmox doesn't keep a value pending only
+ * means that it has stored it. The rows come from pve-container (src/PVE/LXC.pm {@code update_net},
+ * src/PVE/LXC/Config.pm) and qemu-server (src/PVE/QemuServer.pm {@code vmconfig_hotplug_pending}).
+ */
+public final class EffectTable {
+
+  /** When the guest has a value, and where that is until then. */
+  public enum When {
+    AT_ONCE,
+    /** After a restart; Proxmox lists it as pending. */
+    PENDING,
+    /** After a restart, although Proxmox shows it at once. */
+    STORED,
+    /**
+     * After a restart. Proxmox would apply a part of it at once, which can cut the guest off. So it
+     * waits in the entry, and is only written while the guest is stopped.
+     */
+    WITHHELD,
+    /** Never in a guest that exists. */
+    AT_CREATION
+  }
+
+  /**
+   * @param type null for both types
+   * @param change what changes, as the manual says it
+   * @param why the reason, or the remedy, as plans and results say it; may be empty
+   */
+  public record Row(@Nullable GuestType type, String change, When when, String why) {}
+
+  private record Rule(Row row, Predicate<SettingChange> fits) {
+    Rule(GuestType type, String change, When when, String why, Predicate<SettingChange> fits) {
+      this(new Row(type, change, when, why), fits);
+    }
+  }
+
+  private static final String LINK = "Proxmox only sets mtu and trunks when it starts";
+
+  /** The first that fits counts. */
+  private static final List<Rule> RULES =
+      List.of(
+          new Rule(
+              LXC,
+              "a card with `dhcp` or `auto`: adding it, switching to or from that, or another bridge, VLAN, MAC address or name",
+              When.WITHHELD,
+              "it only asks for addresses when it starts",
+              one -> one.setsCard() && one.changesLease()),
+          new Rule(
+              LXC,
+              "the MAC address or name of a card without a declared address",
+              When.WITHHELD,
+              "it only configures a new card when it starts",
+              one -> one.setsCard() && one.losesOwnAddresses()),
+          new Rule(
+              LXC,
+              "an address for a card that only had a gateway",
+              When.WITHHELD,
+              "it only gets its route when it starts",
+              one -> one.setsCard() && one.missesRoute()),
+          new Rule(
+              LXC,
+              "a further card with a gateway of its own",
+              When.WITHHELD,
+              "the new card would take over its default route",
+              one -> one.setsCard() && one.takesRoute()),
+          new Rule(
+              LXC,
+              "a card's `mtu` or `trunks` alone",
+              When.STORED,
+              LINK,
+              one -> one.setsCard() && one.changesOnly("mtu", "trunks")),
+          new Rule(
+              LXC,
+              "these together with another change of the card",
+              When.WITHHELD,
+              LINK,
+              one -> one.setsCard() && (one.needs("mtu") || one.needs("trunks"))),
+          new Rule(
+              LXC,
+              "`hostname`",
+              When.STORED,
+              "it gets the name when it starts",
+              one -> one.name().equals("hostname")),
+          new Rule(
+              LXC,
+              "DNS, `features`, `env`, `entrypoint`, `timezone`, the console; changing or removing a mount point or device",
+              When.PENDING,
+              "",
+              SettingChange::isPending),
+          new Rule(
+              LXC,
+              "memory, swap and processors; a new mount point or device; other changes of a card, such as one static address to another; notes, tags and the start order",
+              When.AT_ONCE,
+              "",
+              _ -> true),
+          new Rule(
+              QEMU,
+              "the MAC address of a card with an `ipconfig`",
+              When.WITHHELD,
+              "cloud-init only configures a new card when it starts",
+              one -> one.setsCard() && one.changesKnownMac()),
+          new Rule(
+              QEMU,
+              "cloud-init's settings and files, and `hostname` if it has cloud-init",
+              When.STORED,
+              "cloud-init reads it when it starts",
+              one ->
+                  one.key().apply() == ApplyRule.CLOUD_INIT
+                      || (one.name().equals("name") && one.hasCloudInit())),
+          new Rule(
+              QEMU,
+              "processors, memory and other hardware that `hotplug` doesn't cover; most options of a disk; the boot order",
+              When.PENDING,
+              "",
+              SettingChange::isPending),
+          new Rule(
+              QEMU,
+              "what `hotplug` covers (by default cards, disks and USB); a CD; limits; notes, tags and the start order",
+              When.AT_ONCE,
+              "",
+              _ -> true));
+
+  /** An entry's fields that Proxmox keeps no trace of. A {@code %d} stands for the VMID. */
+  public static final Row LOGIN =
+      new Row(
+          LXC,
+          "`ssh_keys`, `password`",
+          When.AT_CREATION,
+          "the old one still works; change it inside: pivm guest console %d");
+
+  public static final Row TEMPLATE =
+      new Row(
+          null,
+          "`template`, unless it is an OCI image",
+          When.AT_CREATION,
+          "to replace its system: pivm guest recreate %d");
+  public static final Row SETUP =
+      new Row(null, "`setup`", When.AT_CREATION, "to run it: pivm guest setup %d");
+  public static final Row NODE =
+      new Row(
+          null,
+          "`node`, unless it is pinned",
+          When.AT_CREATION,
+          "to move it: pivm guest migrate %d NODE");
+
+  /** Returns all rows, for the manual. */
+  public static List<Row> rows() {
+    return Stream.concat(RULES.stream().map(Rule::row), Stream.of(LOGIN, TEMPLATE, SETUP, NODE))
+        .toList();
+  }
+
+  /**
+   * Returns the row for a change to a running guest; null if nothing changes, or the key is
+   * unknown.
+   *
+   * @param name the key with its number, {@code net0}
+   * @param from null if the key isn't set
+   * @param to null if it is removed
+   */
+  public static @Nullable Row row(
+      GuestConfig config, String name, @Nullable String from, @Nullable String to) {
+    GuestKey key = GuestKeys.of(config.type()).find(name);
+    if (key == null || Objects.equals(from, to)) {
+      return null;
+    }
+    var change = new SettingChange(key, name, from, to, config);
+    return RULES.stream()
+        .filter(rule -> rule.row().type() == config.type() && rule.fits().test(change))
+        .findFirst()
+        .orElseThrow()
+        .row();
+  }
+
+  /** True if a running guest gets a key's new value at this time. */
+  public static boolean is(When when, GuestConfig config, String name, Setting value) {
+    String to =
+        switch (value) {
+          case Setting.Value(String text) -> text;
+          case Setting.Secret _ -> "";
+          case Setting.Unset _ -> null;
+        };
+    Row row = row(config, name, config.value(name), to);
+    return row != null && row.when() == when;
+  }
+
+  /** Returns the keys that a call to a running guest stores, although it only gets them later. */
+  public static List<String> stored(Operation.Configure call, GuestConfig before) {
+    return Stream.concat(call.set().keySet().stream(), call.delete().stream())
+        .filter(
+            key -> is(When.STORED, before, key, call.set().getOrDefault(key, new Setting.Unset())))
+        .toList();
+  }
+
+  private EffectTable() {}
+}

@@ -1,0 +1,118 @@
+package pivm.engine.model.plan;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.boot.CloudInitInstance;
+import pivm.engine.model.manifest.NetworkCard;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.PendingRules;
+import pivm.proxmox.config.PropertyString;
+import pivm.proxmox.schema.GuestKey;
+
+/**
+ * A new value for a key of a running guest, with the questions that the {@link EffectTable} asks.
+ * Of a container's card, Proxmox only changes the link, static addresses and routes. It never
+ * starts or tells a DHCP client (pve-container, src/PVE/LXC.pm {@code update_net}).
+ *
+ * @param name the key with its number, {@code net0}
+ * @param from null if the key isn't set
+ * @param to null if it is removed
+ */
+record SettingChange(
+    GuestKey key, String name, @Nullable String from, @Nullable String to, GuestConfig config) {
+
+  boolean isPending() {
+    return PendingRules.isPending(key, name, from, to, config);
+  }
+
+  /** True for a card that is added or changed. */
+  boolean setsCard() {
+    return key.base().equals("net") && to != null;
+  }
+
+  /** True if the card would have to get a lease, or to give one up. */
+  boolean changesLease() {
+    boolean moves = isNewDevice() || differs("bridge") || differs("tag");
+    return Stream.of("ip", "ip6")
+        .anyMatch(ip ->
+            (isAutomatic(part(from, ip)) || isAutomatic(part(to, ip)))
+                && (moves || differs(ip) || differs("host-managed")));
+  }
+
+  /** True if a card that the guest configures itself is made anew. */
+  boolean losesOwnAddresses() {
+    return from != null && isNewDevice() && !isStatic(to, "ip") && !isStatic(to, "ip6");
+  }
+
+  /** Proxmox only adds a route if the gateway changes. */
+  boolean missesRoute() {
+    return Stream.of("", "6")
+        .anyMatch(family ->
+            part(to, "gw" + family) != null
+                && !differs("gw" + family)
+                && !isNewDevice()
+                && !isStatic(from, "ip" + family)
+                && isStatic(to, "ip" + family));
+  }
+
+  /** True if a new card has a gateway, although another card provides the default route. */
+  boolean takesRoute() {
+    return from == null
+        && Stream.of("", "6")
+            .filter(family -> part(to, "gw" + family) != null)
+            .anyMatch(family ->
+                NetworkCard.of(config).stream()
+                    .map(card -> config.value(card.key()))
+                    .anyMatch(card ->
+                        part(card, "gw" + family) != null
+                            || isAutomatic(part(card, "ip" + family))));
+  }
+
+  boolean changesOnly(String... parts) {
+    List<String> changed =
+        key.parts().keySet().stream()
+            .filter(part -> !part.equals("type") && differs(part))
+            .toList();
+    return !changed.isEmpty() && List.of(parts).containsAll(changed);
+  }
+
+  /** True if the value of a part changes, or a card that has the part is made anew. */
+  boolean needs(String part) {
+    return differs(part) || (isNewDevice() && part(to, part) != null);
+  }
+
+  /** True if cloud-init has tied addresses to a MAC address that changes. */
+  boolean changesKnownMac() {
+    return from != null
+        && differs("macaddr")
+        && config.value(name.replace("net", "ipconfig")) != null
+        && hasCloudInit();
+  }
+
+  boolean hasCloudInit() {
+    return CloudInitInstance.hasDrive(config.values());
+  }
+
+  private boolean isNewDevice() {
+    return from == null || differs("hwaddr") || differs("name");
+  }
+
+  private boolean differs(String part) {
+    String one = Objects.toString(part(from, part), "0");
+    return !one.equalsIgnoreCase(Objects.toString(part(to, part), "0"));
+  }
+
+  private boolean isStatic(@Nullable String card, String part) {
+    return String.valueOf(part(card, part)).contains("/");
+  }
+
+  private static boolean isAutomatic(@Nullable String address) {
+    return "dhcp".equals(address) || "auto".equals(address);
+  }
+
+  private @Nullable String part(@Nullable String card, String part) {
+    return card == null ? null : PropertyString.parseLeniently(key, card).get(part);
+  }
+}
