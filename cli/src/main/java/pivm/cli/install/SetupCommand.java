@@ -3,8 +3,10 @@ package pivm.cli.install;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.CommandLineInterface;
 import pivm.cli.manifests.EditorFiles;
@@ -30,6 +32,8 @@ import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.report.TextTable;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
+import pivm.engine.workspace.Checkout;
+import pivm.engine.workspace.Workspace;
 
 /** {@code pivm setup}: installs PIVM on this machine. It is safe to run more than once. */
 public final class SetupCommand implements Command {
@@ -55,6 +59,9 @@ public final class SetupCommand implements Command {
         .value(
             "--serve", "HOST:PORT", "also serve the web page at this address, such as 0.0.0.0:8007")
         .flag("--enable-timers", "enable the timers that make changes")
+        .flag(
+            UpdateRestarts.OPTION,
+            "let updates restart containers and reboot nodes if the new packages need that")
         .flag("--upgrade", "only update units and scripts that an earlier version installed")
         .flag(
             "--token-only",
@@ -80,6 +87,9 @@ public final class SetupCommand implements Command {
     }
     if (call.parsed().has("--enable-timers")) {
       Actors.needPerson(call, "enable timers that apply the manifests");
+    }
+    if (call.parsed().has(UpdateRestarts.OPTION)) {
+      Actors.needPerson(call, "let updates reboot nodes");
     }
     Machine machine = Machine.of(call);
     InstallLayout layout = machine.layout();
@@ -109,10 +119,16 @@ public final class SetupCommand implements Command {
     } else if (!prompt.confirmPlan("Do this?")) {
       return ExitCode.UNCONFIRMED;
     }
+    Path folder = layout.at(layout.install());
+    boolean beginsEmpty = ManifestTree.isNew(folder) && parts.repository() == null;
     try (var _ = new FileStore(layout.stateFolder()).lock("setup")) {
       carryOut(call, machine, installer, plan);
+      Workspace manifests = call.workspace().at(folder, Map.of("--manifest", folder.toString()));
+      if (beginsEmpty && Machine.root(call) == null) {
+        new Checkout(manifests).markNew();
+      }
       start(machine, parts.timers());
-      timers(call, machine, installer, parts, prompt);
+      timers(call, machine, installer, parts, new UpdateRestarts(manifests, jobs));
     } catch (Store.Busy busy) {
       throw new PivmException(ExitCode.FAILED, List.of(String.valueOf(busy.getMessage())), busy);
     }
@@ -263,36 +279,57 @@ public final class SetupCommand implements Command {
   }
 
   private static void timers(
-      CommandCall call, Machine machine, PartInstaller installer, SetupParts parts, Prompt prompt)
+      CommandCall call,
+      Machine machine,
+      PartInstaller installer,
+      SetupParts parts,
+      UpdateRestarts restarts)
       throws IOException {
-    List<TimerPart> off = parts.changingTimers().stream().filter(timer -> !timer.isOn()).toList();
-    if (off.isEmpty()) {
-      return;
+    if (call.parsed().has(UpdateRestarts.OPTION)) {
+      restarts.allow();
     }
+    List<TimerPart> off = parts.changingTimers().stream().filter(timer -> !timer.isOn()).toList();
     String names = String.join(", ", off.stream().map(TimerPart::name).toList());
-    String typed = call.parsed().has("--yes") ? null : question(call, machine, names, prompt);
-    if (Prompt.isYes(typed)) {
+    String typed =
+        off.isEmpty() || call.parsed().has("--yes")
+            ? null
+            : question(call, machine, names, restarts);
+    boolean reboots = restarts.isAllowedBy(typed);
+    if (reboots) {
+      restarts.allow();
+    }
+    if (reboots || Prompt.isYes(typed)) {
       carryOut(call, installer, installer.plan(off));
       start(machine, off);
-    } else {
+    } else if (!off.isEmpty()) {
       call.printProgress(
           "\nTimers that make changes remain disabled: "
               + names
               + ".\nCheck pivm plan first. Then run pivm setup --enable-timers, or systemctl"
               + " enable --now for individual timers.");
     }
+    if (reboots
+        || call.parsed().has("--enable-timers")
+        || call.parsed().has(UpdateRestarts.OPTION)) {
+      call.printProgress("\n" + restarts.text());
+    }
   }
 
   /** Shows the plan first, then asks whether to enable the timers. */
   private static @Nullable String question(
-      CommandCall call, Machine machine, String names, Prompt prompt) {
+      CommandCall call, Machine machine, String names, UpdateRestarts restarts) {
+    var prompt = new Prompt(call);
     if (!prompt.present()) {
       return null;
     }
     var installShell = call.shell().in(machine.layout().at(machine.layout().install()));
     ExitCode shown = new CommandLineInterface(installShell).run("plan");
     return shown == ExitCode.DONE
-        ? prompt.answer("\nEnable the timers that apply this plan (" + names + ")? Type yes: ")
+        ? prompt.answer(
+            "\nEnable the timers that apply this plan and install updates ("
+                + names
+                + ")?\n"
+                + restarts.choices())
         : null;
   }
 }

@@ -101,7 +101,7 @@ final class SetupParts {
     return parts;
   }
 
-  private @Nullable String repository() {
+  @Nullable String repository() {
     String named = call.parsed().text("--repo");
     return named == null ? call.settings().text(SettingKeys.REPO_URL) : named;
   }

@@ -11,11 +11,7 @@ import pivm.cli.plan.ChangesCommand;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
-import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
-import pivm.engine.model.manifest.edit.SectionEditor;
-import pivm.engine.model.settings.FolderKeys;
-import pivm.engine.model.settings.SettingKey;
 import pivm.engine.workspace.Checkout;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
@@ -49,22 +45,10 @@ public final class InitCommand implements Command {
     call.stopIfDryRun("create the missing manifests and schemas in " + folder);
     var created = new ArrayList<String>();
     boolean hasManifest = Files.exists(folder.resolve(ManifestTree.GUESTS));
-    Path settings = folder.resolve("variables.json");
     boolean isNew = !folder.equals(Workspace.treeAbove(folder));
-    boolean keeps = new Prompt(call).present() && !Files.exists(settings) && isNew;
     String storage = hasManifest ? null : new StorageQuestion(call).answer();
     for (ManifestTree.Item item : ManifestTree.items(call.shell(), storage, folder)) {
       make(folder, item, created);
-    }
-    if (keeps) {
-      // A script's folder is there to be enforced, while a person also works in Proxmox.
-      SettingKey key = FolderKeys.MANUAL_CHANGES;
-      SafeFile.write(
-          settings,
-          SectionEditor.set(
-              Files.readString(settings), key.section(), key.name(), key.json(FolderKeys.KEEP)));
-      // Otherwise, no plan would see a setting that is added in Proxmox.
-      SafeFile.write(folder.resolve(ManifestTree.GUESTS), ManifestTree.guests(storage, "report"));
     }
     if (isNew) {
       new Checkout(call.workspace().at(folder, Map.of("--manifest", folder.toString()))).markNew();

@@ -12,21 +12,24 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.manifest.edit.SectionEditor;
+import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.VariablesFile;
 import pivm.engine.text.ManifestFormatter;
 import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /** The files of a new manifest folder. All manifests in the folder start out empty. */
 public final class ManifestTree {
   public static final String GUESTS = GuestManifests.FOLDER + "/" + GuestManifests.FILE;
+  private static final String SETTINGS = "variables.json";
   private static final String IGNORED = "update-logs/\n";
   private static final String INSTRUCTIONS_FILE = "GEMINI.md";
   private static final List<String> FILES =
-      List.of(INSTRUCTIONS_FILE, "setup.sh", "uninstall.sh", "variables.json");
+      List.of(INSTRUCTIONS_FILE, "setup.sh", "uninstall.sh", SETTINGS);
 
   /**
    * A file of the folder.
@@ -59,7 +62,7 @@ public final class ManifestTree {
                   "AGENTS.md",
                   Files.readString(path).replace("# " + INSTRUCTIONS_FILE, "# AGENTS.md")));
         }
-      } else if (file.equals("variables.json")) {
+      } else if (file.equals(SETTINGS)) {
         items.add(text(file, "{}\n"));
       }
     }
@@ -69,16 +72,26 @@ public final class ManifestTree {
     return items;
   }
 
+  /** True if a folder has neither manifests nor settings yet. */
+  public static boolean isNew(Path folder) {
+    return !folder.equals(Workspace.treeAbove(folder)) && Files.notExists(folder.resolve(SETTINGS));
+  }
+
   /**
-   * Returns all files for a folder. Containers rarely use the memory that they are allowed, so a
-   * new folder counts the memory in use. One that has manifests already keeps its basis.
+   * Returns all files for a folder. A new one keeps the changes that are made in Proxmox, and
+   * counts the memory in use, since containers rarely use what they are allowed.
    */
   public static List<Item> items(CommandEnvironment shell, @Nullable String storage, Path folder)
       throws IOException {
-    boolean fresh = !Files.exists(folder.resolve(GUESTS));
-    return items(shell, storage).stream()
-        .map(item -> fresh && item.name().equals("variables.json") ? countingUse(item) : item)
-        .toList();
+    List<Item> items = items(shell, storage);
+    if (isNew(folder)) {
+      // Otherwise, no plan would see a setting that is added in Proxmox.
+      items.replaceAll(
+          one -> one.name().equals(GUESTS) ? text(GUESTS, guests(storage, "report")) : one);
+      items.replaceAll(one -> with(one, SettingKeys.RAM_BASIS, "used"));
+      items.replaceAll(one -> with(one, FolderKeys.MANUAL_CHANGES, FolderKeys.KEEP));
+    }
+    return items;
   }
 
   /** Tells the user if the folder's instructions list scripts that it lacks. */
@@ -98,14 +111,16 @@ public final class ManifestTree {
     }
   }
 
-  private static Item countingUse(Item settings) {
-    SettingKey key = SettingKeys.RAM_BASIS;
+  private static Item with(Item settings, SettingKey key, String value) {
+    if (!settings.name().equals(SETTINGS)) {
+      return settings;
+    }
     VariablesFile file = VariablesFile.read(settings.name(), settings.text());
     return !file.findings().isEmpty() || file.entries().containsKey(key.path())
         ? settings
         : text(
             settings.name(),
-            SectionEditor.set(settings.text(), key.section(), key.name(), Json.of("used")));
+            SectionEditor.set(settings.text(), key.section(), key.name(), Json.of(value)));
   }
 
   private static List<Item> below(CommandEnvironment shell, Path folder) throws IOException {
@@ -135,7 +150,7 @@ public final class ManifestTree {
     return new Item(name, text, false);
   }
 
-  static String guests(@Nullable String storage, @Nullable String others) {
+  private static String guests(@Nullable String storage, @Nullable String others) {
     Json.Builder manifest =
         Json.object().put("$schema", "../../" + EditorFiles.path(ResourceKinds.GUESTS));
     if (storage != null || others != null) {

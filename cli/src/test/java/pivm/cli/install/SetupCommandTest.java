@@ -31,6 +31,11 @@ import pivm.simulator.json.Doc;
 /** Installs and removes PIVM in a folder that represents a machine. */
 @Tag("user")
 class SetupCommandTest {
+  private static final List<String> UPDATES =
+      List.of(
+          "etc/pivm/compute/host/proxmox_autoupdate.json",
+          "etc/pivm/compute/guest/proxmox_lxc_autoupdate.json");
+
   @TempDir Path folder;
 
   private Path machine() throws IOException {
@@ -307,7 +312,7 @@ class SetupCommandTest {
       String[] words = {"setup", "--root", "machine", "--storage", "local-lvm", "--no-proxmox"};
       InProcess.Result no = new InProcess(folder, node, person, "yes\nno\n").run(words);
       assertThat(no.exit()).as(no.toString()).isEqualTo(ExitCode.DONE);
-      assertThat(no.out()).contains("Nothing is declared here");
+      assertThat(no.out()).contains("to be written to the manifests");
       assertThat(files(machine))
           .contains("etc/systemd/system/timers.target.wants/pivm-drift.timer")
           .doesNotContain("etc/systemd/system/timers.target.wants/pivm-guests.timer");
@@ -316,7 +321,42 @@ class SetupCommandTest {
       assertThat(yes.exit()).as(yes.toString()).isEqualTo(ExitCode.DONE);
       assertThat(files(machine))
           .contains("etc/systemd/system/timers.target.wants/pivm-guests.timer");
+      assertThat(machine.resolve("etc/pivm/variables.json"))
+          .content()
+          .contains("\"manual_changes\": \"keep\"");
+      for (String manifest : UPDATES) {
+        assertThat(machine.resolve(manifest)).content().contains("\"reboot\": \"never\"");
+      }
     }
+  }
+
+  @Test
+  void updatesOnlyRebootAfterAnAnswerOrOptionThatNamesTheirTime() throws IOException {
+    Path machine = machine();
+    try (Simulation simulation = Simulation.start(Simulation.Options.standard().withNodes(1))) {
+      var node =
+          Map.of(
+              "PIVM_ENDPOINT", simulation.endpoint(),
+              "PIVM_FINGERPRINT", simulation.fingerprint(),
+              "PIVM_TOKEN", simulation.token());
+      var person = new Terminal(true, true, true, 100, false);
+      InProcess.Result setup =
+          new InProcess(folder, node, person, "yes\nreboot\n")
+              .run("setup", "--root", "machine", "--storage", "local-lvm", "--no-proxmox");
+      assertThat(setup.err()).containsSubsequence("Sun 01:00", "Sun 04:00", "Type yes or reboot");
+      assertThat(files(machine))
+          .contains("etc/systemd/system/timers.target.wants/pivm-hosts.timer");
+      for (String manifest : UPDATES) {
+        assertThat(machine.resolve(manifest)).content().contains("\"reboot\": \"if-required\"");
+      }
+    }
+    Path hosts =
+        Files.writeString(machine.resolve(UPDATES.getFirst()), "{\"schedule\": \"Sat 02:00\"}");
+    assertThat(elsewhere().run("setup", "--yes", "--root", "machine", "--enable-timers").err())
+        .contains("no node reboots unasked");
+    assertThat(elsewhere().run("setup", "--yes", "--root", "machine", "--allow-reboots").err())
+        .contains("nodes reboot (Sat 02:00)");
+    assertThat(hosts).content().contains("if-required");
   }
 
   @Test

@@ -91,7 +91,7 @@ class InitTest {
   void aProgramIsOnlyToldTheSuggestion() throws IOException {
     InProcess.Result made = nobody().run("init", "--no-git");
     assertThat(made.err()).contains("new guests could go on ceph");
-    assertThat(manifest()).doesNotContain("defaults");
+    assertThat(manifest()).doesNotContain("storage");
     assertThat(nobody().run("init", "--no-git").err()).doesNotContain("could go");
   }
 

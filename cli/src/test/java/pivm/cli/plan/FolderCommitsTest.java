@@ -60,8 +60,14 @@ class FolderCommitsTest {
     return result.screen();
   }
 
+  private void revertingFolder() {
+    done("init --no-git --storage " + Shape.HOMELAB.diskStorage());
+    done("config set manual_changes revert");
+    done("import");
+  }
+
   private void switchedFolder() {
-    done("init --no-git --import --storage " + Shape.HOMELAB.diskStorage());
+    revertingFolder();
     done("config set manual_changes keep");
     assertThat(done("apply --yes")).containsIgnoringCase("committed as");
   }
@@ -230,14 +236,13 @@ class FolderCommitsTest {
   }
 
   @Test
-  void anExistingFolderAndAnUnrelatedRepositoryGetNoCommit() throws Exception {
+  void aRevertingFolderAndAnUnrelatedRepositoryGetNoCommit() throws Exception {
     git.commit("Begin");
     String head = git.head();
-    done("init --import --storage " + Shape.HOMELAB.diskStorage());
+    revertingFolder();
     done("guest set wiki cores=3 --apply --yes");
     pivm = in(Files.createDirectory(git.folder().resolve("untracked")));
     done("init --no-git --import --storage " + Shape.HOMELAB.diskStorage());
-    done("config set manual_changes keep");
     assertThat(done("guest set wiki cores=2 --apply --yes")).doesNotContain("commit");
     assertThat(git.head()).isEqualTo(head);
   }

@@ -100,10 +100,11 @@ class KeepFlowTest {
   }
 
   @Test
-  void aFolderFromAScriptReverts(@TempDir Path other) throws IOException {
+  void aFolderFromAScriptKeepsToo(@TempDir Path other) throws IOException {
     pivm = InProcess.asPerson(other, simulation);
     done("init --no-git --storage local-lvm");
-    assertThat(Files.readString(other.resolve("variables.json"))).doesNotContain("manual_changes");
+    assertThat(Files.readString(other.resolve("variables.json")))
+        .contains("\"manual_changes\": \"keep\"");
   }
 
   @Test

@@ -29,7 +29,6 @@ class SidesTest extends GuestsFixture {
   @BeforeEach
   void aFolderThatKeeps() {
     run("init --no-git --storage local-lvm");
-    run("config set manual_changes keep");
     run("config set auto_commit false");
   }
 

@@ -54,6 +54,7 @@ class LaptopAndNodeTest {
     InProcess machine =
         as("human", InProcess.in(Files.createDirectories(folder.resolve(name))).with(variables));
     done(machine, "init --no-git");
+    done(machine, "config set manual_changes revert");
     done(machine, "import");
     return machine;
   }
