@@ -98,6 +98,12 @@ final class FilesystemObserver implements Observer {
       return null;
     }
     ObservedGuest guest = GuestFacts.with(listed, config.config());
+    StatusFile.GuestStatus reported = guest.running() ? status.guest(guest.vmid()) : null;
+    if (reported != null && guest.lock() != null) {
+      guest =
+          GuestFacts.withPower(
+              guest, ResourceReading.power(String.valueOf(reported.power()), guest.lock()));
+    }
     return request.wants(location.vmid()) ? guest : guest.withConfig(null);
   }
 

@@ -52,7 +52,7 @@ final class GuestFacts {
         guest.config() == null ? status.integer("maxmem", guest.maxMemory()) : guest.maxMemory();
     return with(
         guest,
-        ResourceReading.power(status.text("status", ""), status.text("lock")),
+        ResourceReading.power(status),
         memory,
         status.integer("mem", 0),
         status.integer("uptime", 0),

@@ -114,14 +114,21 @@ final class ResourceReading {
 
   /**
    * If a VM's QEMU process exists, Proxmox reports QEMU's state ({@code paused}, {@code
-   * prelaunch}). A VM uses memory in all of these states, so the VM counts as running.
+   * prelaunch}). The VM then counts as running, unless the process only serves the backup of a
+   * stopped VM (qemu-server, src/PVE/VZDump/QemuServer.pm).
    */
   static PowerState power(String status, @Nullable String lock) {
     return switch (status) {
       case "stopped" -> "suspended".equals(lock) ? PowerState.SUSPENDED : PowerState.STOPPED;
       case "unknown", "" -> PowerState.UNKNOWN;
+      case "prelaunch" -> "backup".equals(lock) ? PowerState.STOPPED : PowerState.RUNNING;
       default -> PowerState.RUNNING;
     };
+  }
+
+  /** Variant for the answer of {@code status/current}. */
+  static PowerState power(Json.Obj status) {
+    return power(status.text("qmpstatus", status.text("status", "")), status.text("lock"));
   }
 
   /**

@@ -249,15 +249,13 @@ public record KeepRules(
   }
 
   /**
-   * Suggests ignoring a field that another tool seems to maintain, such as tags with addresses.
+   * Suggests ignoring a field that another tool seems to maintain.
    *
    * @param times how often it was written to the entry lately
    */
   public ProxmoxChange notingFlaps(ProxmoxChange change, int times) {
     DesiredGuest entry = entries.guest(change.address().vmid());
-    boolean addresses =
-        change.difference().paths().stream().anyMatch(path -> path.matches("tags(\\.\\d{1,3}){4}"));
-    if (entry == null || change.treatment() != Treatment.KEEP || (times < 2 && !addresses)) {
+    if (entry == null || change.treatment() != Treatment.KEEP || times < 2) {
       return change;
     }
     return change.with(Treatment.KEEP, "if a tool keeps changing this: " + ignoring(change, entry));

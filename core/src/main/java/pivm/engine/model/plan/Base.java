@@ -113,6 +113,12 @@ public record Base(
     return shared(vmid).parts().contains(part);
   }
 
+  /** True if a guest's entry had a field when the two last agreed. */
+  public boolean declared(int vmid, String path) {
+    String hash = Agreement.parse(objects.getOrDefault(key(vmid), "")).of(path).declared();
+    return !hash.isEmpty() && !hash.equals(Agreement.UNKNOWN);
+  }
+
   public boolean hasEarlierValues(int vmid) {
     return earlier.containsKey(Integer.toString(vmid));
   }

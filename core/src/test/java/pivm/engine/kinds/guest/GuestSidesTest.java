@@ -166,6 +166,20 @@ class GuestSidesTest {
   }
 
   @Test
+  void addressesThatAToolAddsAsTagsStayUnlessTheEntryHadThem() {
+    keeping(null, null);
+    assertThat(
+            plan(null, "tags: a;0.100;10.0.0.7", ManualChoice.USUAL, RequestedFields.ALL).changes())
+        .isEmpty();
+    Plan edit = keeping("tags: 'b'", "tags: a;0.100");
+    assertThat(set(edit)).isEqualTo("tags=0.100;b");
+    assertThat(sides(edit)).isEqualTo("tags manifest");
+
+    keeping("tags: 'a;13.1'", "tags: a;13.1");
+    assertThat(set(keeping(null, "tags: a;13.1"))).isEqualTo("tags=a");
+  }
+
+  @Test
   void withoutABaseOnlyEqualFieldsGetOne() {
     assertThat(set(keeping(null, "cores: 3"))).isEmpty();
     assertThat(sides(keeping("swap: 64", "cores: 3 / memory: 2048")))

@@ -24,6 +24,7 @@ import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.ValueComparison;
+import pivm.proxmox.config.WordList;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
@@ -41,6 +42,7 @@ public final class GuestDiff {
   private final DiskComparison disks;
   private final SettingComparison settings;
   private final UndeclaredKeys others;
+  private final Base before;
   private final boolean running;
 
   /**
@@ -51,6 +53,7 @@ public final class GuestDiff {
       DesiredGuest desired, GuestConfig config, Inventory inventory, Base before, boolean running) {
     this.desired = desired;
     this.config = config;
+    this.before = before;
     this.running = running;
     this.effects = new EffectRules(config, running);
     this.omitted = new OmittedParts(desired, before, config);
@@ -88,7 +91,9 @@ public final class GuestDiff {
           String next = config.next(name);
           if (removed) {
             compare(name, new Setting.Unset(), found);
-          } else {
+          } else if (!name.equals(AddressTags.KEY)
+              || !AddressTags.undeclared(desired, config, before)
+                  .containsAll(WordList.tags(next))) {
             found.add(
                 new KeyDifference.Reported(
                     name, List.of(new FieldChange(name, next, null, ChangeEffect.REPORTED, ""))));
@@ -125,7 +130,9 @@ public final class GuestDiff {
       return;
     }
     Setting declared =
-        ImageMark.effective(name, written, config, desired.origin() instanceof Origin.Image);
+        name.equals(AddressTags.KEY) && !isIdentical(name, written)
+            ? AddressTags.added(written, AddressTags.undeclared(desired, config, before))
+            : ImageMark.effective(name, written, config, desired.origin() instanceof Origin.Image);
     if (isIdentical(name, declared) || disks.isAsAllocated(name, declared)) {
       return;
     }

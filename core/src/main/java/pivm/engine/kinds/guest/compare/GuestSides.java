@@ -222,6 +222,8 @@ public final class GuestSides {
             all.putAll(GuestValues.of(guest.type(), name, text));
           }
         });
+    AddressTags.undeclared(entry, config, sides.base())
+        .forEach(tag -> all.remove(AddressTags.KEY + "." + tag));
     all.put(GuestConfig.RAW, Objects.toString(RawLines.text(RawLines.own(config)), ""));
     if (guest.ha() != null) {
       String service = OperationCalls.serviceId(guest.type(), guest.vmid());
