@@ -118,9 +118,12 @@ record GuestTools(ToolContext context) {
     if (!guest.running()) {
       return List.of();
     }
-    String files = load.fileSystems().isEmpty() ? ", file systems unknown" : "";
+    String figures = text.figures(load);
+    if (load.fileSystems().isEmpty()) {
+      figures += figures.isEmpty() ? "File systems unknown" : ", file systems unknown";
+    }
     List<String> lines = new ArrayList<>();
-    lines.add(text.summary(load) + " " + text.figures(load) + files + ".");
+    lines.add(text.summary(load) + (figures.isEmpty() ? "" : " " + figures + "."));
     String request = "plan_change, change guest " + guest.vmid() + ":";
     if (load.shortages().stream().anyMatch(one -> one.figure() == LoadFigure.CPU)) {
       lines.add("To relieve it: " + request + " cores=N. If its node is busy too: plan_task move.");

@@ -146,7 +146,13 @@ final class ToolPlanText {
       return "Nothing was run: a script runs once for each text. To run it again, change its text, such as a comment.";
     }
     if (prepared == null) {
-      return "Nothing to do: the manifests already contain this.";
+      List<String> lines = new ArrayList<>(draft.schedules().unmet(draft.order()));
+      if (lines.isEmpty()) {
+        return "Nothing to do: the manifests already contain this.";
+      }
+      lines.addFirst("Nothing was planned: the manifests already contain this.");
+      lines.addAll(draft.schedules().timers(draft.order().kinds()));
+      return String.join("\n", lines);
     }
     Inventory seen = prepared.planned().inventory();
     List<String> why = new ArrayList<>();

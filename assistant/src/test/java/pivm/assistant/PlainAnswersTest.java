@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static pivm.assistant.UnmetChangesTest.applied;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Objects;
@@ -20,6 +21,23 @@ import pivm.simulator.config.LxcLines;
 /** Answers leave nothing out silently, and can be understood without knowing PIVM. */
 class PlainAnswersTest {
   @TempDir Path folder;
+
+  @Test
+  void theOverviewOfBackupsNamesAFailedAttempt(@TempDir Path other) throws Exception {
+    try (var place = new Place(other, true)) {
+      var cluster = place.simulation.cluster();
+      cluster.change(all -> all.storages().get("local").space("pve-1").full(true));
+      cluster.handle(
+          SimRequest.of("POST", "/nodes/pve-1/vzdump")
+              .with("all", 1)
+              .with("storage", "local")
+              .root());
+      cluster.advance(Duration.ofMinutes(5));
+
+      assertThat(place.call("show_infrastructure", "{'kind': 'backups'}").text())
+          .containsPattern("Broken: .*backup.*failed");
+    }
+  }
 
   @Test
   void aConfigHasItsRawLinesWithoutSecretsOrFreeText() throws Exception {

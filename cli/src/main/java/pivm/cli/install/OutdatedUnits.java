@@ -13,10 +13,12 @@ import pivm.engine.PivmException;
 import pivm.engine.install.InstallLayout;
 import pivm.engine.install.InstallPart;
 import pivm.engine.install.InstalledTimers;
+import pivm.engine.install.JobSchedules;
 import pivm.engine.install.ScheduledJob;
 import pivm.engine.install.TimerPart;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingSource;
+import pivm.engine.model.settings.UnitKeys;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -123,6 +125,16 @@ public final class OutdatedUnits {
         continue;
       }
       skipped.add(layout.unit(job.service()));
+      if (hasOwnSchedule(call, job)) {
+        differences.add(
+            new Difference(
+                job.timer(),
+                "schedule",
+                "off",
+                job.calendar(),
+                InstalledTimers.off(job.timer()),
+                true));
+      }
       if (Files.notExists(layout.at(layout.unit(job.timer()))) && isAskedFor(job)) {
         differences.add(Difference.of(job.timer(), "isn't installed"));
       }
@@ -135,6 +147,15 @@ public final class OutdatedUnits {
       }
     }
     return differences;
+  }
+
+  /** Every folder has the usual schedules, and VMs are only updated on request. */
+  private static boolean hasOwnSchedule(CommandCall call, ScheduledJob job) {
+    return JobSchedules.ALL.stream()
+        .filter(one -> !one.unit().equals(UnitKeys.VM_UP))
+        .anyMatch(one ->
+            job.unit().equals(call.settings().text(one.unit()))
+                && !job.calendar().equals(one.usual()));
   }
 
   private static boolean isEdited(List<InstallPart> parts, String path) throws IOException {

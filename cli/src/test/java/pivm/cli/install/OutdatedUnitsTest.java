@@ -82,6 +82,15 @@ class OutdatedUnitsTest {
   }
 
   @Test
+  void aScheduleWhoseTimerIsOffIsNamed() throws IOException {
+    Files.delete(root.resolve("etc/systemd/system/timers.target.wants/pivm-hosts.timer"));
+    assertThat(run("plan").err()).doesNotContain("is off");
+    SafeFile.write(
+        manifests.resolve(ResourceKinds.HOST_UPDATES.path()), "{\"schedule\": \"Sat 02:00\"}");
+    assertThat(run("plan").err()).contains("pivm-hosts.timer is off");
+  }
+
+  @Test
   @Tag("long")
   void everySettingThatSetUpActsOnIsCompared() throws IOException {
     Set<String> actedOn = new TreeSet<>();

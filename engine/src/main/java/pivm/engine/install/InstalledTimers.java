@@ -93,6 +93,12 @@ public record InstalledTimers(Workspace workspace) {
     return "%s runs at \"%s\", but \"%s\" is declared".formatted(timer, actual, declared);
   }
 
+  /** Says that a schedule isn't in effect, and what puts it into effect. */
+  public static String off(String timer) {
+    return "%s is off, so nothing runs on its schedule until root runs: systemctl enable --now %<s"
+        .formatted(timer);
+  }
+
   /** True if the git agent is a service of this machine. */
   public boolean hasAgent() {
     return !value(UnitFiles.AGENT + ".service", "ExecStart").isEmpty();

@@ -99,14 +99,9 @@ final class CommitSchedules {
     }
     // The agent turns this timer off when it begins, but never asks for new versions itself.
     if (committed.containsKey(UnitKeys.ISO) && !timers.isOn(UnitKeys.ISO)) {
-      notes.add(off(timers, UnitKeys.ISO));
+      notes.add(InstalledTimers.off(timers.name(UnitKeys.ISO)));
     }
     return new Left(notes, failed);
-  }
-
-  private static String off(InstalledTimers timers, SettingKey unit) {
-    return "%s is off, so nothing runs on its schedule until root runs: systemctl enable --now %<s"
-        .formatted(timers.name(unit));
   }
 
   /** Returns a sentence for each changed schedule that nothing here runs on. */
@@ -122,7 +117,7 @@ final class CommitSchedules {
               "this machine has no %s for this cluster; on one that has, root runs: pivm setup"
                   .formatted(new InstalledTimers(settings).name(unit)));
         } else if (!timers.isOn(unit)) {
-          notes.add(off(timers, unit));
+          notes.add(InstalledTimers.off(timers.name(unit)));
         }
       }
     }

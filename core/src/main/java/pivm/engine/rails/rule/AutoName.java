@@ -46,6 +46,13 @@ public final class AutoName {
         && isService(name.substring(5, Math.max(5, name.length() - end.length())));
   }
 
+  /** True if two guests have such names for the same service. */
+  public static boolean isSameService(String name, int vmid, String other, int otherVmid) {
+    return isRight(name, vmid)
+        && isRight(other, otherVmid)
+        && closest(name.substring(0, name.lastIndexOf('-')), otherVmid).equals(other);
+  }
+
   /** Returns the valid name that is most similar to an invalid one. */
   public static String closest(String wrong, int vmid) {
     String label = wrong.toLowerCase(Locale.ROOT).split("\\.", 2)[0];

@@ -9,10 +9,30 @@ import pivm.engine.kinds.collection.EveryNode;
 import pivm.engine.kinds.collection.Membership;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.DeclaredResources;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.rails.rule.AutoName;
 
-/** Says where another entry keeps an edit of a collection from having its full effect. */
+/** Says where other entries or guests keep an edit from doing what was probably meant. */
 public final class EditNotes {
   private EditNotes() {}
+
+  /** Names the guests that already provide the service of a new one. */
+  static List<String> twins(Order order, PlanningResult planned) {
+    List<String> notes = new ArrayList<>();
+    for (Edit edit : order.edits()) {
+      DesiredGuest entry =
+          edit.createsGuest() ? planned.desired().guest(edit.guests().first()) : null;
+      String name = entry == null ? null : entry.hostname();
+      if (entry != null && name != null && planned.inventory().guest(entry.vmid()) == null) {
+        planned.inventory().guests().values().stream()
+            .filter(one -> AutoName.isSameService(name, entry.vmid(), one.name(), one.vmid()))
+            .limit(1)
+            .forEach(one -> notes.add(one.name() + " exists already; this adds another"));
+      }
+    }
+    return notes;
+  }
 
   /** Returns sentences without a full stop. */
   public static List<String> of(Edit edit, DeclaredResources declared) {

@@ -114,7 +114,11 @@ public final class OrderDraft implements AutoCloseable {
               RequestedChanges.fields(
                   order.edits(), ManifestDifference.between(workspace, copy.workspace())));
     }
-    PreparedPlan planned = request == null ? null : manager.plan(request).remarking(notes);
+    PreparedPlan planned = request == null ? null : manager.plan(request);
+    if (planned != null) {
+      notes.addAll(EditNotes.twins(order, planned.planned()));
+      planned = planned.remarking(notes);
+    }
     prepared = grant != null && adapts && planned != null ? narrowed(planned, grant) : planned;
   }
 
