@@ -83,6 +83,10 @@ class SetupCommandTest {
 
     assertThat(elsewhere().run("setup", "--yes", "--root", "machine").err())
         .contains("Everything is already set up");
+    assertThat(machine.resolve("etc/systemd/system/pivm-containers.service"))
+        .as("a container on hold is no failure")
+        .content()
+        .contains("SuccessExitStatus=5");
     elsewhere().run("setup", "--yes", "--root", "machine", "--enable-timers");
     assertThat(files(machine)).contains("etc/systemd/system/timers.target.wants/pivm-guests.timer");
 
@@ -302,6 +306,10 @@ class SetupCommandTest {
 
   @Test
   void timersFollowOnceThePersonHasSeenThePlanAndAgreed() throws IOException {
+    for (String manifest : UPDATES) {
+      String shipped = manifest.replace("etc/pivm/", "");
+      SafeFile.write(folder.resolve(shipped), Files.readString(Path.of("..", shipped)));
+    }
     Path machine = machine();
     try (Simulation simulation = Simulation.start(Simulation.Options.standard().withNodes(1))) {
       Map<String, String> node = new HashMap<>();

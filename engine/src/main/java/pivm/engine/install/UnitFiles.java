@@ -144,7 +144,7 @@ public final class UnitFiles {
         + layout.install()
         + "\nWants=network-online.target"
         + "\nAfter=network-online.target pve-cluster.service pveproxy.service"
-        + (job.changes() ? " pivm-cluster-start.service\n" : "\n");
+        + (job.changes() ? " pve-guests.service pivm-cluster-start.service\n" : "\n");
   }
 
   /**
@@ -182,7 +182,7 @@ public final class UnitFiles {
   /**
    * Returns the exit codes that count as success. For the read-only job that checks the cluster,
    * finding differences is a normal result. For a job that applies changes, it is normal that some
-   * changes have to wait for a restart or for a node to come back. If something can't be checked,
+   * changes have to wait for a restart, a node or the end of a hold. If something can't be checked,
    * the read-only job reports it.
    */
   private static String ended(ScheduledJob job) {
@@ -190,7 +190,7 @@ public final class UnitFiles {
       case READER -> "SuccessExitStatus=2\nTimeoutStartSec=10min\n";
       case GUESTS -> "SuccessExitStatus=5\n";
       case COPIER -> "TimeoutStartSec=50min\n";
-      case PACKAGES -> "";
+      case PACKAGES -> job.command().contains("--skip-blocked") ? "SuccessExitStatus=5\n" : "";
     };
   }
 

@@ -12,6 +12,7 @@ import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.StepId;
 import pivm.engine.rails.OwnSnapshot;
@@ -42,14 +43,14 @@ public final class CompletedWork {
    * @return empty if the run had no planned changes
    */
   public static String of(Run run, List<ChangeSummary> planned) {
-    List<ChangeSummary> done = done(run, planned);
-    return Stream.of(PastChanges.of(done), left(run, planned.size() - done.size()))
+    return Stream.of(PastChanges.of(done(run, planned)), left(run, planned))
         .filter(part -> !part.isEmpty())
         .collect(Collectors.joining("; "));
   }
 
-  /** Says why a number of changes weren't made: {@code 2 not done; 1 declined}. */
-  public static String left(Run run, int left) {
+  /** Says why changes weren't made: {@code 2 not done; 1 declined}; empty if all were. */
+  public static String left(Run run, List<ChangeSummary> planned) {
+    int left = (int) intended(planned).count() - done(run, planned).size();
     int declined = Math.min(left, declined(run));
     return Stream.of(
             left == declined
@@ -59,6 +60,11 @@ public final class CompletedWork {
             declined == 0 ? "" : declined + " declined")
         .filter(part -> !part.isEmpty())
         .collect(Collectors.joining("; "));
+  }
+
+  /** Leaves out what a plan only reports, such as the changes in Proxmox that a folder keeps. */
+  private static Stream<ChangeSummary> intended(List<ChangeSummary> planned) {
+    return planned.stream().filter(change -> change.action() != ChangeAction.REPORT);
   }
 
   /** Counts the objects whose changes a user had declined. */
@@ -118,7 +124,7 @@ public final class CompletedWork {
     unfinished.remove(0);
     touched.removeAll(unfinished);
     Set<Address> halfDrained = halfDrained(run);
-    return planned.stream()
+    return intended(planned)
         .filter(change ->
             touched.contains(change.vmid()) && !halfDrained.contains(change.about().address()))
         .toList();

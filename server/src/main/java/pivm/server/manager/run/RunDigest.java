@@ -93,8 +93,9 @@ public record RunDigest(
     if (shown < done.size()) {
       values.add(Value.plain("and " + (done.size() - shown) + " more"));
     }
-    if (done.size() < planned.size()) {
-      values.add(Value.plain(CompletedWork.left(run, planned.size() - done.size())));
+    String left = CompletedWork.left(run, planned);
+    if (!left.isEmpty()) {
+      values.add(Value.plain(left));
     }
     return List.copyOf(values);
   }
