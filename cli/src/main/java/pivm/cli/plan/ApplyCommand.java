@@ -15,7 +15,10 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.plan.Difference;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.Json;
@@ -55,6 +58,9 @@ public final class ApplyCommand implements Command {
         request = request.askingRestarts();
       }
       request = KeepFlow.chosen(call, request);
+      if (manager.context().actor() instanceof Actor.Timer) {
+        request = request.byTimer();
+      }
       // A saved plan doesn't cover changes to the manifests.
       KeepFlow keep =
           plan == null && KeepFlow.keeps(call) && KeepFlow.mayWrite(manager)
@@ -79,6 +85,9 @@ public final class ApplyCommand implements Command {
               : keep != null
                   ? keep.apply(!skipped.isEmpty())
                   : flow.partial(!skipped.isEmpty()).apply();
+      if (!dry && request.choice().unattended() != null && !KeepFlow.keeps(call)) {
+        spareRuns(call, manager, flow.outcome().prepared().planned());
+      }
       if (skipped.isEmpty()) {
         if (exit == ExitCode.DONE && !dry && request.resources().contains(ResourceKinds.GUESTS)) {
           new CopyExpiry(call, manager).offer();
@@ -87,6 +96,16 @@ public final class ApplyCommand implements Command {
       }
       call.printReason(skipped);
       return exit == ExitCode.DONE && !dry ? ExitCode.PARTLY_DONE : exit;
+    }
+  }
+
+  /** All that a reverting timer keeps is the work of other runs. */
+  private static void spareRuns(CommandCall call, ClusterManager manager, PlanningResult planned) {
+    List<Difference> kept = planned.plan().comparison().kept();
+    manager.books().applied().begin(planned.inventory(), kept);
+    if (!kept.isEmpty()) {
+      call.printProgress(
+          "Changes that PIVM has made from another folder stay. To declare or revert them, see: pivm drift");
     }
   }
 

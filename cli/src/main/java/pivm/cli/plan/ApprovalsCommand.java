@@ -6,12 +6,15 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.install.InstalledTimers;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.settings.UnitKeys;
 import pivm.engine.report.TextTable;
+import pivm.engine.request.Request;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.CommitWork;
 
@@ -39,7 +42,7 @@ record ApprovalsCommand(FollowedCluster followed) implements Command {
       PreparedPlan open =
           applied != null
               ? CommitWork.open(manager, ResourceKinds.planned())
-              : manager.plan(SelectedResources.toPlan(call, manager));
+              : manager.plan(asTimer(call, SelectedResources.toPlan(call, manager)));
       if (open != null) {
         String next = call.workspace().command(applied == null ? "plan" : "gitops status");
         open.planned()
@@ -52,5 +55,13 @@ record ApprovalsCommand(FollowedCluster followed) implements Command {
     call.output().table(table.build(), "Found nothing that waits for approval.");
     call.printProgress("To list what is already approved or declined: pivm approve");
     return call.printUnread(unread);
+  }
+
+  /** A timer also waits with some reverts. */
+  private static Request.Reconcile asTimer(CommandCall call, Request.Reconcile request) {
+    var timers = new InstalledTimers(call.workspace());
+    return timers.isOn(UnitKeys.IAC) && timers.use(call.workspace().selectedManifests())
+        ? request.byTimer()
+        : request;
   }
 }

@@ -20,6 +20,7 @@ import pivm.cli.InProcess;
 import pivm.cli.fixture.FollowedScene;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.manifest.edit.SectionEditor;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
@@ -219,6 +220,28 @@ class GitopsTest extends FollowedScene {
     byHand(102, 900);
     assertThat(look(ExitCode.DIFFERENCES).out()).contains("2 guests differ");
     assertThat(memoryOf(102)).isEqualTo("900");
+  }
+
+  @Test
+  void whatAPersonAppliesDuringASuspensionIsNotSetBack() throws Exception {
+    commit("One", memory(102, 640));
+    follow();
+    look(ExitCode.DONE);
+    Path settings = folder.resolve("state/gitops/variables.json");
+    Files.writeString(
+        settings,
+        SectionEditor.set(Files.readString(settings), "gitops", "correct", Json.of("all")));
+    look(ExitCode.DONE);
+    pivm().run("gitops", "suspend", "--for", "2h");
+    var clone = new InProcess(git.folder(), pivm().environment(), Terminal.none(), "");
+    Path manifest = git.folder().resolve(ResourceKinds.GUESTS.path());
+    Files.writeString(manifest, Files.readString(manifest).replace("640", "768"));
+    InProcess.Result applied = clone.run("apply", "--yes");
+    assertThat(memoryOf(102)).as(applied.toString()).isEqualTo("768");
+    pivm().run("gitops", "resume");
+
+    look(ExitCode.DIFFERENCES);
+    assertThat(memoryOf(102)).isEqualTo("768");
   }
 
   @Test

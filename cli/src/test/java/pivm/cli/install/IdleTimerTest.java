@@ -26,6 +26,8 @@ class IdleTimerTest extends CollectionsFixture {
   void runOnce() throws IOException {
     files = simulation.cluster().writeClusterFilesystem(folder.resolve("pve"));
     guests(existing(101, "'memory': 512"));
+    // The first run creates a pool, which changes the file with the permissions.
+    timer(simulation.token());
     assertThat(timer(simulation.token())).isEqualTo(ExitCode.DONE);
     simulation
         .cluster()

@@ -55,12 +55,7 @@ final class Attempt {
       return commit();
     }
     return switch (manner) {
-      case TIMER ->
-          applies
-              ? ended(
-                  false,
-                  scene.pivm(Words.with(command, "--yes"), "PIVM_ACTOR", "timer:pivm-guests"))
-              : plain();
+      case TIMER -> applies ? ended(false, byTimer()) : plain();
       case IN_TWO -> plan.asks() ? inTwo() : plain();
       case PASTED -> plan.passes() ? paste() : plain();
       case TYPED -> plan.passes() && scene.testbed instanceof SimulatedTestbed ? typed() : plain();
@@ -150,8 +145,17 @@ final class Attempt {
         true,
         planOf(shown),
         approval,
-        scene.pivm(
-            Words.with(command, "--yes"), "PIVM_ACTOR", applies ? "timer:pivm-guests" : "human"));
+        applies ? byTimer() : scene.pivm(Words.with(command, "--yes"), "PIVM_ACTOR", "human"));
+  }
+
+  /** Only in a folder that has chosen does a timer ask the same as a person's plan. */
+  private Result byTimer() {
+    return scene.pivm(
+        Words.with(command, "--yes"),
+        "PIVM_ACTOR",
+        "timer:pivm-guests",
+        "PIVM_FOLDER_MANUAL_CHANGES",
+        scene.keeps() ? "keep" : "revert");
   }
 
   private Run inTwo() {

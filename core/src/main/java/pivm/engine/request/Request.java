@@ -2,6 +2,7 @@ package pivm.engine.request;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -170,6 +171,13 @@ public sealed interface Request {
     /** Returns a copy in which the manifest wins for some differences that a plan has spared. */
     public Reconcile overwriting(List<Difference> differences) {
       return with(choice().overwriting(differences));
+    }
+
+    /**
+     * Returns a copy for a timer, which reverts less than a person would. Downloads revert nothing.
+     */
+    public Reconcile byTimer() {
+      return resources.equals(Set.of(ResourceKinds.IMAGES)) ? this : with(choice().byTimer());
     }
 
     private Reconcile with(ManualChoice other) {

@@ -39,6 +39,7 @@ import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.plan.Sides;
+import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.KindObserver;
 import pivm.engine.observe.UnlistedSnapshots;
@@ -172,6 +173,12 @@ final class RequestPlanner {
       }
     }
     Sides sides = parts.sides(request);
+    if (sides.revertsUnattended()) {
+      sides =
+          sides.guarding(
+              parts.context().books().applied()::explains,
+              request.choice().keeps() == null && !FolderKeys.hasChosen(workspace.settings()));
+    }
     kinds.addAll(parts.collections().observers(request, declared, sides));
     Pipeline.ReviewInput input = answers.with(new TreeSet<>());
     PlanningResult planned =

@@ -204,6 +204,7 @@ final class Turn implements AutoCloseable {
               },
               planned -> {
                 answers.use(planned);
+                context.books().applied().add(request, planned.reviewed(), planned.inventory());
                 return approved.renewal().renew(planned);
               },
               cause,

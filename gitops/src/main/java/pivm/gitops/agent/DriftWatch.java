@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.books.AppliedRecord;
 import pivm.engine.manager.connection.ClusterName;
 import pivm.engine.manager.kind.Differences;
 import pivm.engine.manager.kind.KindContract;
@@ -27,9 +28,11 @@ import pivm.engine.model.manifest.PromiseResult;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.Difference;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.Side;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.report.DateText;
 import pivm.engine.request.Request;
@@ -93,7 +96,7 @@ record DriftWatch(CommitRun runs, Store store) {
         objects.addAll(missing.changes());
         unread.addAll(missing.unread());
       }
-      corrected = corrected(manager);
+      corrected = corrected(manager, planned);
       manager.books().share(planned.request(), Set.of());
       Workspace settings = runs.settings();
       manager.changes().continueRecord(planned.inventory());
@@ -145,8 +148,22 @@ record DriftWatch(CommitRun runs, Store store) {
         now);
   }
 
-  /** Returns the guests whose manual changes are reverted automatically. */
-  private SortedSet<Integer> corrected(ClusterManager manager) {
+  /** Returns the guests to revert automatically. What a person has done with PIVM stays. */
+  private SortedSet<Integer> corrected(ClusterManager manager, PlanningResult planned) {
+    var guests = new TreeSet<>(selected(manager));
+    if (!guests.isEmpty()) {
+      AppliedRecord applied = manager.books().applied();
+      List<Difference> ofRuns =
+          planned.plan().differences().stream()
+              .filter(one -> one.side() != Side.MANIFEST && applied.explains(one))
+              .toList();
+      applied.begin(planned.inventory(), ofRuns);
+      ofRuns.forEach(one -> guests.remove(one.about().address().vmid()));
+    }
+    return guests;
+  }
+
+  private SortedSet<Integer> selected(ClusterManager manager) {
     String setting = runs.settings().settings().text(GitKeys.CORRECT);
     if (setting == null || setting.equals("none")) {
       return new TreeSet<>();

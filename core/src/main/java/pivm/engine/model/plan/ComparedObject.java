@@ -30,7 +30,7 @@ public final class ComparedObject {
 
   private final ObjectValues values;
   private final Agreement before;
-  private final boolean followsGit;
+  private final Sides sides;
   private final boolean unchanged;
   private final @Nullable String line;
   private final List<Difference> differences = new ArrayList<>();
@@ -42,7 +42,7 @@ public final class ComparedObject {
 
   ComparedObject(ObjectValues values, Sides sides, ManualChoice choice, FieldSelection requested) {
     this.values = values;
-    this.followsGit = sides.followsGit();
+    this.sides = sides;
     this.line = sides.base().objects().get(values.key);
     this.unchanged =
         line != null && values.differing.isEmpty() && line.startsWith(values.stamp() + " ");
@@ -70,7 +70,7 @@ public final class ComparedObject {
           Side side = found.handling() == Handling.WAITING ? Side.MANIFEST : side(path);
           bySide
               .computeIfAbsent(
-                  side == Side.UNKNOWN && followsGit && !asked ? Side.PROXMOX : side,
+                  side == Side.UNKNOWN && sides.followsGit() && !asked ? Side.PROXMOX : side,
                   _ -> new ArrayList<>())
               .add(path);
         }
@@ -83,7 +83,7 @@ public final class ComparedObject {
           differences.add(spared);
         } else if (requested.isAll()
             && found.handling() == Handling.CORRECTED
-            && choice.spares(spared)) {
+            && (choice.spares(spared) || (side != Side.MANIFEST && sides.ofRun().test(spared)))) {
           differences.add(spared);
           kept.add(spared);
         } else {
@@ -152,6 +152,10 @@ public final class ComparedObject {
   /** Returns the differences that only stay because the folder keeps changes made in Proxmox. */
   public List<Difference> kept() {
     return Collections.unmodifiableList(kept);
+  }
+
+  boolean asksReverts() {
+    return sides.asksReverts();
   }
 
   /** Returns the fields that were taken out of the entry, but that the object keeps. */

@@ -23,6 +23,7 @@ public final class Comparison {
   private final List<String> unchanged;
   private final Map<Address, List<Difference>> differences = new LinkedHashMap<>();
   private final List<Difference> kept = new ArrayList<>();
+  private final boolean asksReverts;
 
   /**
    * @param unchanged the keys of the objects that the base {@linkplain Sides#knows knows}
@@ -35,6 +36,7 @@ public final class Comparison {
       Collection<ComparedObject> objects, Collection<String> unchanged, Predicate<Address> known) {
     this.objects = objects.stream().filter(one -> !one.key().isEmpty()).toList();
     this.unchanged = List.copyOf(unchanged);
+    this.asksReverts = this.objects.stream().anyMatch(ComparedObject::asksReverts);
     for (ComparedObject object : this.objects) {
       object
           .differences()
@@ -62,6 +64,13 @@ public final class Comparison {
 
   public List<Difference> differences(Address object) {
     return List.copyOf(differences.getOrDefault(object, List.of()));
+  }
+
+  /** Returns what a timer reverts in a folder that has never chosen to revert. */
+  public List<Difference> unchosenReverts(Address object) {
+    return differences(object).stream()
+        .filter(one -> asksReverts && !one.spared() && one.side() != Side.MANIFEST)
+        .toList();
   }
 
   /** Returns the differences that only stay because the folder keeps changes made in Proxmox. */

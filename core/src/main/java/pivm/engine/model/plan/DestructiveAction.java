@@ -66,6 +66,8 @@ public record DestructiveAction(Kind kind, String words, boolean obvious, List<S
     REVEAL_SECRET(false),
     /** Cloud-init may treat an existing VM as a new one. */
     FIRST_BOOT(false),
+    /** A timer takes back a change that somebody has made in Proxmox. */
+    REVERT(false),
     /** The change has a consequence that makes something worse. */
     WORSEN(false),
     DELETE_IMAGE(true),

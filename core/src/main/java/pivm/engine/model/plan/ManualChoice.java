@@ -11,9 +11,11 @@ import pivm.engine.model.inventory.TextDigest;
  *
  * @param keeps null to follow the folder's setting
  * @param overwritten the differences in which the manifest wins anyway
+ * @param unattended true if no person sees what is reverted; otherwise null
  */
-public record ManualChoice(@Nullable Boolean keeps, List<Overwrite> overwritten) {
-  public static final ManualChoice USUAL = new ManualChoice(null, List.of());
+public record ManualChoice(
+    @Nullable Boolean keeps, List<Overwrite> overwritten, @Nullable Boolean unattended) {
+  public static final ManualChoice USUAL = new ManualChoice(null, List.of(), null);
 
   /**
    * @param value a hash of the value that a person has seen. The answer isn't valid for another
@@ -32,12 +34,18 @@ public record ManualChoice(@Nullable Boolean keeps, List<Overwrite> overwritten)
   }
 
   public ManualChoice keeping(boolean keep) {
-    return new ManualChoice(keep, overwritten);
+    return new ManualChoice(keep, overwritten, unattended);
+  }
+
+  public ManualChoice byTimer() {
+    return new ManualChoice(keeps, overwritten, true);
   }
 
   public ManualChoice overwriting(List<Difference> more) {
     return new ManualChoice(
-        keeps, Stream.concat(overwritten.stream(), more.stream().map(Overwrite::of)).toList());
+        keeps,
+        Stream.concat(overwritten.stream(), more.stream().map(Overwrite::of)).toList(),
+        unattended);
   }
 
   /** True if a plan for whole entries leaves a difference alone. */

@@ -1,6 +1,7 @@
 package pivm.engine.model.plan;
 
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -11,13 +12,34 @@ import org.jspecify.annotations.Nullable;
  *     compared with the base
  * @param owedStart true for a guest that PIVM has stopped, and has yet to start again
  * @param followsGit true if a difference that no commit asks for is manual, even without a base
+ * @param ofRun true for a difference that is never reverted, because a run has caused it
+ * @param asksReverts true if nobody has chosen to revert, so that a risky revert needs approval
  */
 public record Sides(
-    Base base, @Nullable ManualChoice choice, IntPredicate owedStart, boolean followsGit) {
+    Base base,
+    @Nullable ManualChoice choice,
+    IntPredicate owedStart,
+    boolean followsGit,
+    Predicate<Difference> ofRun,
+    boolean asksReverts) {
   public static final Sides NONE = new Sides(Base.NONE, null);
 
   public Sides(Base base, @Nullable ManualChoice choice) {
     this(base, choice, _ -> false, false);
+  }
+
+  public Sides(
+      Base base, @Nullable ManualChoice choice, IntPredicate owedStart, boolean followsGit) {
+    this(base, choice, owedStart, followsGit, _ -> false, false);
+  }
+
+  /** True if changes in Proxmox are reverted although no person looks at the plan. */
+  public boolean revertsUnattended() {
+    return choice != null && Boolean.TRUE.equals(choice.unattended()) && !keeps();
+  }
+
+  public Sides guarding(Predicate<Difference> runs, boolean asks) {
+    return new Sides(base, choice, owedStart, followsGit, runs, asks);
   }
 
   /** True if changes in Proxmox are kept instead of reverted. */
@@ -26,7 +48,7 @@ public record Sides(
   }
 
   public Sides with(Base other) {
-    return new Sides(other, choice, owedStart, followsGit);
+    return new Sides(other, choice, owedStart, followsGit, ofRun, asksReverts);
   }
 
   /**

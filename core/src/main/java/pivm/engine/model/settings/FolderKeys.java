@@ -13,7 +13,7 @@ public final class FolderKeys {
           "manual_changes",
           new SettingType.Choice(List.of(KEEP, REVERT)),
           REVERT,
-          "what apply does with changes that were made in Proxmox");
+          "what apply does with changes that were made in Proxmox; new folders have keep");
   public static final SettingKey AUTO_COMMIT =
       new SettingKey(
           "folder",
@@ -44,6 +44,11 @@ public final class FolderKeys {
   /** True if changes that were made in Proxmox stay, instead of being reverted. */
   public static boolean keeps(Settings settings) {
     return KEEP.equals(settings.text(MANUAL_CHANGES));
+  }
+
+  /** False for a folder that only reverts because it has never said otherwise. */
+  public static boolean hasChosen(Settings settings) {
+    return !(settings.source(MANUAL_CHANGES) instanceof SettingSource.Default);
   }
 
   /** True if PIVM commits what it has applied or imported. */

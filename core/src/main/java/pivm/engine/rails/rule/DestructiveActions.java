@@ -60,6 +60,7 @@ public final class DestructiveActions {
                 MovedPartners.actions(step, before),
                 AttachedVolumes.actions(step, before),
                 FormerVolumes.actions(step, before),
+                RiskyReverts.actions(step, before),
                 RepeatedFirstBoot.actions(step, before),
                 SharedVolumes.actions(step, before))
             .flatMap(List::stream)

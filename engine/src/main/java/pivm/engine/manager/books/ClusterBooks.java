@@ -283,6 +283,11 @@ public final class ClusterBooks {
     return new SourceRecord(store, pools, nodes());
   }
 
+  /** Returns the record of what runs have set. */
+  public AppliedRecord applied() {
+    return new AppliedRecord(store, pools, observer, this::remark);
+  }
+
   private BooksVisit visit(boolean overSsh) {
     return new BooksVisit(store, pools, overSsh ? nodes() : null);
   }

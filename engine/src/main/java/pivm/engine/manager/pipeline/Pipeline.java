@@ -677,6 +677,7 @@ public final class Pipeline {
             .withRefusedValues(
                 Stream.of(
                         RefusedValues.in(plan, inventory, context.proxmox()),
+                        BootStarts.in(plan, inventory, context.actor(), context.proxmox()),
                         new VariableFiller(context.proxmox(), context.services().secrets())
                             .beforeRecreation(plan))
                     .flatMap(List::stream)
