@@ -82,8 +82,7 @@ public final class ApplyFlow implements ApplyClient {
     return options
         .dryRun()
         .values("--confirm", "ID", "approve a change by giving the id that an earlier run printed")
-        .flag(
-            Prompt.BACKUP_FIRST, "automatically back up guests and disks before they are destroyed")
+        .former(Prompt.BACKUP_FIRST)
         .flag(
             WithoutBackup.OPTION,
             "make no safety backup in this run; needs a person's approval for each guest")
@@ -358,10 +357,12 @@ public final class ApplyFlow implements ApplyClient {
     if (request instanceof Request.Reconcile && !manner.speltOut && privileges.atStart(planned)) {
       return outdate(ExitCode.NOT_PERMITTED);
     }
-    if (backsUpFirst() && !planned.reviewed().openConfirmations().isEmpty()) {
+    if (!new Prompt(call).present()
+        && planned.request().actor() instanceof Actor.Human
+        && !planned.reviewed().openConfirmations().isEmpty()) {
       PlanningResult backedUp = PlanPrinter.withBackups(planned);
       ReviewedPlan rest = backedUp.reviewed();
-      // Nobody is asked to approve what its impossible backup would then block.
+      // No id is given out for what its impossible backup would then block.
       if (rest.blocked() && rest.runnable().isEmpty() && rest.openConfirmations().isEmpty()) {
         return decideOn(prepared.with(backedUp));
       }
@@ -467,12 +468,6 @@ public final class ApplyFlow implements ApplyClient {
   @Override
   public boolean waits() {
     return waits && !call.parsed().has("--no-wait");
-  }
-
-  @Override
-  public boolean backsUpFirst() {
-    return call.parsed().has(Prompt.BACKUP_FIRST)
-        || (manager.owesBackup() && !call.parsed().has(WithoutBackup.OPTION));
   }
 
   @Override

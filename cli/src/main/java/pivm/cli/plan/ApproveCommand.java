@@ -59,8 +59,7 @@ public final class ApproveCommand implements Command {
             "--withdraw",
             "ID",
             "withdraw an unused approval or a decline, or cancel a scheduled plan")
-        .flag(
-            Prompt.BACKUP_FIRST, "automatically back up guests and disks before they are destroyed")
+        .former(Prompt.BACKUP_FIRST)
         .flag("--diff", "also compare files with what the nodes have, with any passwords in them")
         // This option isn't needed any more: the plan is stored with its manifests.
         .former("--updates", "FILE", "the update manifest that the plan was made from")
@@ -237,7 +236,9 @@ public final class ApproveCommand implements Command {
       TextTable.Builder table = TextTable.of("ID", "Approved", "By", "Until");
       for (Answer one : approvals) {
         Instant until = one.until().truncatedTo(ChronoUnit.SECONDS);
-        String description = one.question().question() + (one.backup() ? ", after a backup" : "");
+        String description =
+            one.question().question()
+                + (one.question().takesName() && !one.backup() ? ", without a backup" : "");
         table.row(one.question().id(), description, one.by(), until.toString());
       }
       for (PlanRecord one : scheduled) {

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
-import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -77,12 +76,7 @@ public final class PlanPrinter {
                 : PlanText.of(report, output.screen(), applied);
         output.text(text.isEmpty() ? NO_EFFECT + "\n" : text);
         if (call.parsed().has("--commands") && !report.steps().isEmpty()) {
-          output.text(
-              "\nEquivalent commands:\n"
-                  + NodeScript.of(
-                      call.parsed().has(Prompt.BACKUP_FIRST)
-                          ? report(withBackups(planned))
-                          : report));
+          output.text("\nEquivalent commands:\n" + NodeScript.of(report(withBackups(planned))));
         }
       }
     }
@@ -93,7 +87,7 @@ public final class PlanPrinter {
     return planned.answering(
         planned.reviewed().openConfirmations().stream()
             .filter(question -> BackupFirst.offer(question, planned.request()) != null)
-            .map(question -> Answer.byId(question).withBackup(true))
+            .map(Answer::byId)
             .toList());
   }
 

@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.ParsedArguments;
-import pivm.cli.terminal.Prompt;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
@@ -50,6 +49,6 @@ record WithoutBackupHint(CommandCall call, Request request) {
     // The edit has been written, and one such as memory=+512 must not be made twice.
     return ran && given.has(CommandOptions.APPLY)
         ? given.lineOf("resume", List.of())
-        : given.line().replace(" " + Prompt.BACKUP_FIRST, "");
+        : given.line();
   }
 }

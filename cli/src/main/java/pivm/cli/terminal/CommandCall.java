@@ -271,13 +271,8 @@ public final class CommandCall {
 
   /** Returns the caller on whose behalf the manager acts. */
   public ManagerCaller caller() {
-    boolean skips = parsed.has(WithoutBackup.OPTION);
-    if (skips && parsed.has(Prompt.BACKUP_FIRST)) {
-      throw parsed.usage(
-          "give " + Prompt.BACKUP_FIRST + " or " + WithoutBackup.OPTION + ", not both");
-    }
     return new ManagerCaller(Actors.of(shell), version(), TypedWord.of(this))
-        .skippingBackups(skips);
+        .skippingBackups(parsed.has(WithoutBackup.OPTION));
   }
 
   /**

@@ -79,6 +79,12 @@ public final class CommandOptions {
     return this;
   }
 
+  /** The same for a switch. */
+  public CommandOptions former(String name) {
+    spec.addOption(OptionSpec.builder(flagSpec(name, "")).hidden(true).build());
+    return this;
+  }
+
   /** An option that may be given several times. */
   public CommandOptions values(String names, String label, String help) {
     spec.addOption(

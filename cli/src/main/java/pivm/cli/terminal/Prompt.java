@@ -31,7 +31,7 @@ import pivm.engine.report.root.RootEffectText;
  * answers.
  */
 public final class Prompt {
-  /** Requests a backup of everything that will be destroyed. */
+  /** Scripts may give this option; it asks for what happens anyway. */
   public static final String BACKUP_FIRST = "--backup-first";
 
   private static final String NO_BACKUP = " without backup";
@@ -248,7 +248,10 @@ public final class Prompt {
   }
 
   private Answer approved(Question question, @Nullable String typed, ReviewRequest request) {
-    return Answer.typed(question, Answer.When.NOW, typed).withBackup(backsUp(question, request));
+    // The question has said so if no backup is possible.
+    BackupFirst.Offer offer = BackupFirst.offer(question, request);
+    return Answer.typed(question, Answer.When.NOW, typed)
+        .withBackup(offer == null || offer.possible());
   }
 
   /** Returns the steps that the user declined to approve. */
@@ -269,10 +272,8 @@ public final class Prompt {
             List.of(question),
             ((withSentence ? question.question() : "") + words(question, request)).stripLeading());
     declined |= "no".equals(typed);
-    if ((question.word() + NO_BACKUP).equals(typed)
-        && backsUp(question, request)
-        && !call.parsed().has(BACKUP_FIRST)) {
-      return Answer.typed(question, Answer.When.NOW, question.word());
+    if ((question.word() + NO_BACKUP).equals(typed) && backsUp(question, request)) {
+      return Answer.typed(question, Answer.When.NOW, question.word()).withBackup(false);
     }
     return question.isApprovedBy(typed)
         ? approved(question, typed, request)
@@ -322,15 +323,14 @@ public final class Prompt {
     return declined;
   }
 
-  /** What is destroyed is backed up first if possible, unless the answer says otherwise. */
-  private boolean backsUp(Question question, ReviewRequest request) {
+  private static boolean backsUp(Question question, ReviewRequest request) {
     BackupFirst.Offer offer = BackupFirst.offer(question, request);
-    return offer != null && (offer.possible() || call.parsed().has(BACKUP_FIRST));
+    return offer != null && offer.possible();
   }
 
-  private String words(Question question, ReviewRequest request) {
+  private static String words(Question question, ReviewRequest request) {
     return backupTerms(question, request)
-        + (backsUp(question, request) && !call.parsed().has(BACKUP_FIRST)
+        + (backsUp(question, request)
             ? "\nTo skip this new backup, answer \"" + question.word() + NO_BACKUP + "\"."
             : "")
         + "\nType "
@@ -409,11 +409,8 @@ public final class Prompt {
                 : "this needs approval: pivm approve " + id + "\nor, within")
             + " 15 minutes, rerun the command with "
             + (yes ? "" : "--yes ")
-            + byId(open)
-            + (offers(planned) && !call.parsed().has(BACKUP_FIRST)
-                ? "\nAdd " + BACKUP_FIRST + " to make a backup before anything is destroyed."
-                : ""));
-    for (Question question : call.parsed().has(BACKUP_FIRST) ? open : List.<Question>of()) {
+            + byId(open));
+    for (Question question : open) {
       String terms = backupTerms(question, planned.request()).strip();
       if (!terms.isEmpty()) {
         call.printProgress(question.name() + ": " + terms);
@@ -442,12 +439,6 @@ public final class Prompt {
                         + "."));
       }
     }
-  }
-
-  private static boolean offers(PlanningResult planned) {
-    return planned.reviewed().openConfirmations().stream()
-        .map(question -> BackupFirst.offer(question, planned.request()))
-        .anyMatch(offer -> offer != null && offer.possible());
   }
 
   private @Nullable String ask(String question) {

@@ -53,13 +53,7 @@ class FirstHourTest {
 
   /** What the tutorial tells the reader to type. No other command may ask anything. */
   private static final Map<String, String> ANSWERS =
-      Map.of(
-          "pivm init infra",
-          "",
-          "pivm apply",
-          "y",
-          "pivm guest remove 103 --backup-first",
-          "vm103");
+      Map.of("pivm init infra", "", "pivm apply", "y", "pivm guest remove 103", "vm103");
 
   @TempDir Path folder;
   private final Map<String, String> environment = new HashMap<>();

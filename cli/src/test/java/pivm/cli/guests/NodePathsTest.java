@@ -355,10 +355,9 @@ class NodePathsTest extends GuestFilesScene {
   @Test
   void aRemovalPromisesNoStartThatAMissingFolderPrevents() {
     running("mp0: /srv/media,mp=/media");
-    assertThat(run("guest remove 210 --backup-first"))
-        .contains("started again if the backup fails");
+    assertThat(run("guest remove 210")).contains("started again if the backup fails");
     on("pve-1", files -> files.remove("/srv/media"));
-    assertThat(run("guest remove 210 --backup-first"))
+    assertThat(run("guest remove 210"))
         .contains("stays off if the backup fails, because /srv/media doesn't exist");
   }
 

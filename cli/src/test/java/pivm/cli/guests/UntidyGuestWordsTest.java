@@ -99,7 +99,7 @@ class UntidyGuestWordsTest {
     String plan = scene.run("resume --yes");
     assertThat(plan)
         .contains("regains the access from before")
-        .doesNotContain("wider", "--backup-first");
+        .doesNotContain("wider", "safety backup");
     String ids =
         plan.replaceFirst(".*rerun the command with ((--confirm \\S+ ?)+).*", "$1").strip();
     assertThat(scene.run("resume --yes " + ids)).endsWith("exit DONE");

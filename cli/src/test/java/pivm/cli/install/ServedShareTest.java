@@ -148,7 +148,7 @@ class ServedShareTest extends LoginFixture {
         .containsSubsequence("✓ 100/start", "✓ storages/vault/create", "✓ 101/create");
     assertUp();
 
-    assertThat(done(pivm().confirmed("undo", "--yes", "--backup-first")))
+    assertThat(done(pivm().confirmed("undo", "--yes")))
         .containsSubsequence("✓ 101/destroy", "✓ node-system/pve-1/apply", "✓ 100/shutdown");
     assertThat(running()).isEmpty();
     assertThat(mounts().shares()).isEmpty();

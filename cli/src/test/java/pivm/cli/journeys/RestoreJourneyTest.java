@@ -71,7 +71,7 @@ class RestoreJourneyTest extends Journey {
   void aGuestThatWasRemovedWhileItWroteHasLostNothing() throws Exception {
     Guest log = container("journey-log");
     try (var writer = new Writer(log)) {
-      type("pivm guest remove journey-log --backup-first");
+      type("pivm guest remove journey-log");
 
       type("pivm guest restore $VMID");
       type("pivm guest start $VMID");

@@ -249,14 +249,13 @@ class LeftStoppedTest {
 
   @Test
   void aResumedRemovalStillBacksUpFirst() throws IOException {
-    kill("guest remove 201 --backup-first --yes", 201);
+    kill("guest remove 201 --yes", 201);
 
     assertThat(done("resume --yes")).containsSubsequence("✓ 201/backup", "✓ 201/destroy");
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"guest remove 201 --backup-first --yes", "guest restore 201 --start --yes"})
+  @ValueSource(strings = {"guest remove 201 --yes", "guest restore 201 --start --yes"})
   void aResumeLeavesAnotherGuestWithThatVmidAlone(String line) throws IOException {
     done("guest backup 201 --yes");
     kill(line, 201);

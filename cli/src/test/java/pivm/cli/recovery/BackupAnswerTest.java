@@ -102,14 +102,16 @@ class BackupAnswerTest {
     assertThat(isThere()).isFalse();
   }
 
-  /** The request for a backup is stored with the approval, and applies if a timer runs the plan. */
+  /** The backup comes with the approval, whoever runs the plan. */
   @Test
   void whatIsApprovedBeforehandIsBackedUpWhenItIsApplied() {
     String plan = run(Terminal.none(), "", "apply").err();
     Matcher id = Pattern.compile("pivm approve (\\w+)").matcher(plan);
     assertThat(id.find()).as(plan).isTrue();
     assertThat(run(PERSON, "ct102\n", "approve", id.group(1)).exit()).isEqualTo(ExitCode.DONE);
-    assertThat(run(PERSON, "", "approve").out()).contains("ct102 with its disks, after a backup");
+    assertThat(run(PERSON, "", "approve").out())
+        .contains("ct102 with its disks")
+        .doesNotContain("without a backup");
 
     InProcess.Result apply = run(Terminal.none(), "", "apply");
     assertThat(apply.exit()).as(apply.toString()).isEqualTo(ExitCode.DONE);
@@ -117,29 +119,26 @@ class BackupAnswerTest {
   }
 
   @Test
-  void theOptionCountsForWhatWasApprovedWithout() {
+  void anApprovalWithoutABackupSaysSoAndIsAppliedSo() {
     String plan = run(Terminal.none(), "", "apply").err();
     Matcher id = Pattern.compile("pivm approve (\\w+)").matcher(plan);
     assertThat(id.find()).as(plan).isTrue();
     assertThat(run(PERSON, "ct102 without backup\n", "approve", id.group(1)).exit())
         .isEqualTo(ExitCode.DONE);
+    assertThat(run(PERSON, "", "approve").out()).contains("with its disks, without a backup");
 
-    InProcess.Result apply = run(Terminal.none(), "", "apply", "--backup-first");
+    InProcess.Result apply = run(Terminal.none(), "", "apply");
     assertThat(apply.exit()).as(apply.toString()).isEqualTo(ExitCode.DONE);
-    assertThat(apply.out()).contains("backup local:backup/vzdump-lxc-102-");
+    assertThat(apply.out()).doesNotContain("vzdump");
   }
 
   @Test
-  void anOptionAnswersWhereNobodyIsAsked() {
-    assertThat(run(Terminal.none(), "", "apply", "--backup-first").err())
-        .contains("--confirm")
-        .doesNotContain("Add --backup-first");
+  void aScriptGetsTheBackupToo() {
     String asked = run(Terminal.none(), "", "apply").err();
-    assertThat(asked).contains("Add --backup-first to make a backup before anything is destroyed");
+    assertThat(asked).contains("First, a safety backup goes to local");
     Matcher id = Pattern.compile("--confirm (\\w+)").matcher(asked);
     assertThat(id.find()).as(asked).isTrue();
-    InProcess.Result apply =
-        run(Terminal.none(), "", "apply", "--confirm", id.group(1), "--backup-first");
+    InProcess.Result apply = run(Terminal.none(), "", "apply", "--confirm", id.group(1));
     assertThat(apply.exit()).as(apply.toString()).isEqualTo(ExitCode.DONE);
     assertThat(apply.out()).contains("backup local:backup/vzdump-lxc-102-");
   }

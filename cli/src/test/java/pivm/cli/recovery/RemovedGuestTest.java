@@ -63,7 +63,7 @@ class RemovedGuestTest {
                   .pathsExcludedFromBackups()
                   .addAll(List.of("/srv/media", "*.iso")));
       scene.run("import 101");
-      for (String line : List.of("guest restore 101", "guest remove 101 --backup-first")) {
+      for (String line : List.of("guest restore 101", "guest remove 101")) {
         assertThat(scene.run(line))
             .contains(
                 "leaves out /srv/media and *.iso, so any files there are lost",

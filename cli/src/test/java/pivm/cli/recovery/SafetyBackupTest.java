@@ -70,8 +70,7 @@ class SafetyBackupTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"guest remove 101 --backup-first", "guest restore 101", "guest recreate 101"})
+  @ValueSource(strings = {"guest remove 101", "guest restore 101", "guest recreate 101"})
   void theBackupFollowsTheShutdownAndGoesToTheStorageOfTheJob(String command) throws IOException {
     try (var scene = new RestoreScene(Shape.CEPH, folder)) {
       scene.declare(WIKI);
@@ -99,7 +98,7 @@ class SafetyBackupTest {
     "guest restore 100 --start, 100, false",
     "guest restore 100, 100, true",
     "guest recreate 101, 101, false",
-    "guest remove 101 --backup-first, 101, true"
+    "guest remove 101, 101, true"
   })
   void aFailedBackupStartsTheGuestAgainAndThePrintedCommandGoesOn(
       String command, int vmid, boolean ha) throws IOException {
@@ -150,8 +149,8 @@ class SafetyBackupTest {
       scene.set(100, "ide2", "local:iso/gone.iso,media=cdrom");
       String refusal = scene.run("guest restore 100");
       assertThat(refusal).contains("a backup starts the VM briefly").endsWith("exit BLOCKED");
-      assertThat(scene.run("guest remove 100 --backup-first --commands"))
-          .contains("no backup is possible")
+      assertThat(scene.run("guest remove 100 --commands"))
+          .contains("can't be backed up before it is destroyed")
           .doesNotContain("qm destroy", "--confirm")
           .endsWith("exit BLOCKED");
       assertThat(scene.approved(hinted(refusal))).endsWith("exit DONE");
@@ -166,8 +165,6 @@ class SafetyBackupTest {
                   RestoreScene.confirming(
                       "guest restore 100 --without-backup", scene.run("guest restore 100"))))
           .endsWith("exit UNCONFIRMED");
-      assertThat(scene.run("guest remove 100 --backup-first --without-backup"))
-          .endsWith("exit WRONG_USAGE");
     }
   }
 
@@ -283,7 +280,7 @@ class SafetyBackupTest {
           .endsWith("exit DONE");
       assertThat(calls.getLast().parameters())
           .containsKeys("exclude-path", "pbs-change-detection-mode");
-      assertThat(scene.approved("guest remove 101 --backup-first")).endsWith("exit DONE");
+      assertThat(scene.approved("guest remove 101")).endsWith("exit DONE");
       assertThat(calls.getLast().parameters())
           .containsKey("pbs-change-detection-mode")
           .doesNotContainKey("exclude-path");
@@ -399,8 +396,7 @@ class SafetyBackupTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"guest remove 101 --backup-first", "guest restore 101", "guest recreate 101"})
+  @ValueSource(strings = {"guest remove 101", "guest restore 101", "guest recreate 101"})
   void aScriptStartsTheGuestAgainIfItsBackupFails(String command) throws IOException {
     try (var scene = new RestoreScene(Shape.CEPH, folder)) {
       scene.declare(WIKI);

@@ -211,18 +211,6 @@ public record Owed(OpenRequest open, Run run) {
                 && (name.node().isEmpty() || deletion.shared() || name.node().equals(sent.node())));
   }
 
-  /** True if the run was to back up a guest before it destroyed something of it, and hasn't. */
-  public boolean backsUpFirst() {
-    Set<Integer> losing =
-        ownSteps()
-            .filter(
-                step -> step.is(Operation.Destroy.class) || step.is(Operation.DeleteVolume.class))
-            .map(StepId::vmid)
-            .collect(Collectors.toSet());
-    return ownSteps()
-        .anyMatch(step -> step.is(Operation.Backup.class) && losing.contains(step.vmid()));
-  }
-
   /** Returns the update of maintained sets that an action didn't get to; null if there is none. */
   public @Nullable Request sets() {
     Request request = open.request();

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * actions change or a user approves the plan.
  *
  * @param by the user; empty for the one who started the current run
- * @param backup true if a backup is made before anything is destroyed
+ * @param backup false if the person has chosen to lose data without a backup, or was told that none
+ *     is possible
  * @param windowEnd the end of the maintenance window that was next when an approval for the window
  *     was given; otherwise null
  */
@@ -77,7 +78,7 @@ public record Answer(
    */
   public static Answer typed(Question question, When when, @Nullable String typed) {
     boolean accepted = !question.takesName() || question.isApprovedBy(typed);
-    return new Answer(question, accepted ? when : When.NEVER, "", question.issued(), false);
+    return new Answer(question, accepted ? when : When.NEVER, "", question.issued(), true);
   }
 
   /** Uses a question's id to approve it for the current run. */
@@ -100,7 +101,7 @@ public record Answer(
     if (question.takesName() && when != When.NEVER && when != When.NOW_BY_ID) {
       throw new IllegalArgumentException(question.name() + " must be typed to approve this");
     }
-    return new Answer(question, when, "", question.issued(), false);
+    return new Answer(question, when, "", question.issued(), true);
   }
 
   /**
@@ -109,7 +110,7 @@ public record Answer(
    * @throws IllegalArgumentException if the actor is not a person
    */
   public static Answer approval(Question question, Actor actor, Instant at) {
-    return new Answer(question, When.NEXT_RUN, person(question, actor, "approve"), at, false);
+    return new Answer(question, When.NEXT_RUN, person(question, actor, "approve"), at, true);
   }
 
   /**

@@ -23,7 +23,6 @@ import pivm.engine.model.lockout.ConnectionUses;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.SecretReference;
-import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
@@ -271,40 +270,6 @@ public record ReviewRequest(
   /** Returns the guest's entry in the manifests; null if there is none. */
   public @Nullable DesiredGuest entry(int vmid) {
     return desired.guest(vmid);
-  }
-
-  /**
-   * Returns the guests for which the latest answers request a backup before anything is destroyed.
-   */
-  public SortedSet<Integer> backupsFirst() {
-    var vmids = new TreeSet<Integer>();
-    var losses = new HashSet<String>();
-    for (Step step : plan.steps()) {
-      if (step.operation().destroysGuest() || step.operation() instanceof Operation.DeleteVolume) {
-        losses.add(step.id());
-      }
-    }
-    approvals.stream()
-        .filter(one -> one.isValid(now()) && concerns(one.question(), losses))
-        .forEach(one -> note(one.question(), one.backup(), vmids));
-    given.stream()
-        .filter(one -> concerns(one.question(), losses))
-        .forEach(one -> note(one.question(), one.backup(), vmids));
-    return vmids;
-  }
-
-  /** Answers to questions about restarts don't affect whether a backup is made. */
-  private static boolean concerns(Question question, Set<String> losses) {
-    return question.steps().stream().anyMatch(losses::contains);
-  }
-
-  private static void note(Question question, boolean backup, SortedSet<Integer> vmids) {
-    QuestionBinding binding = question.binding();
-    if (binding != null && backup) {
-      vmids.add(binding.vmid());
-    } else if (binding != null) {
-      vmids.remove(binding.vmid());
-    }
   }
 
   /** Returns the name that messages use for a guest, even if the guest doesn't exist yet. */

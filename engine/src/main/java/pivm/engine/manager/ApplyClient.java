@@ -54,14 +54,6 @@ public interface ApplyClient {
   }
 
   /**
-   * True if guests are backed up before they are destroyed, even if the user gives approval by
-   * passing a confirmation id.
-   */
-  default boolean backsUpFirst() {
-    return false;
-  }
-
-  /**
    * Called when the run has its turn, before anything is used up or recorded. The client can still
    * end it by throwing an exception.
    */

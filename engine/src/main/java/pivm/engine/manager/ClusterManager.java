@@ -229,7 +229,7 @@ public final class ClusterManager implements AutoCloseable {
    * @throws pivm.proxmox.ProxmoxException if the cluster can't be reached or refuses the login
    */
   public PreparedPlan plan(Request request, List<String> answers) throws InterruptedException {
-    return plan(request, () -> new PlanApprovals(context(), workspace, answers(), answers, false))
+    return plan(request, () -> new PlanApprovals(context(), workspace, answers(), answers))
         .remarking(remarks(request));
   }
 
@@ -356,11 +356,6 @@ public final class ClusterManager implements AutoCloseable {
     resumed = request;
   }
 
-  /** True if the request that is resumed has yet to back up what it destroys. */
-  public boolean owesBackup() {
-    return resumed != null && resumed.backsUpFirst();
-  }
-
   /** Keeps the guests of the last action on hold, because their entries couldn't be updated. */
   void keepHolds() {
     entriesOutdated = true;
@@ -436,7 +431,7 @@ public final class ClusterManager implements AutoCloseable {
    * Returns the component that stores plans and records whether people approved or declined them.
    */
   public PlanApprovals approvals() {
-    return new PlanApprovals(context(), workspace, answers(), List.of(), false);
+    return new PlanApprovals(context(), workspace, answers(), List.of());
   }
 
   /** Returns the store of questions and answers. */

@@ -302,7 +302,7 @@ final class HealthRollback {
         .filter(question -> Collections.disjoint(question.steps(), unsafeStops))
         .filter(question -> question.restart() || onlyTakesBack(question, back.planned(), record))
         .map(question ->
-            new Answer(question, Answer.When.NEXT_RUN, "whoever approved the change", now, false))
+            new Answer(question, Answer.When.NEXT_RUN, "whoever approved the change", now, true))
         .forEach(answer -> approvals.add(asRoot ? answer.inPerson() : answer));
     return planner.answered(back, List.of(), approvals);
   }

@@ -42,7 +42,6 @@ public final class PlanApprovals {
   private final Workspace workspace;
   private final AnswerStore store;
   private final List<String> ids;
-  private final boolean backup;
   private boolean used;
 
   /** The stored approvals that the run in progress relies on. */
@@ -52,26 +51,18 @@ public final class PlanApprovals {
   private List<Answer> read = List.of();
 
   PlanApprovals(PipelineContext context, Workspace workspace) {
-    this(context, workspace, new AnswerStore(context.store()), List.of(), false);
+    this(context, workspace, new AnswerStore(context.store()), List.of());
   }
 
   /**
    * @param workspace the workspace that the plans are made in
    * @param ids the IDs of the questions that are answered by this call
-   * @param backup true to back up everything that is destroyed, even if it was approved without a
-   *     backup
    */
-  PlanApprovals(
-      PipelineContext context,
-      Workspace workspace,
-      AnswerStore store,
-      List<String> ids,
-      boolean backup) {
+  PlanApprovals(PipelineContext context, Workspace workspace, AnswerStore store, List<String> ids) {
     this.context = context;
     this.workspace = workspace;
     this.store = store;
     this.ids = List.copyOf(ids);
-    this.backup = backup;
   }
 
   /**
@@ -161,7 +152,7 @@ public final class PlanApprovals {
    * maintenance window.
    *
    * @param answers must cover at least the questions that require typing a guest's name; each
-   *     answer can request a backup or wait for the window
+   *     answer can waive the backup or wait for the window
    * @param at the time from which the approval is valid
    * @throws IllegalArgumentException if the actor is not a person, or such an answer is missing
    */
@@ -192,7 +183,7 @@ public final class PlanApprovals {
     for (Question question : questions) {
       List<Answer> own = answers.stream().filter(one -> one.answers(question)).toList();
       Answer approval =
-          Answer.approval(question, person, at).withBackup(own.stream().anyMatch(Answer::backup));
+          Answer.approval(question, person, at).withBackup(own.stream().allMatch(Answer::backup));
       approvals.add(own.stream().anyMatch(Answer::inWindow) ? approval.forWindow() : approval);
     }
     return approvals;
@@ -276,7 +267,7 @@ public final class PlanApprovals {
       if (asked == null) {
         throw unknown(id);
       }
-      given.add(Answer.byId(asked).withBackup(backup));
+      given.add(Answer.byId(asked));
     }
     return new Pipeline.ReviewInput(given, approvals(), true, named).declining(store.declines());
   }
@@ -288,7 +279,7 @@ public final class PlanApprovals {
       // Whoever approved something earlier has counted on the backup.
       read = read.stream().filter(Answer::isStanding).toList();
     }
-    return backup ? read.stream().map(one -> one.withBackup(true)).toList() : read;
+    return read;
   }
 
   /**

@@ -102,8 +102,7 @@ record RequestApplier(
 
   private ApplyOutcome inOrder(Request request, List<String> ids, ApplyClient client, Turn turn)
       throws InterruptedException {
-    var answers =
-        new PlanApprovals(parts.context(), workspace, answerStore, ids, client.backsUpFirst());
+    var answers = new PlanApprovals(parts.context(), workspace, answerStore, ids);
     Decided decided = decided(request, client, turn, answers);
     PreparedPlan prepared = decided.plan();
     if (!(decided.decision() instanceof PlanDecision.Run decision)) {
@@ -388,8 +387,7 @@ record RequestApplier(
             parts.context(request),
             workspace,
             new AnswerStore(parts.context(request).store(), gate.approvals()),
-            List.of(),
-            false);
+            List.of());
     turn.take();
     PreparedPlan prepared = planning.plan(request, () -> answers);
     admit(prepared, client);

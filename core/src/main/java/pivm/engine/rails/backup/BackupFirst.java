@@ -1,8 +1,10 @@
 package pivm.engine.rails.backup;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.GuestDisk;
@@ -17,8 +19,8 @@ import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.restore.SafetyBackup;
 
 /**
- * An optional backup that is made before a guest or one of its disks is destroyed. The user
- * requests the backup when approving the action, and nothing is destroyed until the backup has
+ * The backup that is made before a guest or one of its disks is destroyed. It comes with every
+ * approval, unless the person goes without it, and nothing is destroyed until the backup has
  * succeeded. A guest that goes is shut down before the backup, so that it holds all of its data.
  */
 public final class BackupFirst {
@@ -58,20 +60,11 @@ public final class BackupFirst {
   public static @Nullable Offer offer(Question question, ReviewRequest request) {
     QuestionBinding binding = question.binding();
     ObservedGuest guest = binding == null ? null : request.inventory().guest(binding.vmid());
-    if (guest == null || request.policy().withoutBackup()) {
+    if (guest == null || !concerns(guest, request)) {
       return null;
     }
     List<Step> steps = steps(guest.vmid(), request);
-    // A keeper is empty once it has returned the disks.
-    if (DiskKeeper.ownerVmid(guest) != 0
-        && steps.stream().anyMatch(step -> step.operation() instanceof Operation.HandOver)) {
-      return null;
-    }
     boolean destroysGuest = destroys(steps);
-    if (steps.stream().anyMatch(step -> step.operation() instanceof Operation.Backup)
-        || (!destroysGuest && !deletesDisk(steps))) {
-      return null;
-    }
     FallbackBackup.None left =
         destroysGuest ? null : FallbackBackup.leftOut(touched(guest, steps), guest);
     LastBackup backup =
@@ -90,6 +83,41 @@ public final class BackupFirst {
             + (problem == null ? "" : " You can't restore it: " + problem + "."),
         "",
         terms.briefly());
+  }
+
+  /** A restore or re-creation plans its own backup, and a keeper is empty by the time it goes. */
+  private static boolean concerns(ObservedGuest guest, ReviewRequest request) {
+    List<Step> steps = steps(guest.vmid(), request);
+    return !request.policy().withoutBackup()
+        && (destroys(steps) || deletesDisk(steps))
+        && steps.stream()
+            .map(Step::operation)
+            .noneMatch(one ->
+                one.makesGuest()
+                    || (one instanceof Operation.HandOver && DiskKeeper.ownerVmid(guest) != 0));
+  }
+
+  /** True if a loss of the guest's data is approved, and the latest answer hasn't waived this. */
+  public static boolean isDue(int vmid, ReviewRequest request) {
+    ObservedGuest guest = request.inventory().guest(vmid);
+    if (guest == null || !concerns(guest, request)) {
+      return false;
+    }
+    List<String> losses =
+        steps(vmid, request).stream()
+            .filter(step ->
+                step.operation().destroysGuest()
+                    || step.operation() instanceof Operation.DeleteVolume)
+            .map(Step::id)
+            .toList();
+    return Stream.concat(
+            request.approvals().stream().filter(one -> one.isValid(request.now())),
+            request.given().stream())
+        .filter(one -> one.question().binding() != null)
+        .filter(one -> !Collections.disjoint(one.question().steps(), losses))
+        .reduce((_, later) -> later)
+        .filter(one -> one.backup() && !one.isDecline())
+        .isPresent();
   }
 
   private static SortedSet<String> touched(ObservedGuest guest, List<Step> steps) {
@@ -112,11 +140,14 @@ public final class BackupFirst {
     return steps.stream().anyMatch(step -> step.operation() instanceof Operation.DeleteVolume);
   }
 
-  /**
-   * True if the plan deletes a disk of the guest and the user has requested a backup beforehand.
-   */
-  static boolean isAsked(int vmid, ReviewRequest request) {
-    return request.backupsFirst().contains(vmid) && deletesDisk(steps(vmid, request));
+  /** True if the backup is due before the deletion of disks that a backup can hold. */
+  static boolean precedesDeletion(int vmid, ReviewRequest request) {
+    ObservedGuest guest = request.inventory().guest(vmid);
+    List<Step> steps = steps(vmid, request);
+    return guest != null
+        && deletesDisk(steps)
+        && isDue(vmid, request)
+        && FallbackBackup.leftOut(touched(guest, steps), guest) == null;
   }
 
   /**
@@ -133,8 +164,7 @@ public final class BackupFirst {
       safeguards.blocked(
           first,
           guest.subject(),
-          "may be destroyed only if it is backed up first (a condition of the approval), but no backup is possible: "
-              + backup.refusal(),
+          "can't be backed up before it is destroyed: " + backup.refusal(),
           request.approvals().isEmpty()
               ? Advice.of(WithoutBackup.ADVICE)
               : Advice.of(WithoutBackup.ADVICE)

@@ -163,10 +163,10 @@ final class BackupSteps {
 
   /**
    * A disk that is detached, moved, replaced or given other options keeps its data, unless the plan
-   * also deletes a volume or the user has asked for a backup.
+   * also deletes a volume or a backup is due before that.
    */
   private boolean keepsVolumes() {
-    return !BackupFirst.isAsked(vmid, request)
+    return !BackupFirst.precedesDeletion(vmid, request)
         && changes.stream().noneMatch(step -> SnapshotRail.refusesSnapshots(step.operation()));
   }
 
@@ -211,7 +211,7 @@ final class BackupSteps {
   }
 
   private void unprotected(String why, FallbackBackup.None none) {
-    boolean wanted = BackupFirst.isAsked(vmid, request);
+    boolean wanted = BackupFirst.precedesDeletion(vmid, request);
     if (!wanted && isAccepted()) {
       Step first = changes.getFirst();
       String message =

@@ -72,7 +72,7 @@ sealed interface FallbackBackup {
     if (left != null) {
       return left;
     }
-    if (BackupFirst.isAsked(guest.vmid(), request)) {
+    if (BackupFirst.precedesDeletion(guest.vmid(), request)) {
       String notes = BackupPurpose.notesBefore("a disk of it was deleted", guest);
       return make(guest, notes, BackupStorages.of(node, request), List.of());
     }

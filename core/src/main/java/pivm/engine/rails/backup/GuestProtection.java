@@ -79,7 +79,7 @@ public final class GuestProtection {
       }
       return;
     }
-    if (BackupFirst.destroys(steps) && request.backupsFirst().contains(vmid)) {
+    if (BackupFirst.destroys(steps) && BackupFirst.isDue(vmid, request)) {
       BackupFirst.insert(guest, steps, request, safeguards);
       return;
     }
@@ -312,7 +312,7 @@ public final class GuestProtection {
   private boolean goesBackWithoutBackup(ObservedGuest of) {
     boolean futile =
         request.overrides().undone().contains(vmid)
-            && !BackupFirst.isAsked(vmid, request)
+            && !BackupFirst.precedesDeletion(vmid, request)
             && BackupStart.concerns(of)
             && changes.stream().allMatch(step -> step.operation() instanceof Operation.Configure)
             && (request.background().broken().contains(vmid)

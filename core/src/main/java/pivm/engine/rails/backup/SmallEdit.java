@@ -38,7 +38,8 @@ public final class SmallEdit {
     this.request = request;
     this.entry = request.entry(vmid);
     this.small =
-        !BackupFirst.isAsked(vmid, request) && changes.stream().allMatch(SmallEdit::avoidsDisks);
+        !BackupFirst.precedesDeletion(vmid, request)
+            && changes.stream().allMatch(SmallEdit::avoidsDisks);
   }
 
   /** Secrets can't be read, so the journal doesn't contain their previous values. */

@@ -35,6 +35,7 @@ import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.VerdictDetail;
+import pivm.engine.rails.backup.BackupFirst;
 import pivm.engine.rails.backup.KnownBackups;
 import pivm.engine.rails.restore.SafetyBackup;
 import pivm.engine.rails.review.Rails;
@@ -247,11 +248,11 @@ public final class DestructiveRail implements RailRule {
     return remarks;
   }
 
-  /** A backup that the user asks for when approving is offered with the same warning. */
+  /** The backup that comes with an approval is offered with the same warning. */
   private static List<String> noWayBack(int vmid, ReviewRequest request) {
     ObservedGuest guest = request.inventory().guest(vmid);
     boolean backedUp =
-        !request.backupsFirst().contains(vmid)
+        !BackupFirst.isDue(vmid, request)
             && request.plan().steps().stream()
                 .anyMatch(one -> one.vmid() == vmid && one.operation() instanceof Operation.Backup);
     String problem =

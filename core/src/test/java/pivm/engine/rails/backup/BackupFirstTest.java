@@ -7,6 +7,7 @@ import static pivm.engine.rails.World.settings;
 import static pivm.engine.rails.backup.SnapshotRailTest.step;
 import static pivm.engine.rails.backup.SnapshotRailTest.world;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -18,6 +19,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
@@ -25,7 +27,7 @@ import pivm.engine.rails.World;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.proxmox.GuestType;
 
-/** Backups that a user requests when approving a destructive change. */
+/** The backup that comes with the approval of a destructive change. */
 class BackupFirstTest {
   private static final GuestType LXC = GuestType.LXC;
 
@@ -61,9 +63,24 @@ class BackupFirstTest {
   }
 
   @Test
-  void whoAsksForNoneHasNone() {
+  void whoGoesWithoutHasNone() {
     assertThat(ids(answered(destroyed(), false).review().runnable()))
         .containsExactly("210/shutdown", "210/destroy");
+  }
+
+  @Test
+  void everyKindOfApprovalBringsIt() {
+    Question asked = question(destroyed());
+    for (Answer answer :
+        List.of(
+            Answer.byId(asked),
+            Answer.typed(asked, Answer.When.NOW, asked.word()),
+            Answer.approval(asked, new Actor.Human("eva"), World.NOW))) {
+      World world = destroyed();
+      (answer.isApproval() ? world.approvals : world.given).add(answer);
+      assertThat(ids(world.review().runnable()))
+          .containsExactly("210/shutdown", "210/backup", "210/destroy");
+    }
   }
 
   @Test
@@ -80,7 +97,7 @@ class BackupFirstTest {
   void theAnswerThatWasGivenLastCounts() {
     World world = destroyed();
     world.approvals.add(new Answer(question(world), Answer.When.NEXT_RUN, "eva", World.NOW, true));
-    world.given.add(Answer.byId(world.approvals.getFirst().question()));
+    world.given.add(Answer.byId(world.approvals.getFirst().question()).withBackup(false));
     assertThat(ids(world.review().runnable())).doesNotContain("210/backup");
   }
 
@@ -108,8 +125,7 @@ class BackupFirstTest {
     assertThat(reviewed.runnable()).isEmpty();
     assertThat(said(reviewed, Rail.SNAPSHOT, "210/shutdown"))
         .startsWith("blocked: ")
-        .contains(
-            "(a condition of the approval), but no backup is possible: there is no storage for backups");
+        .contains("can't be backed up before it is destroyed: there is no storage for backups");
   }
 
   private static BackupFirst.Offer offer(World world) {
@@ -216,6 +232,6 @@ class BackupFirstTest {
   void anUnusedVolumeIsInNoBackupWhichIsSaid() {
     World world = withoutDisk(true);
     assertThat(offer(world).refusal()).contains("unused0 is not covered by any snapshot or backup");
-    assertThat(answered(world, true).review().runnable()).isEmpty();
+    assertThat(answered(world, true).review().runnable()).isNotEmpty();
   }
 }

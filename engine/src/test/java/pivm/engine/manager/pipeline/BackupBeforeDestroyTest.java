@@ -74,8 +74,7 @@ class BackupBeforeDestroyTest {
     PlanningResult planned = manager.plan(manifest);
     List<Answer> given =
         planned.reviewed().openConfirmations().stream()
-            .map(question ->
-                Answer.typed(question, Answer.When.NOW, question.word()).withBackup(true))
+            .map(question -> Answer.typed(question, Answer.When.NOW, question.word()))
             .toList();
     assertThat(given).isNotEmpty();
     try (PlanApplier applier = PlanApplier.begin(manager.context, "test")) {

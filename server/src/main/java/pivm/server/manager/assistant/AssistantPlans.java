@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -329,15 +328,12 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
   /** Approves each change for which the user typed the guest's name. */
   private static List<Answer> answers(
       List<PreparedPlan> prepared, List<String> typed, boolean backup) {
-    Set<Question> saved = offers(prepared).keySet();
     return questions(prepared)
         .flatMap(question ->
             typed.stream()
                 .filter(question::isApprovedBy)
                 .limit(1)
-                .map(name ->
-                    Answer.typed(question, Answer.When.NOW, name)
-                        .withBackup(backup && saved.contains(question))))
+                .map(name -> Answer.typed(question, Answer.When.NOW, name).withBackup(backup)))
         .toList();
   }
 

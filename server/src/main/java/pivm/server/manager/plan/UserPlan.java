@@ -285,7 +285,11 @@ public final class UserPlan {
             .orElse(""),
         lost(lineQuestions),
         waits ? window() : "",
-        lineQuestions.size() == 1 ? BackupFirst.offer(first, planned.request()) : null);
+        lineQuestions.stream()
+            .map(one -> BackupFirst.offer(one, planned.request()))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null));
   }
 
   private Lost lost(List<Question> lineQuestions) {
