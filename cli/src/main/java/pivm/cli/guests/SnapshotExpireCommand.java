@@ -37,14 +37,15 @@ record SnapshotExpireCommand(FollowedCluster followed) implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
-    Instant before =
+    Instant given =
         call.parsed().has("--before")
             ? call.parsed()
                 .moment("--before", "", call.output().dates())
                 .truncatedTo(ChronoUnit.SECONDS)
-            : CopyExpiry.cutOff(call);
+            : null;
     List<String> named = call.parsed().texts("--guest");
     try (ClusterManager manager = followed.acting(call)) {
+      Instant before = given != null ? given : CopyExpiry.cutOff(call, manager);
       Observer observer = manager.connection().observer();
       Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
       var copies =

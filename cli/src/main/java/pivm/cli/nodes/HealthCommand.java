@@ -134,7 +134,7 @@ public final class HealthCommand implements Command {
     show(call, health, outages, backups, promises, rebuild);
     if (!call.output().json()) {
       if (snapshots != null) {
-        String cost = snapshots.cost(CopyExpiry.cutOff(call));
+        String cost = snapshots.cost(CopyExpiry.cutOff(call, TimeSource.system().now()));
         if (!cost.isEmpty()) {
           call.output().line("\n" + cost + " To delete them: pivm snapshot expire");
         }

@@ -18,6 +18,7 @@ import pivm.engine.manager.query.ClusterCopies;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.observe.NodeClock;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.Actor;
@@ -36,11 +37,14 @@ public record CopyExpiry(CommandCall call, ClusterManager manager) {
   public static final int USUAL_DAYS = 30;
 
   /** Returns the time before which copies count as old. */
-  public static Instant cutOff(CommandCall call) {
+  public static Instant cutOff(CommandCall call, ClusterManager manager) {
+    return cutOff(
+        call, NodeClock.agreed(manager.connection().proxmox(), TimeSource.system().now()));
+  }
+
+  public static Instant cutOff(CommandCall call, Instant now) {
     Duration age = call.settings().duration(SettingKeys.EXPIRE_COPIES);
-    return TimeSource.system()
-        .now()
-        .minus(age.isPositive() ? age : Duration.ofDays(USUAL_DAYS))
+    return now.minus(age.isPositive() ? age : Duration.ofDays(USUAL_DAYS))
         .truncatedTo(ChronoUnit.SECONDS);
   }
 
@@ -54,7 +58,7 @@ public record CopyExpiry(CommandCall call, ClusterManager manager) {
       return;
     }
     try {
-      var expire = new GuestActionPlanner.ExpireSnapshots(cutOff(call));
+      var expire = new GuestActionPlanner.ExpireSnapshots(cutOff(call, manager));
       SortedSet<Integer> guests = unhindered(expire);
       if (!guests.isEmpty()) {
         call.printProgress(

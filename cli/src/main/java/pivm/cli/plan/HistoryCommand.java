@@ -29,6 +29,7 @@ import pivm.proxmox.json.Json;
 public final class HistoryCommand implements Command {
 
   private static final int SHORTEST_ID = 4;
+  private static final int PAGE = 50;
 
   @Override
   public void declare(CommandOptions options) {
@@ -37,7 +38,10 @@ public final class HistoryCommand implements Command {
             "RUN|GUEST", 0, 1, "a run (the last characters of its id are enough) or a guest")
         .value("--by --actor", "WHO", "only runs by this person, timer or assistant")
         .value("--since", "TIME", "only runs since this time: 24h, 7d, or a day such as 2026-12-17")
-        .value("--limit", "N", "only the latest N runs")
+        .value(
+            "--limit",
+            "N",
+            "only the latest N runs (default: " + PAGE + " in a table, unless --since is given)")
         .value("--before", "RUN", "only runs before this one: the next page")
         .allClusters()
         .connection();
@@ -55,7 +59,9 @@ public final class HistoryCommand implements Command {
       return end;
     }
     String guest = named.isEmpty() ? null : named.getFirst();
-    int limit = call.parsed().number("--limit", Integer.MAX_VALUE, 1, Integer.MAX_VALUE);
+    boolean whole = call.format() != CommandCall.Format.TABLE || call.parsed().has("--since");
+    int limit =
+        call.parsed().number("--limit", whole ? Integer.MAX_VALUE : PAGE, 1, Integer.MAX_VALUE);
     List<Run> found =
         asked(call, runs(call, histories))
             .filter(one -> guest == null || !changes(one, guest).isEmpty())

@@ -77,7 +77,7 @@ public final class ManifestVersions {
         List<String> before = place.ids();
         Map<String, String> texts = folder.readIfCurrent();
         if (texts != null && !texts.isEmpty()) {
-          return new ReadVersion(parent, place, before, texts, checksum(texts), event, form(event));
+          return new ReadVersion(place, before, texts, checksum(texts), event, form(event));
         }
       }
     } catch (IOException | UncheckedIOException | PivmException unusable) {
@@ -94,7 +94,6 @@ public final class ManifestVersions {
    * @param before the versions that were there when the texts were read
    */
   private record ReadVersion(
-      Path parent,
       VersionFolder place,
       List<String> before,
       Map<String, String> texts,
@@ -147,7 +146,7 @@ public final class ManifestVersions {
             JsonText.write(RecordCodec.COMMON.write(new StoredTexts(checksum(hidden), hidden))));
       }
       OwnerOnly.replace(place.event(id), form);
-      VersionFolder.expireAll(parent);
+      place.trim();
       return id;
     }
   }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import pivm.engine.store.Expiry;
 
 /**
  * The files with the versions of one manifest folder, and their expiry.
@@ -26,7 +27,6 @@ record VersionFolder(Path path) {
   private static final int MOST = 500;
   private static final long MOST_BYTES = 16 << 20;
   private static final Duration LONGEST = Duration.ofDays(30);
-  private static final Duration EXPIRY_INTERVAL = Duration.ofHours(1);
 
   /** Returns the versions' ids, oldest first. */
   List<String> ids() throws IOException {
@@ -50,35 +50,42 @@ record VersionFolder(Path path) {
     touch(path);
   }
 
-  /** Like {@link #expireAll}, unless that has run recently. */
+  /**
+   * Deletes the old versions of all manifest folders, since some may never be used again. The
+   * parent's modification time is that of the last expiry, and ages count up to that.
+   */
   static void expireAllIfDue(Path parent) {
-    if (isOlder(parent, EXPIRY_INTERVAL)) {
-      expireAll(parent);
-    }
-  }
-
-  /** Deletes the old versions of all manifest folders, since some may never be used again. */
-  static void expireAll(Path parent) {
     try {
-      for (String name : names(parent)) {
-        if (Files.isDirectory(parent.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
-          new VersionFolder(parent.resolve(name)).expire();
+      Instant last = Files.getLastModifiedTime(parent).toInstant();
+      Instant now = Instant.now();
+      if (last.isAfter(now)) {
+        touch(parent);
+      } else if (Expiry.reached(Stream.of(last), now).equals(last)) {
+        for (String name : names(parent)) {
+          if (Files.isDirectory(parent.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
+            new VersionFolder(parent.resolve(name)).expire(last.minus(LONGEST));
+          }
         }
+        touch(parent);
       }
-      touch(parent);
     } catch (IOException | UncheckedIOException unreadable) {
       // The next command tries again.
     }
   }
 
-  private void expire() {
+  /** Deletes the versions beyond the limits of number and size. */
+  void trim() {
+    expire(Instant.MIN);
+  }
+
+  private void expire(Instant before) {
     try {
-      if (isOlder(path, LONGEST)) {
+      if (isOlder(path, before)) {
         empty(path);
         Files.delete(path);
       } else {
         FileTime used = Files.getLastModifiedTime(path);
-        deleteOldVersions();
+        deleteOldVersions(before);
         Files.setLastModifiedTime(path, used);
       }
     } catch (IOException | UncheckedIOException failed) {
@@ -87,7 +94,7 @@ record VersionFolder(Path path) {
   }
 
   /** A version's age counts from when the next one replaced it. */
-  private void deleteOldVersions() throws IOException {
+  private void deleteOldVersions(Instant before) throws IOException {
     Set<Path> kept = new HashSet<>();
     int count = 0;
     long bytes = 0;
@@ -102,12 +109,12 @@ record VersionFolder(Path path) {
         count++;
         kept.add(event(id));
         bytes += Files.size(event(id)) + (kept.add(texts(id)) ? texts(id).toFile().length() : 0);
-        full = count == MOST || bytes > MOST_BYTES || isOlder(event(id), LONGEST);
+        full = count == MOST || bytes > MOST_BYTES || isOlder(event(id), before);
       }
     }
     // A killed process may have left texts without a version.
     for (String name : names(path)) {
-      if (!kept.contains(path.resolve(name)) && isOlder(path.resolve(name), LONGEST)) {
+      if (!kept.contains(path.resolve(name)) && isOlder(path.resolve(name), before)) {
         Files.deleteIfExists(path.resolve(name));
       }
     }
@@ -119,9 +126,9 @@ record VersionFolder(Path path) {
     }
   }
 
-  private static boolean isOlder(Path file, Duration age) {
+  private static boolean isOlder(Path file, Instant time) {
     try {
-      return Files.getLastModifiedTime(file).toInstant().isBefore(Instant.now().minus(age));
+      return Files.getLastModifiedTime(file).toInstant().isBefore(time);
     } catch (IOException missing) {
       return false;
     }

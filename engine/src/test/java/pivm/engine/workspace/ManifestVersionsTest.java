@@ -45,7 +45,9 @@ class ManifestVersionsTest {
     passDays(29);
     versions.add(COMPARED);
     assertThat(stored()).contains("hunter2");
-    passDays(31);
+    passDays(2);
+    versions.add(COMPARED);
+    passDays(1);
     assertThat(versions.add(COMPARED)).isEqualTo(present);
     assertThat(stored()).contains("harmless").doesNotContain("hunter2");
   }
@@ -59,6 +61,8 @@ class ManifestVersionsTest {
     used.add(COMPARED);
     passDays(20);
     commented("third", "").add(COMPARED);
+    passDays(1);
+    commented("third", "").add(COMPARED);
     assertThat(stored()).contains("harmless").doesNotContain("hunter2");
   }
 
@@ -69,7 +73,20 @@ class ManifestVersionsTest {
     Files.writeString(paths().getLast().resolveSibling(".new-1.tmp"), "hunter2");
     passDays(31);
     versions.add(COMPARED);
+    passDays(1);
+    versions.add(COMPARED);
     assertThat(stored()).doesNotContain("hunter2");
+  }
+
+  @Test
+  void nothingExpiresWhenTheClockLeapsAhead() throws IOException {
+    commented("other", "unused").add(COMPARED);
+    commented("infra", "first").add(COMPARED);
+    commented("infra", "second").add(COMPARED);
+    passDays(730);
+    commented("infra", "third").add(COMPARED);
+    commented("infra", "fourth").add(COMPARED);
+    assertThat(stored()).contains("unused", "first");
   }
 
   @Test

@@ -10,6 +10,7 @@ import pivm.engine.PivmException;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.SshNodes;
 import pivm.engine.model.inventory.Cluster;
+import pivm.engine.observe.NodeClock;
 import pivm.engine.run.lock.AbandonedLock;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ApiCall;
@@ -53,7 +54,8 @@ public final class Leftovers {
                     Collectors.toMap(
                         pool -> pool.text("poolid", ""), pool -> pool.text("comment", "")));
     try {
-      new HoldPools(new Pools(proxmox, comments, false)).removeExpired(now);
+      new HoldPools(new Pools(proxmox, comments, false))
+          .removeExpired(NodeClock.agreed(proxmox, now));
     } catch (PivmException | ProxmoxException.Forbidden staying) {
       // They are named below.
     }

@@ -55,6 +55,7 @@ import pivm.engine.observe.ClusterOutline;
 import pivm.engine.observe.CreationTimes;
 import pivm.engine.observe.KindObserver;
 import pivm.engine.observe.MoveReading;
+import pivm.engine.observe.NodeClock;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.PathReading;
 import pivm.engine.observe.RefusedValues;
@@ -67,6 +68,7 @@ import pivm.engine.rails.Hold;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.QuestionBinding;
 import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.rails.consequence.ClusterConsequences;
 import pivm.engine.rails.move.MoveNotes;
 import pivm.engine.rails.review.Rails;
@@ -629,6 +631,20 @@ public final class Pipeline {
         : context.books().holds(inventory, !plan.steps().isEmpty());
   }
 
+  /** A hold or a safety copy only expires if the node's clock agrees. */
+  private Instant now(Plan plan, Inventory inventory, SortedMap<Integer, Hold> holds) {
+    Instant now = context.time().now();
+    Duration probation = context.policy().keepUpdateSnapshot();
+    boolean expires =
+        holds.values().stream().anyMatch(hold -> hold.hasExpired(now))
+            || plan.steps().stream()
+                .map(Step::vmid)
+                .distinct()
+                .flatMap(vmid -> SafetyCopies.of(vmid, inventory).all().stream())
+                .anyMatch(copy -> copy.precedesUpdate() && copy.keptUntil(probation, now) == null);
+    return expires ? NodeClock.agreed(context.proxmox(), now) : now;
+  }
+
   private ReviewRequest request(
       Plan plan, Inventory inventory, DesiredState desired, ReviewInput input) {
     SortedMap<Integer, Hold> holds = input.obeysHolds() ? holds(plan, inventory) : new TreeMap<>();
@@ -642,7 +658,7 @@ public final class Pipeline {
                 desired,
                 context.policy(),
                 context.actor(),
-                context.time().now())
+                now(plan, inventory, holds))
             .withGiven(input.given())
             .withApprovals(input.approvals())
             .withHolds(holds)

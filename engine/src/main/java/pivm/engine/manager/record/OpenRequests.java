@@ -44,14 +44,19 @@ public record OpenRequests(Store store, TimeSource time) {
   private static final int MOST = 5;
 
   public List<OpenRequest> all() {
-    return all(store.read(DOCUMENT), EarlierRecords.read(store));
+    return stored(store.read(DOCUMENT), EarlierRecords.read(store)).stream()
+        .filter(one -> !hasExpired(one))
+        .toList();
   }
 
-  private List<OpenRequest> all(Json document, List<OpenRequest> earlier) {
+  private boolean hasExpired(OpenRequest open) {
+    return !open.until().isAfter(time.now());
+  }
+
+  private static List<OpenRequest> stored(Json document, List<OpenRequest> earlier) {
     List<OpenRequest> own = OpenRequestForm.read(DOCUMENT, document, OpenRequestForm::read);
     return Stream.concat(
             earlier.stream().filter(one -> own.stream().noneMatch(one::isSame)), own.stream())
-        .filter(one -> one.until().isAfter(time.now()))
         .toList();
   }
 
@@ -177,7 +182,7 @@ public record OpenRequests(Store store, TimeSource time) {
         document -> {
           var all =
               new ArrayList<>(
-                  Stream.concat(all(document, earlier).stream().map(change), added.stream())
+                  Stream.concat(stored(document, earlier).stream().map(change), added.stream())
                       .filter(one -> !one.duties().isEmpty())
                       .toList());
           all.removeAll(
@@ -185,6 +190,8 @@ public record OpenRequests(Store store, TimeSource time) {
                   .filter(one -> one.duties().stream().allMatch(Duty.Changes.class::isInstance))
                   .skip(MOST)
                   .toList());
+          // The latest expired ones stay stored, in case the clock is wrong.
+          all.removeAll(all.reversed().stream().filter(this::hasExpired).skip(MOST).toList());
           return OpenRequestForm.write(all);
         });
     if (!earlier.isEmpty()) {

@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.PrintableText;
+import pivm.engine.store.Expiry;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.proxmox.GuestType;
@@ -194,13 +195,20 @@ final class PatchRecords {
     if (folder == null || !Files.isDirectory(folder)) {
       return;
     }
-    LocalDate oldest = now.atZone(zone.get()).toLocalDate().minusDays(days);
-    try (Stream<Path> all = Files.list(folder)) {
-      for (Path log : all.toList()) {
-        LocalDate day = day(log);
-        if (day != null && day.isBefore(oldest)) {
-          Files.delete(log);
-        }
+    List<Path> all;
+    try (Stream<Path> files = Files.list(folder)) {
+      all = files.toList();
+    }
+    Stream<Instant> written =
+        all.stream()
+            .flatMap(log -> Stream.ofNullable(day(log)))
+            .map(day -> day.atStartOfDay(zone.get()).toInstant());
+    LocalDate oldest =
+        LocalDate.ofInstant(Expiry.reached(written, now), zone.get()).minusDays(days);
+    for (Path log : all) {
+      LocalDate day = day(log);
+      if (day != null && day.isBefore(oldest)) {
+        Files.delete(log);
       }
     }
   }

@@ -3,8 +3,10 @@ package pivm.engine.run.history;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -57,13 +59,29 @@ public final class History {
 
   /**
    * Returns the name for a new run. The name must have a unique suffix, because users refer to a
-   * run by the last characters of its name, and the same plan may be run twice.
+   * run by the last characters of its name, and the same plan may be run twice. Names give the
+   * order of runs, so it follows the latest one even if the clock has been set back.
    *
    * @param plan the id of the plan
    */
   public String newRun(Instant start, String plan) {
     boolean known = !store.journalsEndingWith(plan).isEmpty();
-    return runName(start, known ? TextDigest.of(plan + start, plan.length() / 2) : plan);
+    Instant place =
+        names(1).stream()
+            .flatMap(latest -> Stream.ofNullable(timeIn(latest)))
+            .filter(start::isBefore)
+            .map(latest -> latest.plusSeconds(1))
+            .findFirst()
+            .orElse(start);
+    return runName(place, known ? TextDigest.of(plan + start, plan.length() / 2) : plan);
+  }
+
+  private static @Nullable Instant timeIn(String name) {
+    try {
+      return TIMESTAMP.parse(name.split("-", 2)[0], Instant::from);
+    } catch (DateTimeParseException foreign) {
+      return null;
+    }
   }
 
   /** Opens a run's journal for appending. */
@@ -130,7 +148,10 @@ public final class History {
           Run run = read(name);
           JournalRecord line = event.apply(run);
           if (line != null && line.at().isBefore(since)) {
-            tooOld.add(name.substring(0, name.indexOf('-') + 1));
+            // After a clock was set back, a name is later than its run.
+            tooOld.add(
+                Collections.min(
+                    List.of(name.substring(0, name.indexOf('-') + 1), runName(line.at(), ""))));
           } else {
             found.accept(run);
           }

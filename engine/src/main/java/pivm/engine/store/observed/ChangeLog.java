@@ -26,6 +26,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.memory.observed.ObjectKey;
 import pivm.engine.memory.observed.ObservedChange;
+import pivm.engine.store.Expiry;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
@@ -194,10 +195,12 @@ public final class ChangeLog {
         channel.force(false);
       }
     }
+    List<Long> files = files();
+    Instant reached = Expiry.reached(files.stream().map(Instant::ofEpochMilli), now);
     long bytes = 0;
-    for (long begun : files().reversed()) {
+    for (long begun : files.reversed()) {
       bytes += Files.size(file(begun));
-      if (bytes > MOST_BYTES || begun < now.minus(KEPT).minus(FILE_AGE).toEpochMilli()) {
+      if (bytes > MOST_BYTES || begun < reached.minus(KEPT).minus(FILE_AGE).toEpochMilli()) {
         Files.delete(file(begun));
       }
     }

@@ -1,0 +1,33 @@
+package pivm.engine.observe;
+
+import java.time.Duration;
+import java.time.Instant;
+import pivm.engine.PivmException;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.ProxmoxException;
+
+/** A second opinion on the time, before something in the cluster expires. */
+public final class NodeClock {
+  private static final Duration TOLERANCE = Duration.ofMinutes(5);
+
+  private NodeClock() {}
+
+  /** Returns this machine's time, or the node's if this machine's clock is ahead of it. */
+  public static Instant agreed(Proxmox proxmox, Instant now) {
+    Duration offset = offset(proxmox, now);
+    return offset.plus(TOLERANCE).isNegative() ? now.plus(offset) : now;
+  }
+
+  /** Returns how far the node's clock is ahead; zero if it can't be read. */
+  public static Duration offset(Proxmox proxmox, Instant now) {
+    try {
+      Long seconds = proxmox.call(ApiCall.get("/nodes/localhost/time")).asObject().integer("time");
+      return seconds == null
+          ? Duration.ZERO
+          : Duration.between(now, Instant.ofEpochSecond(seconds));
+    } catch (ProxmoxException | PivmException unreadable) {
+      return Duration.ZERO;
+    }
+  }
+}
