@@ -30,9 +30,9 @@ record WayBackOffer(CommandCall call, ClusterManager manager) {
         && manager.source() == null
         && new Prompt(call)
             .yes(
-                "Undo the change, and start "
-                    + (guests.size() == 1 ? "the guest" : "these guests")
-                    + " again?")) {
+                guests.size() == 1
+                    ? "Go back to the settings that it last started with, and start it?"
+                    : "Go back to the settings that they last started with, and start them?")) {
       manager.resume(null);
       new ApplyFlow(call, manager, new Request.Undo(run.run(), guests))
           .withoutConfirmations()

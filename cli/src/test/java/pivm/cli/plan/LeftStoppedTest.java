@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.MatchResult;
@@ -91,6 +92,33 @@ class LeftStoppedTest {
 
     assertThat(runs(201)).isTrue();
     assertThat(done("resume --yes")).contains("No interrupted run");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"reboot", "start"})
+  void itGoesBackToTheSettingsThatItLastStartedWith(String action) throws IOException {
+    scene.api("PUT", "/storage/spare", "content=rootdir,snippets");
+    scene.simulation.cluster().putSnippet("pve-1", "spare:snippets/nas.sh", "#!/bin/sh\nexit 32\n");
+    done("import 201");
+    done("guest set 201 cpuunits=77 --apply --yes");
+    scene.simulation.cluster().advance(Duration.ofMinutes(1));
+    shell("pct stop 201");
+    shell("pct start 201");
+    scene.becomeRoot();
+    done("guest set 201 hookscript=spare:snippets/nas.sh --apply --yes");
+    done("guest set 201 tags=cloud --apply --yes");
+    if (action.equals("start")) {
+      shell("pct stop 201");
+    }
+    assertThat(scene.run(confirmed("guest " + action + " 201 --yes"))).contains("exit code 32");
+
+    done("undo 201 --yes");
+
+    assertThat(scene.api("GET", "/nodes/pve-1/lxc/201/config"))
+        .doesNotContain("hookscript")
+        .contains("\"cpuunits\":77", "cloud");
+    done("guest start 201 --yes");
+    assertThat(scene.run("plan")).doesNotContain("hookscript").endsWith("exit DONE");
   }
 
   @Test

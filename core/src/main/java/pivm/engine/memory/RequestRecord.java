@@ -92,7 +92,9 @@ public record RequestRecord(
   /** True if its undo may also revert what was changed before it. */
   public boolean mayReachBack() {
     return (runs.size() > 1 || !isComplete())
-        && !(asked.offSince().isEmpty() && asked.pending().isEmpty());
+        && !(asked.offSince().isEmpty()
+            && asked.pending().isEmpty()
+            && notStarted(_ -> true).isEmpty());
   }
 
   public boolean isComplete() {
@@ -144,12 +146,23 @@ public record RequestRecord(
    * @param history gives a guest's runs, newest first
    */
   public RunChanges changes(
-      Set<Integer> guests, IntPredicate isOff, IntFunction<Iterable<Run>> history) {
+      Set<Integer> guests,
+      IntPredicate isOff,
+      IntFunction<Iterable<Run>> history,
+      IntFunction<LastStart> lastStart) {
     runs.forEach(Run::requireIntact);
     RunChanges all = observed == null ? RunChanges.of(forward()) : observed.asRun();
     var changed = new TreeMap<>(all.guests());
-    for (int vmid : broken(isOff)) {
-      changed.compute(vmid, (_, _) -> sinceItWorked(vmid, history));
+    Set<Integer> notStarted = notStarted(isOff);
+    var broken = new TreeSet<>(unhealthy());
+    broken.addAll(notStarted);
+    // The revert after a health check is unattended, so it leaves earlier runs alone.
+    open.stream()
+        .flatMap(one -> one.checks().stream())
+        .forEach(one -> notStarted.remove(one.vmid()));
+    for (int vmid : broken) {
+      LastStart own = notStarted.contains(vmid) ? lastStart.apply(vmid) : LastStart.UNKNOWN;
+      changed.compute(vmid, (_, _) -> sinceItWorked(vmid, history, own));
     }
     Set<Integer> off =
         undoing.stream().flatMap(one -> one.starts().stream()).collect(Collectors.toSet());
@@ -177,8 +190,7 @@ public record RequestRecord(
         null);
   }
 
-  /** Returns the guests that didn't start, or haven't passed their health check. */
-  private Set<Integer> broken(IntPredicate isOff) {
+  private Set<Integer> notStarted(IntPredicate isOff) {
     var broken = new TreeSet<Integer>();
     for (Run run : forward()) {
       for (Run.StepRecord step : run.steps()) {
@@ -191,6 +203,12 @@ public record RequestRecord(
         }
       }
     }
+    return broken;
+  }
+
+  /** Returns the guests that haven't passed their health check. */
+  private Set<Integer> unhealthy() {
+    var broken = new TreeSet<Integer>();
     runs.stream()
         .filter(_ -> asked.undoes() == null)
         .flatMap(run -> Stream.ofNullable(run.requested()))
@@ -201,17 +219,21 @@ public record RequestRecord(
   }
 
   /**
-   * The cause may be older than the request: a value that was pending until its restart, or the
-   * change that first left the guest off. So a broken guest goes back to what it last ran with.
+   * The cause may be older than the request: a value that was pending until its restart, one that
+   * only a start tries out, or the change that first left the guest off. So a broken guest goes
+   * back to what it last started with.
    */
-  private @Nullable GuestRunChanges sinceItWorked(int vmid, IntFunction<Iterable<Run>> history) {
+  private @Nullable GuestRunChanges sinceItWorked(
+      int vmid, IntFunction<Iterable<Run>> history, LastStart start) {
     List<Run> all = Stream.concat(leftOffBy(vmid, history).stream(), forward().stream()).toList();
     GuestRunChanges done = RunChanges.of(all).guests().get(vmid);
     JournalRecord.Requested first = all.getFirst().requested();
-    for (FieldChange waiting :
-        first == null
-            ? List.<FieldChange>of()
-            : first.pending().getOrDefault(Integer.toString(vmid), List.of())) {
+    List<FieldChange> older = new ArrayList<>();
+    if (first != null) {
+      older.addAll(first.pending().getOrDefault(Integer.toString(vmid), List.of()));
+    }
+    older.addAll(start.changedSince(vmid, all.getFirst(), history.apply(vmid)));
+    for (FieldChange waiting : older) {
       // Only a VM's restart is a single call, which changes no field.
       done =
           done != null

@@ -312,7 +312,9 @@ public record RunChanges(
 
     private void changed(Operation.Call call, @Nullable List<FieldChange> changed, String step) {
       any = true;
-      restarted |= call.stopsGuest() || call instanceof Operation.Migrate;
+      // A VM moves while it runs, and keeps its pending values.
+      restarted |=
+          call.stopsGuest() || (call instanceof Operation.Migrate && type == GuestType.LXC);
       if (changed == null && call instanceof Operation.Start && fields.containsKey("power")) {
         // The start that ends an interrupted restart is added later, without a description.
         merge(List.of(new FieldChange("power", "stopped", "running", ChangeEffect.NONE, "")));

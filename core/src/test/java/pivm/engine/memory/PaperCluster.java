@@ -272,7 +272,8 @@ final class PaperCluster {
     var record = RequestRecord.of(Objects.requireNonNull(own.getFirst().requested()), own, open);
     Request.Undo undo = record.undo(new TreeSet<>());
     RunChanges changes =
-        record.changes(Set.of(), vmid -> !guest(vmid).running(), _ -> runs.reversed());
+        record.changes(
+            Set.of(), vmid -> !guest(vmid).running(), _ -> runs.reversed(), _ -> LastStart.UNKNOWN);
     UndoPlanner.Result back =
         UndoPlanner.plan(
             changes.guests().values(),

@@ -41,6 +41,7 @@ import pivm.engine.manager.query.ClusterBackups;
 import pivm.engine.manager.query.NamedGuest;
 import pivm.engine.manager.record.RequestRecords;
 import pivm.engine.memory.Duty;
+import pivm.engine.memory.LastStart;
 import pivm.engine.memory.RequestRecord;
 import pivm.engine.memory.RunChanges;
 import pivm.engine.memory.UndoRemainders;
@@ -68,6 +69,7 @@ import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.AttachmentReader;
 import pivm.engine.observe.ConfigReading;
+import pivm.engine.observe.NodeClock;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
@@ -77,6 +79,9 @@ import pivm.engine.workers.collection.CollectionsUndo;
 import pivm.engine.workers.collection.SecretComparison;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.ProxmoxTasks;
 import pivm.proxmox.config.GuestConfig;
 
 /** Plans the requests that back up or recover a guest: backup, restore, re-creation and undo. */
@@ -276,7 +281,8 @@ record RecoveryRequests(
                     .changes(
                         request.guests(),
                         this::isOff,
-                        new History(parts.context().store())::runsAffecting)
+                        new History(parts.context().store())::runsAffecting,
+                        this::lastStart)
                     .without(kept),
                 remains::add);
     List<Duty.CleanUp> cleanUps =
@@ -408,6 +414,21 @@ record RecoveryRequests(
   private boolean isOff(int vmid) {
     ObservedGuest guest = parts.context().observer().guest(vmid);
     return guest != null && !guest.running();
+  }
+
+  private LastStart lastStart(int vmid) {
+    ObservedGuest guest = parts.context().observer().guest(vmid);
+    if (guest == null) {
+      return LastStart.UNKNOWN;
+    }
+    ApiCall list =
+        ApiCall.get("/nodes/" + guest.node() + "/tasks").with("vmid", vmid).with("limit", 500);
+    Proxmox proxmox = parts.context().proxmox();
+    return new LastStart(
+        proxmox.call(list).objects().stream()
+            .flatMap(row -> Stream.ofNullable(ProxmoxTasks.listed(row)))
+            .toList(),
+        NodeClock.offset(proxmox, parts.context().time().now()));
   }
 
   private static Plan withCleanUps(Plan undo, List<Duty.CleanUp> cleanUps, Inventory inventory) {

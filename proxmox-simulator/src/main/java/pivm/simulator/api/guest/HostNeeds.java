@@ -1,8 +1,11 @@
 package pivm.simulator.api.guest;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.config.Kind;
@@ -13,6 +16,7 @@ import pivm.simulator.state.Guest;
 import pivm.simulator.state.Hardware;
 import pivm.simulator.state.Node;
 import pivm.simulator.state.NodeFiles;
+import pivm.simulator.state.Volume;
 
 /**
  * Checks that a node has the CPU, the devices and the hook script that a guest needs (qemu-server,
@@ -20,23 +24,37 @@ import pivm.simulator.state.NodeFiles;
  * pve-guest-common, src/PVE/GuestHelpers.pm).
  */
 record HostNeeds(Cluster cluster, Guest guest, Node node) {
+  private static final Pattern FAILING = Pattern.compile("\\nexit ([1-9]\\d*)\\s*$");
 
   /**
    * @throws ApiError if the guest can't start on the node
    */
   void check() {
     String script = guest.config().get("hookscript");
-    if (script != null
-        && (cluster.storages().find(node.name(), script) == null
-            || !cluster.storages().get(script.split(":", 2)[0]).isActive(node.name()))) {
-      throw ApiError.die(
-          "hookscript error for %d on pre-start: script '%s' does not exist"
-              .formatted(guest.vmid(), script));
+    if (script != null) {
+      preStart(script);
     }
     guest.config().values().forEach(this::device);
     reservePci();
     if (guest.kind() == Kind.QEMU && !"0".equals(guest.config().get("kvm")) && lacksFeatures()) {
       throw ApiError.die("start failed: QEMU exited with code 1");
+    }
+  }
+
+  /** Scripts aren't run: one fails if its last line exits with an error. */
+  private void preStart(String script) {
+    String error = "hookscript error for " + guest.vmid() + " on pre-start: ";
+    Volume file = cluster.storages().find(node.name(), script);
+    if (file == null || !cluster.storages().get(script.split(":", 2)[0]).isActive(node.name())) {
+      throw ApiError.die(error + "script '" + script + "' does not exist");
+    }
+    byte[] text = file.data();
+    Matcher exit = FAILING.matcher(text == null ? "" : new String(text, StandardCharsets.UTF_8));
+    if (exit.find()) {
+      throw ApiError.die(
+          error
+              + "command '%s %d pre-start' failed: exit code %s"
+                  .formatted(script, guest.vmid(), exit.group(1)));
     }
   }
 

@@ -1,0 +1,119 @@
+package pivm.engine.memory;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.operation.GuestFileOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.GuestRunChanges;
+import pivm.proxmox.ProxmoxTasks.TaskEntry;
+import pivm.proxmox.Upid;
+
+/**
+ * Finds the settings that runs have changed since a guest last started. Proxmox accepts some at
+ * once that only its next start tries out, such as a hookscript. The node's tasks tell when that
+ * was, because guests are also started without PIVM.
+ *
+ * @param tasks the guest's tasks on its node
+ * @param clockOffset how far the node's clock is ahead of this machine's
+ */
+public record LastStart(List<TaskEntry> tasks, Duration clockOffset) {
+  public static final LastStart UNKNOWN = new LastStart(List.of(), Duration.ZERO);
+
+  private static final Set<String> STARTS = Set.of("qmstart", "vzstart", "vzreboot");
+
+  /** No start fails because of these. */
+  private static final Set<String> HARMLESS =
+      Set.of("description", "tags", "protection", "onboot", "startup");
+
+  /**
+   * @param failed the first run of those that couldn't start the guest
+   * @param history the guest's runs, newest first
+   * @return newest first
+   */
+  List<FieldChange> changedSince(int vmid, Run failed, Iterable<Run> history) {
+    Instant since = before(began(failed));
+    List<FieldChange> changed = new ArrayList<>();
+    boolean earlier = false;
+    for (Run run : since == null ? List.<Run>of() : history) {
+      if (!earlier) {
+        earlier = run.id().equals(failed.id());
+      } else if (began(run).isBefore(since) || endsSearch(vmid, run)) {
+        break;
+      } else {
+        run.requireIntact();
+        changed.addAll(settings(vmid, run).reversed());
+      }
+    }
+    return changed;
+  }
+
+  /**
+   * A node forgets old tasks, so a guest without a start last started before the oldest that is
+   * left.
+   *
+   * @return null if it is unknown, or the guest has never run
+   */
+  private @Nullable Instant before(Instant failure) {
+    List<TaskEntry> earlier =
+        tasks.stream()
+            .filter(task -> !task.upid().startTime().isAfter(failure))
+            .sorted(Comparator.comparing(task -> task.upid().startTime()))
+            .toList();
+    return earlier.reversed().stream()
+        .filter(task -> STARTS.contains(task.upid().type()))
+        .filter(task -> String.valueOf(task.status()).matches("OK|WARNINGS.*"))
+        .findFirst()
+        .or(() ->
+            earlier.stream()
+                .findFirst()
+                .filter(task -> !task.upid().type().matches(".*(create|restore)")))
+        .map(task -> task.upid().startTime())
+        .orElse(null);
+  }
+
+  /** Goes by the node's clock. A run that used the node's commands has recorded no tasks. */
+  private Instant began(Run run) {
+    return run.steps().stream()
+        .flatMap(step -> step.upids().stream())
+        .flatMap(upid -> Stream.ofNullable(Upid.parse(upid)))
+        .map(Upid::startTime)
+        .findFirst()
+        .orElseGet(() ->
+            run.records().isEmpty()
+                ? Instant.EPOCH
+                : run.records().getFirst().at().plus(clockOffset));
+  }
+
+  /** True if the run started the guest, or replaced it or all of its settings. */
+  private static boolean endsSearch(int vmid, Run run) {
+    GuestRunChanges done = RunChanges.of(run).guests().get(vmid);
+    return (done != null
+            && (done.made() || done.destroyed() || done.fields().containsKey("snapshot")))
+        || run.steps().stream().anyMatch(step -> step.vmid() == vmid && OwedStart.hasStarted(step));
+  }
+
+  private static List<FieldChange> settings(int vmid, Run run) {
+    List<String> steps =
+        run.steps().stream()
+            .filter(step -> step.vmid() == vmid && step.mayHaveEffect())
+            .filter(step ->
+                step.operation() instanceof Operation.Configure
+                    || step.operation() instanceof GuestFileOperation.SetRawLines)
+            .map(Run.StepRecord::step)
+            .toList();
+    return run.records().stream()
+        .flatMap(one ->
+            one instanceof JournalRecord.Changing changing && steps.contains(changing.step())
+                ? changing.fields().stream()
+                : Stream.empty())
+        .filter(field -> !HARMLESS.contains(field.path()))
+        .toList();
+  }
+}
