@@ -4,12 +4,15 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.plan.Step;
 
 /** What followed a safety copy. */
 public enum CopyPurpose {
   CHANGE("a change", "the change"),
+  /** A change of software, which may also convert the guest's data. */
   UPDATE("the update", "the update"),
   /** An update that changed no package. */
   EMPTY_UPDATE("the empty update", "the check for updates"),
@@ -25,9 +28,13 @@ public enum CopyPurpose {
   }
 
   public static CopyPurpose of(List<Step> changes) {
-    return changes.stream().anyMatch(step -> step.operation() instanceof PatchOperation.Upgrading)
-        ? UPDATE
-        : CHANGE;
+    return changes.stream().anyMatch(CopyPurpose::installs) ? UPDATE : CHANGE;
+  }
+
+  public static boolean installs(Step step) {
+    return step.operation() instanceof PatchOperation.Upgrading
+        || step.operation() instanceof SetupOperation
+        || step.operation() instanceof ContainerImageOperation.ReplaceRoot;
   }
 
   /** Reads the {@link #words} of a copy. */

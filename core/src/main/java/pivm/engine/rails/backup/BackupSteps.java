@@ -9,8 +9,6 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.operation.PatchOperation;
-import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.operation.WorkDescription.Trait;
 import pivm.engine.model.plan.ManifestPermission;
 import pivm.engine.model.plan.PlanBasis;
@@ -95,7 +93,7 @@ final class BackupSteps {
             + others,
         new Protection(
             Substitute.RECENT_BACKUP,
-            others.isEmpty() && changes.stream().noneMatch(BackupSteps::installs)
+            others.isEmpty() && changes.stream().noneMatch(CopyPurpose::installs)
                 ? ""
                 : why
                     + "; the way back is a backup that is "
@@ -155,7 +153,7 @@ final class BackupSteps {
       return keepsVolumes();
     }
     boolean image = step.operation() instanceof ContainerImageOperation.ReplaceRoot;
-    return installs(step)
+    return CopyPurpose.installs(step)
         && !disk.equals(GuestDisk.system(guest))
         && ((!disk.belongsTo(vmid) && !image)
             || (isAccepted() && safeguards.mayRest(step, permission(), UNPROTECTED, request)));
@@ -170,16 +168,10 @@ final class BackupSteps {
         && changes.stream().noneMatch(step -> SnapshotRail.refusesSnapshots(step.operation()));
   }
 
-  private static boolean installs(Step step) {
-    return step.operation() instanceof PatchOperation
-        || step.operation() instanceof SetupOperation
-        || step.operation() instanceof ContainerImageOperation.ReplaceRoot;
-  }
-
   private String notCovered() {
     List<String> keys =
         GuestDisk.of(guest).stream().filter(disk -> !disk.inBackup()).map(GuestDisk::key).toList();
-    return keys.isEmpty() || changes.stream().noneMatch(BackupSteps::installs)
+    return keys.isEmpty() || changes.stream().noneMatch(CopyPurpose::installs)
         ? ""
         : "; the backup doesn't contain " + SpelledNumbers.list(keys);
   }
