@@ -6,8 +6,37 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.workspace.SafeFile;
 
 class RollbackToolTest {
+  @Test
+  void theEntryFollowsAnApprovedRollbackThatOffersNoUndo(@TempDir Path folder) throws Exception {
+    SafeFile.write(
+        folder.resolve("variables.json"), "{\"folder\": {\"manual_changes\": \"keep\"}}");
+    try (var place = new Place(folder, false)) {
+      String memory = place.value(100, "memory");
+      place.declare(
+          "[{'type': 'lxc', 'vmid': 100, 'template': 'EXISTING', 'memory': %s}]"
+              .formatted(memory)
+              .replace('\'', '"'));
+      String change =
+          Place.plan(
+              place.call(
+                  "plan_change",
+                  "{'changes': [{'action': 'change', 'kind': 'guest', 'id': '100', 'set': ['memory=1664']}]}"));
+      place.approve(change);
+      place.apply(change);
+      assertThat(place.manifestText()).contains("1664");
+
+      String back =
+          Place.plan(place.call("plan_task", "{'task': 'roll_back', 'targets': ['100']}"));
+      place.approve(back);
+
+      assertThat(place.apply(back).text()).doesNotContain("Undo:");
+      assertThat(place.manifestText()).contains(memory).doesNotContain("1664");
+    }
+  }
+
   @Test
   void aRollbackFindsTheBackupThatTookTheSnapshotsPlace(@TempDir Path folder) throws Exception {
     try (var place = new Place(folder, true)) {

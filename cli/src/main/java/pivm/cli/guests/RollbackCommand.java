@@ -13,7 +13,6 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.keep.RollbackAdoption;
 import pivm.engine.manager.query.ClusterCopies;
 import pivm.engine.manager.request.ActionRequests;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -72,11 +71,6 @@ public final class RollbackCommand implements Command {
         exit =
             new ActionFlow(call, manager, followed)
                 .runNext(new Request.Act(vmid, new GuestActionPlanner.Start()));
-      }
-      if (exit == ExitCode.DONE) {
-        new RollbackAdoption(manager)
-            .after(vmid, flow.outcome().prepared())
-            .forEach(call::printProgress);
       }
       Hold hold = manager.books().holds().get(vmid);
       if (hold != null && !hold.equals(before)) {

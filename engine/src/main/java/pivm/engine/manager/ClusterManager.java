@@ -27,6 +27,7 @@ import pivm.engine.manager.edit.ImageFinder;
 import pivm.engine.manager.edit.PlannedFields;
 import pivm.engine.manager.identity.IdentityCheck;
 import pivm.engine.manager.keep.OfferLog;
+import pivm.engine.manager.keep.RollbackAdoption;
 import pivm.engine.manager.observed.ClusterChanges;
 import pivm.engine.manager.observed.Readings;
 import pivm.engine.manager.pipeline.BackgroundObservation;
@@ -334,13 +335,13 @@ public final class ClusterManager implements AutoCloseable {
     kept = turn;
     changes.beforeRun(turn::hasStarted);
     List<Step> unverified = List.of();
+    ApplyOutcome outcome;
     try {
-      ApplyOutcome outcome = applier.apply(request, ids, client, turn);
+      outcome = applier.apply(request, ids, client, turn);
       if (turn.hasStarted() && !request.isRepeatable()) {
         unverified = outcome.prepared().planned().reviewed().runnable();
       }
       commits.end(outcome, declared);
-      return outcome;
     } finally {
       changes.afterRun(unverified);
       // After an action, the caller updates entries or holds. A run in between would revert the
@@ -349,6 +350,8 @@ public final class ClusterManager implements AutoCloseable {
         endTurn();
       }
     }
+    new RollbackAdoption(this).after(outcome).forEach(workspace::remark);
+    return outcome;
   }
 
   /** Makes this manager's next runs part of an unfinished request; null for new requests. */

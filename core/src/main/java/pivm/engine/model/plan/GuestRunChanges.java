@@ -42,9 +42,10 @@ public record GuestRunChanges(
     return !destroyed && (made || fields.values().stream().anyMatch(GuestRunChanges::canGoBack));
   }
 
-  /** A disk can't be shrunk back to its old size. */
+  /** A disk can't be shrunk, a rollback has lost its data, and a template stays one. */
   private static boolean canGoBack(FieldChange field) {
-    return !Objects.equals(field.from(), field.to()) && !field.path().endsWith(".size");
+    return !Objects.equals(field.from(), field.to())
+        && !field.path().matches(".*\\.size|snapshot|template");
   }
 
   /** Returns the inverse changes, which restore the values that the fields had before the run. */

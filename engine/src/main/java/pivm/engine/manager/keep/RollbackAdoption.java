@@ -4,13 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.keep.KeepRules;
 import pivm.engine.kinds.keep.ProxmoxChange;
 import pivm.engine.kinds.keep.ProxmoxChange.Treatment;
+import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.RollbackHolds;
@@ -27,8 +30,27 @@ import pivm.engine.request.Request;
  */
 public record RollbackAdoption(ClusterManager manager) {
 
+  /** Returns the guests that an apply has rolled back. */
+  public static SortedSet<Integer> guests(ApplyOutcome outcome) {
+    return outcome.wellDone(
+        switch (outcome.prepared().request()) {
+          case Request.Act(var vmids, GuestActionPlanner.Rollback _, _) -> vmids;
+          case Request.Restore restore when restore.options().rollback() != null ->
+              new TreeSet<>(Set.of(restore.vmid()));
+          default -> new TreeSet<>();
+        });
+  }
+
   /** Returns what has happened, as sentences; none unless the folder keeps. */
-  public List<String> after(int vmid, PreparedPlan rollback) throws InterruptedException {
+  public List<String> after(ApplyOutcome outcome) throws InterruptedException {
+    List<String> told = new ArrayList<>();
+    for (int vmid : guests(outcome)) {
+      told.addAll(after(vmid, outcome.prepared()));
+    }
+    return told;
+  }
+
+  private List<String> after(int vmid, PreparedPlan rollback) throws InterruptedException {
     Inventory before = rollback.planned().inventory();
     if (!FolderKeys.keeps(manager.workspace().settings())
         || !(manager.context().actor() instanceof Actor.Human)
@@ -56,7 +78,9 @@ public record RollbackAdoption(ClusterManager manager) {
         return result.problems().stream().map(one -> "Not written: " + one).toList();
       }
       told.add(
-          "Its entry follows the rollback: "
+          "The entry of guest "
+              + vmid
+              + " follows the rollback: "
               + restored.stream()
                   .map(ProxmoxChange::key)
                   .distinct()

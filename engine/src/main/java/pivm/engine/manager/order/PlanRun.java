@@ -22,6 +22,7 @@ import pivm.engine.manager.assistant.ApprovalNeed;
 import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.assistant.UserRights;
 import pivm.engine.manager.connection.OwnLogin;
+import pivm.engine.manager.keep.RollbackAdoption;
 import pivm.engine.manager.order.PlanRecord.Needs;
 import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.model.inventory.Inventory;
@@ -314,6 +315,7 @@ public final class PlanRun {
       } else if (request instanceof Request.Restore restore) {
         declareRestored(ActionFollowUp.of(own, restore, outcome), own);
       }
+      adoptRollback(plan, outcome, own, caller);
       int done = plan.progress().done();
       RunWords words =
           RunWords.of(
@@ -343,6 +345,22 @@ public final class PlanRun {
       followUp.write(manager);
     } else if (actor instanceof Actor.Human || act.action().power() == null) {
       followUp.hold(manager, actor);
+    }
+  }
+
+  /** Only a person writes Proxmox's values to entries: here, the one who approved the rollback. */
+  private static void adoptRollback(
+      PlanRecord plan, ApplyOutcome outcome, ClusterManager own, ManagerCaller caller)
+      throws InterruptedException {
+    if (plan.approved()
+        && !(caller.actor() instanceof Actor.Human)
+        && !RollbackAdoption.guests(outcome).isEmpty()) {
+      var person =
+          new ManagerCaller(
+              new Actor.Human(plan.approver()), caller.version(), caller.confirmation());
+      try (ClusterManager theirs = ClusterManager.open(own.workspace(), person.inTurn())) {
+        new RollbackAdoption(theirs).after(outcome);
+      }
     }
   }
 
