@@ -30,7 +30,7 @@ public final class GuestRestoreCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .parameters("GUEST", 1, 1, "its VMID or name")
-        .value("--backup", "VOLUME", "the backup (default: the latest)")
+        .value("--backup", "VOLUME", "the backup, or its file's name or path (default: the latest)")
         .value(
             "--from",
             "DATE",

@@ -122,16 +122,18 @@ final class RunPrinter {
       print(
           !delayed.isEmpty()
               ? delayed.text()
-              : result.count(StepStatus.FAILED) > 0
-                  ? "The configuration is as asked, although a step failed."
-                  : (manner.keep == null ? "Verified: " : manner.keep.verified())
-                      + (manner.partial || request.isPartial()
-                          ? (dialog.isBrief()
-                                  && request instanceof Request.Reconcile
-                                  && isReversible(outcome)
-                              ? "in effect. To go back: pivm undo"
-                              : "these changes are in effect.")
-                          : report.reported().isEmpty() ? "no differences." : report.status()));
+              : !outcome.unverified().isEmpty()
+                  ? "The configuration is as asked. " + String.join(" ", outcome.unverified())
+                  : result.count(StepStatus.FAILED) > 0
+                      ? "The configuration is as asked, although a step failed."
+                      : (manner.keep == null ? "Verified: " : manner.keep.verified())
+                          + (manner.partial || request.isPartial()
+                              ? (dialog.isBrief()
+                                      && request instanceof Request.Reconcile
+                                      && isReversible(outcome)
+                                  ? "in effect. To go back: pivm undo"
+                                  : "these changes are in effect.")
+                              : report.reported().isEmpty() ? "no differences." : report.status()));
       if (!outcome.prepared().remains().isEmpty()) {
         print("What can't be undone is listed above.");
       }

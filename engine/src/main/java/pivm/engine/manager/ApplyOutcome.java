@@ -27,13 +27,22 @@ import pivm.engine.run.progress.StepResult;
  * @param prepared the approved plan
  * @param run null if nothing was run
  * @param left a plan of the remaining differences; null for a one-off action, or if nothing was run
+ * @param unverified a sentence for each changed guest whose health check gave no answer
  */
 public record ApplyOutcome(
-    PreparedPlan prepared, @Nullable RunResult run, @Nullable PlanningResult left) {
+    PreparedPlan prepared,
+    @Nullable RunResult run,
+    @Nullable PlanningResult left,
+    List<String> unverified) {
   /** Takes the place of "Verified" if {@link #isPartlyUndone}. */
   public static final String PARTLY_UNDONE = "What was left out stays as it is.";
 
   private static final String HEALTH_CHECK = "/health-check";
+
+  public ApplyOutcome(
+      PreparedPlan prepared, @Nullable RunResult run, @Nullable PlanningResult left) {
+    this(prepared, run, left, List.of());
+  }
 
   /**
    * Counts failed health checks as failed steps, unless a revert has left a difference that shows
@@ -56,7 +65,10 @@ public record ApplyOutcome(
       }
     }
     return new ApplyOutcome(
-        prepared, new RunResult(run.run(), steps, run.interrupted(), run.tooManyFailures()), left);
+        prepared,
+        new RunResult(run.run(), steps, run.interrupted(), run.tooManyFailures()),
+        left,
+        unverified);
   }
 
   /** Returns a sentence for each guest that keeps the change which has broken it. */

@@ -117,6 +117,35 @@ final class HealthRollback {
     return watched;
   }
 
+  /**
+   * Returns a sentence for each guest that a run has changed, and whose check has neither passed
+   * nor failed since.
+   *
+   * @param watched the result of {@link #before}
+   */
+  List<String> unverified(PreparedPlan approved, List<Duty.Check> watched) {
+    PlanningResult planned = approved.planned();
+    if (!(approved.request() instanceof Request.Reconcile)) {
+      return List.of();
+    }
+    var answered = new TreeSet<>(watched.stream().map(Duty.Check::vmid).toList());
+    if (!answered.isEmpty()) {
+      context.requests().owed(Duty.Check.class).stream()
+          .flatMap(one -> one.checks().stream())
+          .forEach(one -> answered.remove(one.vmid()));
+    }
+    return planned.reviewed().runnable().stream()
+        .filter(Step::onGuest)
+        .map(Step::vmid)
+        .distinct()
+        .filter(vmid ->
+            !answered.contains(vmid)
+                && GuestHealthChecks.isDue(
+                    planned.desired().guest(vmid), planned.inventory().guest(vmid)))
+        .map(vmid -> "Not verified: the health check of " + planned.request().subject(vmid) + ".")
+        .toList();
+  }
+
   /** Runs the health checks of declared guests. */
   SortedMap<Integer, HealthDiagnosis> now(DesiredState declared) throws InterruptedException {
     var vmids = new TreeSet<Integer>();

@@ -183,7 +183,10 @@ record RequestApplier(
       client.leftOff(recorder.leftOff(begun), result);
       @Nullable PlanningResult left = left(approved, answers);
 
-      ApplyOutcome outcome = new ApplyOutcome(approved, result, left).withFailed(failed);
+      List<String> unverified =
+          rollback().unverified(approved, begun.open().duties(Duty.Check.class));
+      ApplyOutcome outcome =
+          new ApplyOutcome(approved, result, left, unverified).withFailed(failed);
       gate.compared(outcome, declared);
       return outcome;
     } catch (PivmException failure) {

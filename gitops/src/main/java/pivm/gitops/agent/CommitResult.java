@@ -313,7 +313,9 @@ record CommitResult(
             + done()
             + "."
             + unmoved(),
-        Stream.concat(restarts(now, settings).stream(), manualChanges().stream()).toList(),
+        Stream.of(restarts(now, settings), outcome.unverified(), manualChanges())
+            .flatMap(List::stream)
+            .toList(),
         at);
   }
 

@@ -69,6 +69,15 @@ record BackupStorages(
         .toList();
   }
 
+  /** Names the storages that would take backups if they were enabled. */
+  List<String> disabled() {
+    return inventory().storages().values().stream()
+        .filter(one -> one.content().contains("backup") && !one.enabled())
+        .filter(one -> wanted == null || wanted.equals(one.id()))
+        .map(one -> "the storage " + one.id() + " is disabled")
+        .toList();
+  }
+
   static boolean mayWrite(Storage storage, Inventory inventory) {
     return inventory.rights().has("/storage/" + storage.id(), "Datastore.AllocateSpace");
   }

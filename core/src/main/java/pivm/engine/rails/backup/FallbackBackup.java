@@ -187,6 +187,7 @@ sealed interface FallbackBackup {
       }
       reasons.add(refusal);
     }
+    reasons.addAll(storages.disabled());
     return new None(
         reasons.isEmpty()
             ? "there is no storage for backups on " + node

@@ -146,7 +146,7 @@ public final class DestructiveActions {
    * powers a VM off (pve-ha-manager, src/PVE/HA/Resources/PVEVM.pm {@code shutdown}), and a
    * container's reboot kills it (pve-container, src/PVE/LXC.pm {@code vm_reboot}).
    */
-  private static String forced(Operation operation, ProjectedCluster before) {
+  static String forced(Operation operation, ProjectedCluster before) {
     var guest = before.inventory().guest(operation.vmid());
     boolean byHa =
         guest != null

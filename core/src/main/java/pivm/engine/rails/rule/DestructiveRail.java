@@ -104,9 +104,17 @@ public final class DestructiveRail implements RailRule {
             + before.subject(step)
             + (all.isEmpty() ? "" : " (" + String.join("; ", all) + ")");
     if (permission != null && before.request().counts(permission)) {
-      return List.of(
+      Verdict permitted =
           Verdict.allowed(Rail.DESTRUCTIVE, step.id(), description + "; " + permission.question())
-              .with(new VerdictDetail.Permitted()));
+              .with(new VerdictDetail.Permitted());
+      String forced = DestructiveActions.forced(step.operation(), before);
+      // No question mentions it.
+      return forced.isEmpty()
+          ? List.of(permitted)
+          : List.of(
+              permitted,
+              Verdict.caveat(
+                  Rail.PLAN, step.id(), before.subject(step), "is asked to shut down" + forced));
     }
     List<String> remarks = new ArrayList<>();
     if (actions.size() > 1 || !actions.getFirst().obvious()) {

@@ -44,7 +44,7 @@ class ShownContentTest {
   /** True if an approval of the earlier question is still valid. */
   private static boolean holds(World then, World now) {
     Question asked = review(then).openConfirmations().getFirst();
-    now.given.add(Answer.byId(asked));
+    now.given.add(Answer.byId(asked).withBackup(false));
     return review(now).openConfirmations().isEmpty();
   }
 

@@ -51,7 +51,7 @@ class DestructiveAnswersTest {
     Question asked = world.review().openConfirmations().getFirst();
     ReviewedPlan reviewed = answered(world, asked, Answer.When.NOW);
     assertThat(reviewed.openConfirmations()).isEmpty();
-    assertThat(ids(reviewed.runnable())).containsExactly("210/stop", "210/destroy");
+    assertThat(ids(reviewed.runnable())).containsExactly("210/stop", "210/backup", "210/destroy");
     assertThat(said(reviewed, Rail.DESTRUCTIVE, "210/destroy"))
         .startsWith("allowed: ")
         .contains("confirmed by human:root");
@@ -149,7 +149,7 @@ class DestructiveAnswersTest {
     }
     world.approvals.add(Answer.approval(asked, EVA, World.NOW));
     ReviewedPlan approved = world.review();
-    assertThat(ids(approved.runnable())).containsExactly("210/stop", "210/destroy");
+    assertThat(ids(approved.runnable())).containsExactly("210/stop", "210/backup", "210/destroy");
     assertThat(said(approved, Rail.DESTRUCTIVE, "210/stop")).contains("approved by eva");
   }
 
@@ -218,7 +218,7 @@ class DestructiveAnswersTest {
     world.lxc(211, "other", "pve-01", true);
     world.step("stop", new Operation.Stop(GuestType.LXC, 211), ChangeEffect.NONE, 0);
     ReviewedPlan reviewed = answered(world, asked, Answer.When.NOW);
-    assertThat(ids(reviewed.runnable())).containsExactly("210/stop", "210/destroy");
+    assertThat(ids(reviewed.runnable())).containsExactly("210/stop", "210/backup", "210/destroy");
     assertThat(reviewed.openConfirmations()).hasSize(1);
   }
 }

@@ -106,10 +106,7 @@ record RunWords(
     PlanningResult left = restartFollows && result.succeeded() ? null : outcome.left();
     List<String> unmet =
         left == null ? List.of() : unmet(new UnmetChanges(order, left), result, outcome);
-    List<String> unchecked =
-        result.succeeded()
-            ? UnmetChanges.unchecked(outcome.prepared().planned(), declared)
-            : List.of();
+    List<String> unchecked = result.succeeded() ? unchecked(outcome, declared) : List.of();
     lines.addAll(unmet);
     lines.addAll(unchecked);
     if (left != null && unmet.isEmpty() && unchecked.isEmpty()) {
@@ -134,12 +131,18 @@ record RunWords(
   static RunWords ofCommand(Order order, ApplyOutcome outcome, DeclaredResources declared) {
     RunResult result = Objects.requireNonNull(outcome.run());
     var left = new UnmetChanges(order, Objects.requireNonNull(outcome.left()));
-    List<String> unchecked = UnmetChanges.unchecked(outcome.prepared().planned(), declared);
+    List<String> unchecked = unchecked(outcome, declared);
     return new RunWords(
             State.DONE, result.run(), "", false, Set.of(), Fulfilment.UNCHECKED.ifAny(unchecked))
         .with(unchecked)
         .lacking(unmet(left, result, outcome))
         .lacking(outcome.unreverted().stream().map(PrintableText::line).toList());
+  }
+
+  private static List<String> unchecked(ApplyOutcome outcome, DeclaredResources declared) {
+    var all = new ArrayList<>(UnmetChanges.unchecked(outcome.prepared().planned(), declared));
+    outcome.unverified().forEach(one -> all.add(PrintableText.line(one)));
+    return all;
   }
 
   private static boolean isLock(Verdict verdict, RunResult result) {

@@ -54,8 +54,8 @@ public final class GuestHealthChecks {
     for (int vmid : new TreeSet<>(vmids)) {
       ObservedGuest guest = seen.guest(vmid);
       DesiredGuest entry = declared.guest(vmid);
-      GuestHealth health = entry == null || !staysUp(entry) ? null : entry.health();
-      if (guest != null && guest.running() && health != null) {
+      GuestHealth health = entry == null ? null : entry.health();
+      if (guest != null && health != null && isDue(entry, guest)) {
         threads.add(
             Thread.ofVirtual()
                 .start(() -> {
@@ -99,6 +99,15 @@ public final class GuestHealthChecks {
             HealthDiagnosis.State.UNKNOWN, "it can't be found, or its node is offline")
         : new HealthDiagnosis(
             HealthDiagnosis.State.FAILS, "it is " + guest.power().name().toLowerCase(Locale.ROOT));
+  }
+
+  /** True if a guest has a check, runs, and is to keep running. */
+  public static boolean isDue(@Nullable DesiredGuest entry, @Nullable ObservedGuest guest) {
+    return entry != null
+        && entry.health() != null
+        && staysUp(entry)
+        && guest != null
+        && guest.running();
   }
 
   private static boolean staysUp(DesiredGuest entry) {

@@ -69,7 +69,15 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
             ? owner != null
                 && owner == vmid
                 && BackupPurpose.of(volume.notes()) != BackupPurpose.BEFORE_RESTORE
-            : named.equals(volume.id()));
+            : isCalled(volume, named));
+  }
+
+  /** An archive also goes by its path, or by the name of its file. */
+  private static boolean isCalled(Storage.Volume volume, String named) {
+    String file = named.substring(named.lastIndexOf('/') + 1);
+    return named.contains(":")
+        ? named.equals(volume.id())
+        : volume.id().endsWith(":backup/" + file);
   }
 
   /** Returns notes on later backups that were passed over in favor of this one. */
