@@ -27,7 +27,7 @@ public final class SecretText {
   /** The end of a name that announces a secret. */
   private static final String NAME =
       "(?:(?<!by|com|\\bno)pass(?:wor[dt]|wd|phrase|code)?|(?<![a-z])(?:pwd?|psk)|kennwort|secret|token|credentials?"
-          + "|(?:api|auth|access|private|preshared|secret|licen[cs]e)[ _-]?key|(?<=\\w)(?<!ssh|pub|public|host|dedup)_key|keyring)"
+          + "|(?:api|auth|access|private|preshared|secret|licen[cs]e)[ _-]?key|(?:master|shared|app|signing|encryption)key|(?<=\\w)(?<!ssh|pub|public|host|dedup)_key|keyring)"
           + "(?:[_-](?:base|hash|\\d{1,2}))?";
 
   /**
@@ -101,7 +101,7 @@ public final class SecretText {
           "(\\b(?:login:? ++\\S{1,40}|root|admin) ++/ ++)" + IS_VALUE + WORD,
           "(\\blogin:? ++[a-z]\\w{0,40}[/:])(?=\\w)" + WORD,
           "(//[^/@\\s:\"]{0,60}:)" + IS_VALUE + "[^/@\\s\"]{1,200}(?=@)",
-          "(" + BEFORE_TOKEN + "|//ntfy\\.sh/)" + IS_VALUE + "[^/?&{\\s\"'\\\\]+",
+          "(" + BEFORE_TOKEN + "|//ntfy\\.sh/|/bot\\d{1,20}:)" + IS_VALUE + "[^/?&{\\s\"'\\\\]+",
           // A random word in a URL, unless that leads to a file or a commit
           "(https?://[^\\s\"]{1,300}?[/=])(?<!/(?:commits?|blob|tree|raw)/)(?=[\\w-]{20})(?=[\\w-]{0,60}?(?:"
               + RANDOM
