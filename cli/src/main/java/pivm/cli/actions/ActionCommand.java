@@ -106,11 +106,11 @@ public record ActionCommand(Action action, FollowedCluster followed) implements 
                             call, manager, targets.getFirst(), action == Action.REBOOT_NODE)
                         : StayingGuests.NONE));
       } catch (IllegalArgumentException wrong) {
-        throw call.parsed().usage("This can't be done: " + wrong.getMessage() + ".");
+        throw call.parsed().usage("This can't be done: " + wrong.getMessage());
       }
       var flow = new ActionFlow(call, manager, followed);
       if (call.parsed().has(DiskOriginal.OPTION)) {
-        return new DiskOriginal(flow, manager.guest(targets.getFirst()), words.get(1))
+        return new DiskOriginal(flow, manager.guests(targets), words.get(targets.size()))
             .deleteAfter(request);
       }
       return flow.run(

@@ -1,10 +1,12 @@
 package pivm.cli.actions;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import pivm.cli.plan.ActionFlow;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
@@ -13,12 +15,11 @@ import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.request.ActionRequests;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.GuestDisk;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.request.Request;
 
-/** Deletes the volume that a disk's move leaves behind, with a plan and an approval of its own. */
-record DiskOriginal(ActionFlow flow, int vmid, String disk) {
+/** Deletes the volumes that a disk's move leaves behind, with a plan and an approval of its own. */
+record DiskOriginal(ActionFlow flow, SortedSet<Integer> vmids, String disk) {
   static final String OPTION = "--delete";
 
   ExitCode deleteAfter(Request move) throws IOException, InterruptedException {
@@ -29,9 +30,12 @@ record DiskOriginal(ActionFlow flow, int vmid, String disk) {
               OPTION
                   + " is approved at a terminal, right after the move; leave it out, and run pivm volume delete afterwards");
     }
-    String original = volume();
+    List<String> originals = new ArrayList<>(volumes());
     ExitCode exit = flow.run(move);
-    if (exit != ExitCode.DONE || original == null || original.equals(volume())) {
+    if (exit == ExitCode.DONE) {
+      originals.removeAll(volumes());
+    }
+    if (exit != ExitCode.DONE || originals.isEmpty()) {
       return exit;
     }
     ExitCode deleted =
@@ -40,7 +44,7 @@ record DiskOriginal(ActionFlow flow, int vmid, String disk) {
                 Action.DELETE_VOLUME,
                 new ActionRequests.Details(
                     new TreeSet<>(),
-                    List.of(original),
+                    originals,
                     Map.of(),
                     "",
                     NetworkOptions.DEFAULT,
@@ -49,18 +53,17 @@ record DiskOriginal(ActionFlow flow, int vmid, String disk) {
       return deleted;
     }
     call.printReason(
-        "The disk was moved, but its original is left: pivm volume delete " + original);
+        "The disk was moved, but its original is left: pivm volume delete "
+            + String.join(" ", originals));
     return ExitCode.PARTLY_DONE;
   }
 
-  private @Nullable String volume() {
-    ObservedGuest guest = flow.manager().connection().observer().guest(vmid);
-    return guest == null
-        ? null
-        : GuestDisk.of(guest).stream()
-            .filter(one -> one.key().equals(disk))
-            .map(GuestDisk::volume)
-            .findFirst()
-            .orElse(null);
+  private List<String> volumes() {
+    return vmids.stream()
+        .flatMap(vmid -> Stream.ofNullable(flow.manager().connection().observer().guest(vmid)))
+        .flatMap(guest -> GuestDisk.of(guest).stream())
+        .filter(one -> one.key().equals(disk))
+        .map(GuestDisk::volume)
+        .toList();
   }
 }

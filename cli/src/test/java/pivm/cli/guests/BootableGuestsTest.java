@@ -205,6 +205,15 @@ class BootableGuestsTest extends GuestFilesScene {
     assertThat(pivm("apply", "212", "--yes").exit()).isEqualTo(ExitCode.UNCONFIRMED);
   }
 
+  @ParameterizedTest
+  @CsvSource({"cores=1, ''", "description=Ours, Ours"})
+  void theCloneOfARunningContainerHasItsSourcesNotes(String field, String notes) {
+    run(ADD + "--image debian-13 " + field);
+    run("guest clone new copy vmid=211 --yes");
+    assertThat(setting(211, "description").strip()).isEqualTo(notes);
+    assertInSync();
+  }
+
   @Test
   void anAddressOutsideItsVnetsSubnetIsNamed() {
     run(ADD + "--image debian-13 --ip 10.7.0.5/24 gw=10.7.0.1");

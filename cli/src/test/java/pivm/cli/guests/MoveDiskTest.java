@@ -35,6 +35,14 @@ class MoveDiskTest extends StorageScene {
   }
 
   @Test
+  void severalGuestsMoveInOneRun() {
+    Result moved = pivm.run("guest", "move-disk", "101", "103", "scsi0", "files", "--yes");
+
+    assertThat(config(101, "scsi0")).as(moved.toString()).startsWith("files:");
+    assertThat(config(103, "scsi0")).startsWith("files:");
+  }
+
+  @Test
   void aContainerIsOnlyStoppedWithApproval() throws Exception {
     declare(
         "{'type': 'lxc', 'vmid': 100, 'template': 'EXISTING', 'storage': 'local-lvm:64,mountoptions=noatime'}");

@@ -51,8 +51,7 @@ class LoadCommandsTest {
     pivm.run("sim", "fault", "full-disk", "100");
     assertThat(pivm.run("guest", "show", "100").out())
         .contains("/ is 100 % full")
-        .contains(
-            "pivm guest set --direct 100 storage=local-lvm:10. The file system grows with it.");
+        .contains("pivm guest set --direct 100 storage=10. The file system grows with it.");
   }
 
   @Test
@@ -64,8 +63,8 @@ class LoadCommandsTest {
     assertThat(health.out() + health.err())
         .contains("lxc 100 ct100", "its disk is 100 % full", "Next: pivm guest show 100");
     assertThat(pivm.run("status").out())
-        .contains("At risk", "Next: pivm guest set 100 storage=local-lvm:10 ");
-    pivm.run("guest", "set", "100", "storage=local-lvm:10");
+        .contains("At risk", "Next: pivm guest set 100 storage=10 ");
+    pivm.run("guest", "set", "100", "storage=10");
     assertThat(pivm.run("plan").out()).contains("rootfs 8 → 10 GiB");
     assertThat(pivm.run("apply", "--yes").exit()).isEqualTo(ExitCode.DONE);
     assertThat(pivm.run("guest", "show", "100").out()).contains("size=10G");

@@ -144,8 +144,8 @@ final class LoadReaderTest {
     assertThat(text.figures(load)).endsWith("/ 20 % full");
     assertThat(DiskGrowth.all(vm, load, "pivm guest set 103"))
         .containsExactly(
-            "To grow the disk that holds it: pivm guest set 103 storage=local-lvm:40"
-                + " (scsi0) or options.virtio1=ceph:125 (virtio1). Then enlarge the file system"
+            "To grow the disk that holds it: pivm guest set 103 storage=40"
+                + " (scsi0) or options.virtio1=125 (virtio1). Then enlarge the file system"
                 + " in the VM: growpart /dev/vda 1 && resize2fs /dev/vda1");
     assertThat(proxmox.asked())
         .as("one call for the series, one for the agent, none for the node")

@@ -132,6 +132,11 @@ final class LoadCharts {
       DiskGrowth growth = DiskGrowth.of(guest, full);
       String[] field = growth.field().split("=", 2);
       boolean offered = edits && entry != null && DeclaredFields.of(entry).containsKey(field[0]);
+      if (offered
+          && entry != null
+          && !entry.settings().containsKey(growth.disks().getFirst().key())) {
+        field[1] = growth.disks().getFirst().storage() + ":" + field[1];
+      }
       growths.add(
           offered
               ? new LoadView.Growth(

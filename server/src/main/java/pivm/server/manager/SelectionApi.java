@@ -86,6 +86,8 @@ record SelectionApi(ClusterCache cache, GuestOverview overview, AccessRights rig
       case SHUTDOWN, POWER_OFF, RESTART -> guest.running();
       case REHEARSE -> !unsaved.contains(guest.vmid());
       case UPDATE_CONTAINERS -> guest.running() && guest.type() == GuestType.LXC;
+      // Its choices are the disks of one guest.
+      case MOVE_DISK -> false;
       default -> action.target() == Action.Target.GUESTS && !action.title().isEmpty();
     };
   }

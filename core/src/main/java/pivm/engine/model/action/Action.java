@@ -56,7 +56,7 @@ public enum Action {
           .needs("VM.Migrate")
           .is(ROUTINE, SCHEDULABLE)),
   MOVE_DISK(
-      on(Target.GUEST, Parameter.DISK, Parameter.DISK_STORAGE)
+      on(Target.GUESTS, Parameter.DISK, Parameter.DISK_STORAGE)
           .task("move_disk")
           .page("Move a disk", "Move a disk of NAME", "")
           .command(

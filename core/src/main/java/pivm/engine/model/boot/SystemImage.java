@@ -113,7 +113,7 @@ public record SystemImage(String name) {
   }
 
   /** Returns the level of x86-64 that the system needs; 0 if that is unknown. */
-  int cpuLevel() {
+  public int cpuLevel() {
     if (has(ENTERPRISE_LINUX + "10(?!\\d)") && !has("x86_64_v2")) {
       return 3;
     }

@@ -49,8 +49,8 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
   }
 
   /**
-   * Returns the manifest field with its new value, such as {@code storage=local-lvm:10}; empty if
-   * it isn't known which disk holds the file system, or how large that disk is.
+   * Returns the manifest field with its new value, such as {@code storage=10}; empty if it isn't
+   * known which disk holds the file system, or how large that disk is.
    */
   public String field() {
     return disks.size() == 1 && disks.getFirst().size() != null ? field(disks.getFirst()) : "";
@@ -137,11 +137,9 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
     return (first ? "storage=" : "options." + disk.key() + "=") + larger(disk);
   }
 
+  /** A size on its own leaves the disk's options as they are. */
   private static String larger(GuestDisk disk) {
     Long size = disk.size();
-    String storage = disk.storage();
-    return size == null || storage == null
-        ? "STORAGE:GIB"
-        : storage + ":" + Math.ceilDiv(size + size / 4, 1L << 30);
+    return size == null ? "GIB" : Long.toString(Math.ceilDiv(size + size / 4, 1L << 30));
   }
 }

@@ -77,7 +77,8 @@ class BootChangesTest {
           iso/truenas.iso            | 'options': {'scsi1': '/dev/sdb'} | would erase that
           iso/truenas.iso            | 'options': {'sata0': '/dev/sdb'} |
           iso/truenas.iso            | 'options': {'scsi1': '/dev/sdb', 'boot': 'order=scsi1;ide2'} |
-          iso/Rocky-9.6.iso          | 'cores': 1 | doesn't boot on the CPU type kvm64
+          iso/Rocky-9.6.iso          | 'cores': 1 |
+          iso/Rocky-9.6.iso          | 'cpu': 'kvm64' | doesn't boot on the CPU type kvm64
           iso/Rocky-10.0.iso         | 'cpu': 'x86-64-v2-AES' | set cpu=x86-64-v3
           iso/CentOS-x86_64-10.iso   | 'cpu': 'x86-64-v2-AES' | set cpu=x86-64-v3
           iso/noble-cloudimg.img     | 'cores': 1 | doesn't boot from a CD drive

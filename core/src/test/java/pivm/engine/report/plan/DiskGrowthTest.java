@@ -44,11 +44,10 @@ final class DiskGrowthTest {
             GuestType.LXC,
             Map.of("rootfs", "local-lvm:vm-103-disk-0,size=8G", "mp0", "ceph:x,mp=/srv,size=9G"));
     DiskGrowth growth = DiskGrowth.of(container, new FileSystemUse("/", 100, 95));
-    assertThat(growth.field()).isEqualTo("storage=local-lvm:10");
+    assertThat(growth.field()).isEqualTo("storage=10");
     assertThat(growth.text("pivm guest set 103"))
         .isEqualTo(
-            "To grow rootfs: pivm guest set 103 storage=local-lvm:10. The file system"
-                + " grows with it.");
+            "To grow rootfs: pivm guest set 103 storage=10. The file system" + " grows with it.");
   }
 
   @Test
@@ -60,12 +59,12 @@ final class DiskGrowthTest {
             "ide2", "ceph:vm-103-cloudinit,media=cdrom");
     assertThat(step(disks, new FileSystemUse("/", 100, 95, "ext4", "/dev/sda1", "scsi0")))
         .isEqualTo(
-            "To grow scsi0: set storage=ceph:40. cloud-init enlarges the file system when the VM"
+            "To grow scsi0: set storage=40. cloud-init enlarges the file system when the VM"
                 + " next starts; to enlarge it without a restart, run this in the VM: growpart /dev/sda 1 &&"
                 + " resize2fs /dev/sda1");
     assertThat(step(disks, new FileSystemUse("/srv", 100, 95, "xfs", "/dev/sdb1", "scsi1")))
         .isEqualTo(
-            "To grow scsi1: set options.scsi1=ceph:125. Then enlarge the file system in"
+            "To grow scsi1: set options.scsi1=125. Then enlarge the file system in"
                 + " the VM: growpart /dev/sdb 1 && xfs_growfs /srv");
   }
 

@@ -5,6 +5,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.boot.SystemImage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Origin;
@@ -46,6 +47,7 @@ public final class NewGuestSettings {
     if (guest.type() == GuestType.QEMU) {
       medium(guest, settings);
       controller(guest, settings);
+      cpu(guest, settings);
     }
     return settings;
   }
@@ -147,6 +149,22 @@ public final class NewGuestSettings {
     }
     if (guest.cloudInitDrive() && !guest.settings().containsKey("ostype")) {
       settings.put("ostype", Setting.of("l26"));
+    }
+  }
+
+  /** Proxmox's default CPU type is too old for some systems. */
+  private static void cpu(DesiredGuest guest, SortedMap<String, Setting> settings) {
+    SystemImage image =
+        switch (guest.origin()) {
+          case Origin.DiskImage(String volume) -> SystemImage.of(volume);
+          case Origin.Iso(String volume) -> SystemImage.of(volume);
+          default -> null;
+        };
+    if (image != null
+        && !guest.settings().containsKey("cpu")
+        && !guest.settings().containsKey("arch")
+        && image.cpuLevel() > 1) {
+      settings.put("cpu", Setting.of(image.cpuType()));
     }
   }
 }

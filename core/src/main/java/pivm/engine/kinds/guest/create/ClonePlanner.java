@@ -243,6 +243,9 @@ final class ClonePlanner {
         guest.isTemplateWithSetup() ? Setting.values(guest.settings()).get(DueWork.KEY) : null;
     if (route != null) {
       notes = DueWork.MOVE.addedTo(notes == null ? inherited(storage).value(DueWork.KEY) : notes);
+    } else if (notes == null && snapshot() != null) {
+      // Otherwise it would get the description of the snapshot.
+      notes = inherited(storage).value(DueWork.KEY);
     }
     chain.add(
         "clone",
@@ -275,7 +278,8 @@ final class ClonePlanner {
             + origin.source()
             + (snapshot() == null ? "" : " at its snapshot " + snapshot());
     fields.add(new FieldChange("template", null, description, ChangeEffect.NONE, ""));
-    applyDeclaration(chain, storage, route == null ? null : notes, fields, obstacles);
+    String passing = route != null ? notes : notes == null && snapshot() != null ? "" : null;
+    applyDeclaration(chain, storage, passing, fields, obstacles);
   }
 
   /** The file format of a full clone; null for Proxmox's default. */
@@ -320,7 +324,8 @@ final class ClonePlanner {
   /**
    * Replaces the settings inherited from the source with the declared values.
    *
-   * @param notes the description that the clone had on its way; null if it hasn't migrated
+   * @param notes the description that the clone had on its way, or empty for that of a snapshot;
+   *     null if it has no such description
    */
   private void applyDeclaration(
       StepChain chain,
