@@ -132,7 +132,7 @@ final class RunPrinter {
                                       && request instanceof Request.Reconcile
                                       && isReversible(outcome)
                                   ? "in effect. To go back: pivm undo"
-                                  : "these changes are in effect.")
+                                  : DelayedEffects.inEffect(outcome))
                               : report.reported().isEmpty() ? "no differences." : report.status()));
       if (!outcome.prepared().remains().isEmpty()) {
         print("What can't be undone is listed above.");

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.fixture.RestoreScene;
+import pivm.engine.workspace.SafeFile;
 import pivm.simulator.config.Kind;
 import pivm.simulator.shape.Shape;
 import pivm.simulator.state.Inside;
@@ -197,6 +198,63 @@ class ValuesInsideTest {
       assertThat(inside(VM).repeatedFirstBoots()).as(field).isEqualTo(repeats + 1);
     }
     assertThat(scene.run("guest set 202 net0.firewall=1 --apply --yes")).contains("Verified");
+  }
+
+  @Test
+  void aNodesNameServerRepeatsTheFirstBootOfTheVmsThatInheritIt() {
+    scene.run("guest forget 202");
+    String line = "dns set pve-1 dns1=9.9.9.9 search=lab.example --apply --yes";
+    assertThat(scene.run(line.replace("pve-1", "pve-2"))).doesNotContain("first boot");
+    assertThat(scene.run(line)).contains("the first boot of vm 202 app", "--confirm");
+    assertThat(scene.approved(line)).endsWith("exit DONE");
+
+    scene.api("POST", "/nodes/pve-1/qemu/202/status/stop");
+    scene.api("POST", "/nodes/pve-1/qemu/202/status/start");
+    assertThat(inside(VM).repeatedFirstBoots()).isOne();
+  }
+
+  @Test
+  void soDoesOneInTheNetworkManifest() throws IOException {
+    SafeFile.write(
+        folder.resolve("network/host/proxmox_network_state.json"),
+        "{\"nodes\": {\"pve-1\": {\"dns\": {\"servers\": [\"9.9.9.9\"]}}}}");
+    scene.run("guest forget 202");
+
+    assertThat(scene.run("network apply --yes"))
+        .contains("the first boot of vm 202 app (", "--confirm");
+  }
+
+  @Test
+  void aContainersNewPasswordIsSaidToLeaveTheOldOneWorking() {
+    assertThat(scene.run("guest set 200 password.secret=env:NEW --apply --yes"))
+        .contains("the old one still works");
+  }
+
+  @Test
+  void aMountPointIsOnlyBackedUpAfterTheRestart() {
+    scene.run("guest set 200 mp0=local-zfs:1,mp=/data,backup=0 --apply --yes");
+
+    assertThat(scene.run("guest set 200 mp0.backup=1 --dry-run"))
+        .contains("only included in backups after a restart");
+    assertThat(scene.run("guest set 200 mp0.backup=1 restart=allowed --dry-run"))
+        .contains("now included in backups");
+  }
+
+  @Test
+  void anotherFolderOfTheNodeIsNoLostVolume() throws IOException {
+    scene.set(FIXED, "mp0", "/srv,mp=/data");
+    scene.becomeRoot();
+    scene.run("import 200");
+    String line = "guest set 200 mp0=/mnt,mp=/data snapshot=unavailable-accepted --apply --yes";
+
+    assertThat(scene.run(line)).contains("the folder of mp0").doesNotContain("the volume");
+    assertThat(scene.approved(line)).contains("Next: pivm guest reboot 200");
+  }
+
+  @Test
+  void aFirewallRuleTakesAFewSeconds() {
+    assertThat(scene.run("firewall set 200 log_level_in=info --apply --yes"))
+        .contains("in effect within 10 seconds");
   }
 
   @Test

@@ -103,8 +103,12 @@ public record PendingChange(
       return to == null ? Removal.DESTROYS : null;
     }
     if (GuestDisk.isDisk(type, key)) {
-      String volume = GuestDisk.read(type, key, from).volume();
-      boolean stays = to != null && volume.equals(GuestDisk.read(type, key, to).volume());
+      GuestDisk disk = GuestDisk.read(type, key, from);
+      // A folder of the node stays where it is when another takes its place.
+      boolean stays =
+          to != null
+              && (disk.setting() instanceof DiskSetting.BindMount
+                  || disk.volume().equals(GuestDisk.read(type, key, to).volume()));
       return stays || GuestDisk.isCdrom(type, key, from)
           ? null
           : pending.destroys() ? Removal.DESTROYS : Removal.DETACHES;

@@ -42,6 +42,11 @@ public record DelayedEffects(List<String> sentences, SortedSet<Integer> restarts
         continue;
       }
       if (operation instanceof Operation.Configure change && guest.running()) {
+        for (String key : sent(EffectTable.When.AT_CREATION, change, outcome)) {
+          sentences.add(
+              "The change to %s of %s only counts at a first boot."
+                  .formatted(key, guest.subject()));
+        }
         List<String> keys = pending(change, guest, outcome);
         if (!keys.isEmpty()) {
           restarts.add(guest.vmid());
@@ -88,11 +93,28 @@ public record DelayedEffects(List<String> sentences, SortedSet<Integer> restarts
       PendingChange.of(guest.config()).forEach(one -> keys.add(one.key()));
     }
     keys.removeIf(key -> !change.set().containsKey(key) && !change.delete().contains(key));
-    ObservedGuest was = outcome.prepared().planned().inventory().guest(guest.vmid());
-    if (was != null && was.running() && was.config() != null && !outcome.hasBooted(guest.vmid())) {
-      keys.addAll(EffectTable.stored(change, was.config()));
+    if (!outcome.hasBooted(guest.vmid())) {
+      keys.addAll(sent(EffectTable.When.STORED, change, outcome));
     }
     return List.copyOf(keys);
+  }
+
+  private static List<String> sent(
+      EffectTable.When when, Operation.Configure change, ApplyOutcome outcome) {
+    ObservedGuest was = outcome.prepared().planned().inventory().guest(change.vmid());
+    GuestConfig config = was == null || !was.running() ? null : was.config();
+    return config == null ? List.of() : EffectTable.keys(when, change, config);
+  }
+
+  /**
+   * Returns the words for a run without delayed effects. A node looks for new firewall rules every
+   * ten seconds (pve-firewall, src/PVE/Service/pve_firewall.pm).
+   */
+  public static String inEffect(ApplyOutcome outcome) {
+    return "these changes are in effect"
+        + (outcome.done().anyMatch(FirewallOperation.class::isInstance)
+            ? " within 10 seconds."
+            : ".");
   }
 
   public boolean isEmpty() {

@@ -5,10 +5,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.FileRole;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Origin;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
 
 /**
  * What makes up a VM's instance id. Cloud-init repeats the first boot for a new one. Without custom
@@ -16,6 +19,9 @@ import pivm.proxmox.GuestType;
  * src/PVE/QemuServer/Cloudinit.pm).
  */
 public final class CloudInitInstance {
+  /** Follows "repeat the first boot". */
+  public static final String HOW = "at its next start, normally with new SSH host keys";
+
   private static final List<String> USER_DATA =
       List.of("name", "ciuser", "cipassword", "sshkeys", "searchdomain");
   private static final List<String> NETWORK_DATA = List.of("nameserver", "searchdomain");
@@ -51,12 +57,26 @@ public final class CloudInitInstance {
   }
 
   /**
-   * True if the id depends on a setting of the VM's node.
+   * True if a guest's id changes with the DNS settings of its node, which it has for lack of its
+   * own.
    *
-   * @param key {@code nameserver} or {@code searchdomain}
+   * @param servers true if the node's name servers change
+   * @param search true if its search domain changes
    */
-  public static boolean inherits(String key, SortedMap<String, String> values) {
-    return hasDrive(values) && isGenerated(FileRole.NETWORK, values) && !values.containsKey(key);
+  public static boolean followsNode(GuestConfig config, boolean servers, boolean search) {
+    SortedMap<String, String> values = config.nextValues();
+    return config.type() == GuestType.QEMU
+        && ((servers && !values.containsKey("nameserver"))
+            || (search && !values.containsKey("searchdomain")))
+        && hasDrive(values)
+        && isGenerated(FileRole.NETWORK, values);
+  }
+
+  /** Returns the VMs of a node that have a system which could boot again. */
+  public static List<ObservedGuest> vmsOn(String node, Inventory inventory) {
+    return inventory.guests().values().stream()
+        .filter(one -> one.type() == GuestType.QEMU && one.node().equals(node) && !one.template())
+        .toList();
   }
 
   public static boolean hasDrive(Map<String, String> values) {

@@ -158,6 +158,10 @@ public sealed interface NetworkOperation extends Work {
    * @param what {@code dns} or {@code hosts}
    */
   record Write(String node, String what, ApiCall call) implements NetworkOperation {
+    public boolean isOfDns() {
+      return what.equals("dns");
+    }
+
     @Override
     public Subject asSubject() {
       return Subject.worded(Address.network(node, what), what + " of " + node);

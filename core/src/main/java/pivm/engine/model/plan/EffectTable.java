@@ -8,6 +8,8 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.proxmox.GuestType;
@@ -35,7 +37,7 @@ public final class EffectTable {
      * waits in the entry, and is only written while the guest is stopped.
      */
     WITHHELD,
-    /** Never in a guest that exists. */
+    /** Not in a guest that exists. */
     AT_CREATION
   }
 
@@ -119,7 +121,13 @@ public final class EffectTable {
               one -> one.setsCard() && one.changesKnownMac()),
           new Rule(
               QEMU,
-              "cloud-init's settings and files, and `hostname` if it has cloud-init",
+              "`cloud_init.vendor_data`",
+              When.AT_CREATION,
+              "cloud-init runs most of it at a first boot only",
+              SettingChange::changesOnlyVendorData),
+          new Rule(
+              QEMU,
+              "cloud-init's other files and its settings, and `hostname` if it has cloud-init",
               When.STORED,
               "cloud-init reads it when it starts",
               one ->
@@ -138,33 +146,51 @@ public final class EffectTable {
               "",
               _ -> true));
 
-  /** An entry's fields that Proxmox keeps no trace of. A {@code %d} stands for the VMID. */
-  public static final Row LOGIN =
+  private static final Row LOGIN =
       new Row(
           LXC,
           "`ssh_keys`, `password`",
           When.AT_CREATION,
-          "the old one still works; change it inside: pivm guest console %d");
-
-  public static final Row TEMPLATE =
+          "is only set in a new container; in one that exists, the old one still works. A person changes it inside: pivm guest console %d");
+  private static final Row TEMPLATE =
       new Row(
           null,
           "`template`, unless it is an OCI image",
           When.AT_CREATION,
-          "to replace its system: pivm guest recreate %d");
-  public static final Row SETUP =
-      new Row(null, "`setup`", When.AT_CREATION, "to run it: pivm guest setup %d");
-  public static final Row NODE =
+          "only counts for a new guest. A person replaces its system with: pivm guest recreate %d");
+  private static final Row SETUP =
+      new Row(
+          null,
+          "`setup`",
+          When.AT_CREATION,
+          "only runs in a new guest. A person runs it with: pivm guest setup %d");
+  private static final Row NODE =
       new Row(
           null,
           "`node`, unless it is pinned",
           When.AT_CREATION,
-          "to move it: pivm guest migrate %d NODE");
+          "only counts for a new guest. A person moves it with: pivm guest migrate %d NODE");
 
   /** Returns all rows, for the manual. */
   public static List<Row> rows() {
     return Stream.concat(RULES.stream().map(Rule::row), Stream.of(LOGIN, TEMPLATE, SETUP, NODE))
         .toList();
+  }
+
+  /**
+   * Says that a field of an entry only counts at the guest's creation, in words that follow the
+   * field's name; null for any other field.
+   */
+  public static @Nullable String atCreation(DesiredGuest entry, String field) {
+    Row row =
+        switch (FieldSelection.key(field)) {
+          case "ssh_keys", "password" -> entry.type() == LXC ? LOGIN : null;
+          case "template" -> entry.origin() instanceof Origin.Image ? null : TEMPLATE;
+          case "setup" -> SETUP;
+          case "node" -> entry.pinned() ? null : NODE;
+          default -> null;
+        };
+    return row == null ? null : row.why().formatted(entry.vmid());
   }
 
   /**
@@ -201,11 +227,10 @@ public final class EffectTable {
     return row != null && row.when() == when;
   }
 
-  /** Returns the keys that a call to a running guest stores, although it only gets them later. */
-  public static List<String> stored(Operation.Configure call, GuestConfig before) {
+  /** Returns the keys of a call that a running guest gets at this time. */
+  public static List<String> keys(When when, Operation.Configure call, GuestConfig before) {
     return Stream.concat(call.set().keySet().stream(), call.delete().stream())
-        .filter(
-            key -> is(When.STORED, before, key, call.set().getOrDefault(key, new Setting.Unset())))
+        .filter(key -> is(when, before, key, call.set().getOrDefault(key, new Setting.Unset())))
         .toList();
   }
 

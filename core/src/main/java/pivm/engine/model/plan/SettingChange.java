@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.boot.CloudInitInstance;
+import pivm.engine.model.manifest.FileRole;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PendingRules;
@@ -89,6 +90,10 @@ record SettingChange(
         && differs("macaddr")
         && config.value(name.replace("net", "ipconfig")) != null
         && hasCloudInit();
+  }
+
+  boolean changesOnlyVendorData() {
+    return name.equals(FileRole.CLOUD_INIT_KEY) && changesOnly("vendor");
   }
 
   boolean hasCloudInit() {

@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.GuestJobs;
+import pivm.engine.model.boot.CloudInitInstance;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -96,6 +97,9 @@ public final class ConsequenceNeeds {
   }
 
   private boolean concernsUnreadGuests(Step step) {
+    if (step.operation() instanceof NetworkOperation.Write write) {
+      return write.isOfDns() && !CloudInitInstance.vmsOn(write.node(), before).isEmpty();
+    }
     return step.operation() instanceof ObjectOperation write
         && (write.mapping() != null
             ? write.action() == ChangeAction.CHANGE && write.values().containsKey("map")

@@ -164,7 +164,7 @@ public final class Consequences {
       guest.found().removeIf(one -> one.topic() == Consequence.Topic.OLD_BACKUPS);
     }
     List<Step> its = own.getOrDefault(vmid, List.of());
-    DiskChanges.compare(guest);
+    DiskChanges.compare(guest, its.stream().anyMatch(Consequences::interrupts));
     if (its.stream().noneMatch(Consequences::goesBack)) {
       SizeChanges.compare(guest);
     }

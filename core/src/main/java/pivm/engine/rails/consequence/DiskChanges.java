@@ -9,6 +9,8 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.EffectTable;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.consequence.Consequence.Approval;
 import pivm.engine.rails.consequence.Consequence.Direction;
@@ -21,10 +23,12 @@ import pivm.proxmox.config.GuestConfig;
  * Compares which of a guest's disks are backed up and replicated.
  *
  * @param before the guest's disks in the earlier state; empty for a new guest
+ * @param keepsRunning true if it runs, and the plan doesn't restart it
  */
-record DiskChanges(GuestComparison guest, List<GuestDisk> before, List<GuestDisk> after) {
+record DiskChanges(
+    GuestComparison guest, List<GuestDisk> before, List<GuestDisk> after, boolean keepsRunning) {
 
-  static void compare(GuestComparison guest) {
+  static void compare(GuestComparison guest, boolean interrupted) {
     ObservedGuest was = guest.was();
     GuestConfig old = was == null ? null : was.config();
     GuestConfig config = guest.will().config();
@@ -37,7 +41,8 @@ record DiskChanges(GuestComparison guest, List<GuestDisk> before, List<GuestDisk
             old == null
                 ? kept(guest)
                 : Stream.concat(GuestDisk.next(old).stream(), kept(guest).stream()).toList(),
-            GuestDisk.next(config));
+            GuestDisk.next(config),
+            was != null && was.running() && !interrupted);
     changes.after.forEach(changes::backedUp);
     changes.after.forEach(changes::replicated);
     if (old != null) {
@@ -79,7 +84,9 @@ record DiskChanges(GuestComparison guest, List<GuestDisk> before, List<GuestDisk
               .about("excluded", key));
     } else if (old != null && !old.inBackup() && disk.inBackup()) {
       guest.note(
-          Topic.BACKUP_DISKS, Direction.BETTER, "the disk " + key + " is now included in backups");
+          Topic.BACKUP_DISKS,
+          Direction.BETTER,
+          "the disk " + key + once(disk, "included in backups"));
     } else if (old == null && !disk.inBackup() && !disk.isPath() && isInJob()) {
       guest.note(
           Topic.BACKUP_DISKS,
@@ -89,6 +96,16 @@ record DiskChanges(GuestComparison guest, List<GuestDisk> before, List<GuestDisk
               + " won't be backed up: "
               + (disk.type() == GuestType.LXC ? "it lacks backup=1" : "it has backup=0"));
     }
+  }
+
+  /** Backups and replication don't look at pending values. */
+  private String once(GuestDisk disk, String state) {
+    GuestConfig old = guest.was() == null ? null : guest.was().config();
+    return keepsRunning
+            && old != null
+            && EffectTable.is(EffectTable.When.PENDING, old, disk.key(), Setting.of(disk.value()))
+        ? " is only " + state + " after a restart"
+        : " is now " + state;
   }
 
   private boolean isInJob() {
@@ -116,7 +133,7 @@ record DiskChanges(GuestComparison guest, List<GuestDisk> before, List<GuestDisk
       guest.note(
           Topic.REPLICATION,
           Direction.BETTER,
-          "the disk " + disk.key() + " is now replicated" + to);
+          "the disk " + disk.key() + once(disk, "replicated" + to));
     }
   }
 

@@ -225,8 +225,12 @@ public final class DestructiveActions {
           if (setting instanceof Setting.Value(String text)
               && holdsDisk(configure.type(), key, config)
               && otherVolume(config, key, text)) {
-            actions.add(
-                new DestructiveAction(Kind.DETACH, "replace the volume of " + key).about(key));
+            boolean folder =
+                config != null
+                    && values(config, key)
+                        .allMatch(one -> one.setting() instanceof DiskSetting.BindMount);
+            String words = folder ? "replace the folder of " : "replace the volume of ";
+            actions.add(new DestructiveAction(Kind.DETACH, words + key).about(key));
           }
         });
     return actions;

@@ -7,10 +7,13 @@ import pivm.engine.model.boot.CloudInitInstance;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.FileRole;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.DestructiveAction;
+import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
@@ -19,6 +22,9 @@ final class RepeatedFirstBoot {
   private RepeatedFirstBoot() {}
 
   static List<DestructiveAction> actions(Step step, ProjectedCluster before) {
+    if (step.operation() instanceof NetworkOperation.Write write && write.isOfDns()) {
+      return ofNode(write.node(), before);
+    }
     if (!(step.operation() instanceof Operation.Configure change)
         || change.type() != GuestType.QEMU) {
       return List.of();
@@ -47,8 +53,34 @@ final class RepeatedFirstBoot {
     return List.of(
         new DestructiveAction(
             DestructiveAction.Kind.FIRST_BOOT,
-            "repeat the first boot (at its next start, normally with new SSH host keys"
+            "repeat the first boot ("
+                + CloudInitInstance.HOW
                 + (!to.containsKey(FileRole.META.shown()) ? "" : ", unless its instance-id stays")
                 + ")"));
+  }
+
+  private static List<DestructiveAction> ofNode(String node, ProjectedCluster before) {
+    List<String> fields =
+        before.plan().changes().stream()
+            .filter(change -> node.equals(change.node()))
+            .flatMap(change -> change.fields().stream())
+            .map(FieldChange::path)
+            .toList();
+    List<String> vms =
+        CloudInitInstance.vmsOn(node, before.inventory()).stream()
+            .filter(vm ->
+                vm.config() == null
+                    || CloudInitInstance.followsNode(
+                        vm.config(), fields.contains("dns.servers"), fields.contains("dns.search")))
+            .map(ObservedGuest::subject)
+            .toList();
+    return vms.isEmpty()
+        ? List.of()
+        : List.of(
+            new DestructiveAction(
+                    DestructiveAction.Kind.FIRST_BOOT,
+                    "repeat the first boot of %s (%s) by changing the"
+                        .formatted(SpelledNumbers.list(vms), CloudInitInstance.HOW))
+                .about(vms.toArray()));
   }
 }

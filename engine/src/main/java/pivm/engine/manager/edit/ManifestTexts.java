@@ -67,6 +67,7 @@ import pivm.engine.model.manifest.edit.NetworkEditor;
 import pivm.engine.model.manifest.edit.NewGuestDefaults;
 import pivm.engine.model.manifest.edit.RenamedNeeds;
 import pivm.engine.model.manifest.schema.KnownKeys;
+import pivm.engine.model.plan.EffectTable;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.FileEdits;
@@ -317,8 +318,22 @@ public final class ManifestTexts {
         EntryFields.requireAbsolute(texts.text(place.getKey()), place.getValue(), fields);
       }
       editEntries(place, text -> EntryFields.set(text, place.getValue(), fields));
+      noteLogins(place.getValue(), fields);
       if (fields.stream().anyMatch(field -> field.startsWith("cloud_init.enable="))) {
         dropCloudInitDrives(place, fields);
+      }
+    }
+  }
+
+  /** Somebody who replaces a key must not take the old one for revoked. */
+  private void noteLogins(SortedSet<Integer> vmids, List<String> fields) throws IOException {
+    for (String field : List.of("ssh_keys", "password")) {
+      if (fields.stream().anyMatch(one -> one.matches("(?s)" + field + "[.=].*"))) {
+        for (DesiredGuest guest : entries.desired().only(vmids).guests()) {
+          String why = EffectTable.atCreation(guest, field);
+          notes.addAll(
+              why == null ? List.of() : List.of(field + " of " + guest.subject() + " " + why));
+        }
       }
     }
   }

@@ -28,6 +28,7 @@ import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.Promises;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.plan.EffectTable;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.reach.ConnectionWords;
@@ -232,7 +233,8 @@ public final class UnplannedEdits {
       notes.add(stays(GuestConfig.RAW, NULL));
     }
     CreationOnlyFields.changed(old, entry)
-        .forEach(field -> notes.add("the new " + field + " only counts when the guest is created"));
+        .forEach(
+            field -> notes.add("the new " + field + " " + EffectTable.atCreation(entry, field)));
     notes.addAll(weakerSafeguards(old, entry));
     return notes;
   }

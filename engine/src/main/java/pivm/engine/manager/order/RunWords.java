@@ -112,7 +112,7 @@ record RunWords(
     if (left != null && unmet.isEmpty() && unchecked.isEmpty()) {
       lines.add(
           result.succeeded()
-              ? VERIFIED
+              ? "Verified: " + DelayedEffects.inEffect(outcome)
               : outcome.isPartlyUndone()
                   ? ApplyOutcome.PARTLY_UNDONE
                   : "The configuration is as asked, so don't repeat the change; tell the user what failed.");
@@ -226,7 +226,13 @@ record RunWords(
   /** Adds the comparison of an earlier order. */
   RunWords comparing(List<String> unmet) {
     RunWords open =
-        new RunWords(state, run, told.replace("\n" + VERIFIED, ""), untouched, locked, fulfilment)
+        new RunWords(
+                state,
+                run,
+                told.replaceAll("\nVerified: these .*", ""),
+                untouched,
+                locked,
+                fulfilment)
             .lacking(unmet);
     return open.fulfilment == Fulfilment.MET ? open.with(List.of(VERIFIED)) : open;
   }

@@ -21,10 +21,10 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.pipeline.WaitingLines;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.EffectTable;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
@@ -34,7 +34,6 @@ import pivm.engine.report.PrintableText;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.plan.SideText;
 import pivm.engine.request.Request;
-import pivm.proxmox.GuestType;
 
 /**
  * Says what the cluster still lacks of an order. A plan without steps doesn't prove that anything
@@ -295,16 +294,10 @@ public record UnmetChanges(Order order, PlanningResult compared) {
   }
 
   private static @Nullable String whyUncompared(String field, DesiredGuest entry) {
-    if (field.matches("setup(\\..*)?")) {
-      return "only runs in a new guest. A person runs it with: pivm guest setup " + entry.vmid();
-    }
-    if (entry.type() == GuestType.LXC && field.matches("ssh_keys|password")) {
-      return "is only set in a new container. A person changes it inside: pivm guest console "
-          + entry.vmid();
-    }
-    if (field.equals("template") && !(entry.origin() instanceof Origin.Image)) {
-      return "only counts for a new guest. A person replaces its system with: pivm guest recreate "
-          + entry.vmid();
+    // A guest may well be on the node that an edit names.
+    String atCreation = field.equals("node") ? null : EffectTable.atCreation(entry, field);
+    if (atCreation != null) {
+      return atCreation;
     }
     String key = RequestedChanges.path(field).replaceFirst("[.].*", "");
     return entry.ignored().contains(field) || entry.ignored().contains(key)

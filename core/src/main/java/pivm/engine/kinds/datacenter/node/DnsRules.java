@@ -14,11 +14,14 @@ import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.network.NodeNetwork;
+import pivm.engine.model.boot.CloudInitInstance;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.UndoRemainder;
+import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.Subnet;
 
 /**
@@ -81,6 +84,14 @@ final class DnsRules implements CollectionRules {
     }
     if (change.changes("dns1") && !after.containsKey("dns1")) {
       review.risk("leave {} without a name server", change.id());
+    }
+    boolean servers = SERVERS.stream().anyMatch(change::changes);
+    for (ObservedGuest vm : CloudInitInstance.vmsOn(change.id(), facts.inventory())) {
+      GuestConfig config = facts.config(vm.vmid());
+      if (config != null
+          && CloudInitInstance.followsNode(config, servers, change.changes("search"))) {
+        review.risk("repeat the first boot of {} (" + CloudInitInstance.HOW + ")", vm.subject());
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.Objects;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.EffectTable;
 
 /** The fields of an entry that Proxmox keeps no trace of, so that they can't be compared. */
 public final class CreationOnlyFields {
@@ -17,8 +18,7 @@ public final class CreationOnlyFields {
   /** Returns those that have got a new value, which a guest that exists doesn't get. */
   public static List<String> changed(DesiredGuest was, DesiredGuest now) {
     List<String> fields = new ArrayList<>();
-    if (!now.origin().equals(was.origin())
-        && !(now.origin() instanceof Origin.Image || now.origin() instanceof Origin.Existing)) {
+    if (!now.origin().equals(was.origin()) && !(now.origin() instanceof Origin.Existing)) {
       fields.add("template");
     }
     if (isNew(was, now, KEYS)) {
@@ -30,9 +30,10 @@ public final class CreationOnlyFields {
     if (now.setup() != null && !now.setup().equals(was.setup())) {
       fields.add("setup");
     }
-    if (now.node() != null && !now.pinned() && !now.node().equals(was.node())) {
+    if (now.node() != null && !now.node().equals(was.node())) {
       fields.add("node");
     }
+    fields.removeIf(field -> EffectTable.atCreation(now, field) == null);
     return fields;
   }
 

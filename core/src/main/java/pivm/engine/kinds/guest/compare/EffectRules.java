@@ -40,7 +40,7 @@ public final class EffectRules {
       case AT_ONCE -> new Outcome(ChangeEffect.LIVE, "");
       case PENDING -> new Outcome(ChangeEffect.PENDING, why(key.apply()));
       case STORED, WITHHELD -> new Outcome(ChangeEffect.PENDING, row.why());
-      case AT_CREATION -> new Outcome(ChangeEffect.RECREATE, row.why());
+      case AT_CREATION -> new Outcome(ChangeEffect.NONE, row.why());
     };
   }
 

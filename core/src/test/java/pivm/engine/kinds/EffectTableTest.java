@@ -1,0 +1,106 @@
+package pivm.engine.kinds;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import pivm.engine.model.plan.EffectTable;
+import pivm.engine.model.plan.EffectTable.When;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+
+class EffectTableTest {
+  private static final String PAGE = "docs/reference/guests.md";
+  private static final String HEAD = "| guest | change | it has it |\n";
+
+  /** The expectations were measured inside real guests; those for VLANs are from the sources. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          net0 | ip=10.0.0.5/24,gw=10.0.0.1 | ip=10.0.0.6/24,gw=10.0.0.1 | AT_ONCE
+          net0 | ip=10.0.0.5/24 | ip=10.0.0.5/24,hwaddr=BC:24:11:00:00:02,tag=5 | AT_ONCE
+          net0 | ip=manual | ip=10.0.0.5/24,gw=10.0.0.1 | AT_ONCE
+          net0 | ip=dhcp | ip=dhcp,firewall=1,link_down=1,ip6=fd00::5/64 | AT_ONCE
+          net0 | ip=dhcp | | AT_ONCE
+          net1 | | ip=10.1.0.5/24 | AT_ONCE
+          net0 | ip=10.0.0.5/24 | ip=dhcp | WITHHELD
+          net0 | ip=dhcp | ip=10.0.0.5/24 | WITHHELD
+          net0 | ip=dhcp | ip=manual | WITHHELD
+          net0 | ip=dhcp | ip=dhcp,tag=5 | WITHHELD
+          net0 | ip=dhcp | ip=dhcp,hwaddr=BC:24:11:00:00:02 | WITHHELD
+          net0 | ip=dhcp | ip=dhcp,host-managed=1 | WITHHELD
+          net0 | ip=dhcp | ip=dhcp,ip6=dhcp | WITHHELD
+          net0 | ip=manual | ip=manual,hwaddr=BC:24:11:00:00:02 | WITHHELD
+          net0 | ip=manual,gw=10.0.0.1 | ip=10.0.0.5/24,gw=10.0.0.1 | WITHHELD
+          net1 | | ip=dhcp | WITHHELD
+          net1 | | ip=10.1.0.5/24,gw=10.1.0.1 | WITHHELD
+          net0 | ip=10.0.0.5/24 | ip=10.0.0.6/24,mtu=1400 | WITHHELD
+          net0 | ip=dhcp | ip=dhcp,mtu=1400 | STORED
+          net10 | ip=dhcp | | PENDING
+          """)
+  void aContainersCard(String key, @Nullable String from, @Nullable String to, When when) {
+    var config = GuestConfig.of(GuestType.LXC, new TreeMap<>(Map.of("net0", "name=a,ip=dhcp")));
+
+    assertThat(when(config, key, from, to)).isEqualTo(when);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          name | a | b | STORED | AT_ONCE
+          ipconfig0 | ip=dhcp | ip=10.0.0.5/24 | STORED | STORED
+          net0 | virtio=BC:24:11:00:00:01 | virtio=BC:24:11:00:00:02 | WITHHELD | AT_ONCE
+          net1 | virtio=BC:24:11:00:00:01 | virtio=BC:24:11:00:00:02 | AT_ONCE | AT_ONCE
+          cicustom | | vendor=local:snippets/a.yaml | AT_CREATION | AT_CREATION
+          cicustom | | user=local:snippets/a.yaml | STORED | STORED
+          cores | 1 | 2 | PENDING | PENDING
+          """)
+  void aVmWithAndWithoutCloudInit(
+      String key, @Nullable String from, String to, When with, When without) {
+    var values = new TreeMap<>(Map.of("ipconfig0", "ip=dhcp"));
+    assertThat(when(GuestConfig.of(GuestType.QEMU, values), key, from, to)).isEqualTo(without);
+    values.put("ide2", "local-lvm:vm-100-cloudinit,media=cdrom");
+    assertThat(when(GuestConfig.of(GuestType.QEMU, values), key, from, to)).isEqualTo(with);
+  }
+
+  private static When when(
+      GuestConfig config, String key, @Nullable String from, @Nullable String to) {
+    return Objects.requireNonNull(EffectTable.row(config, key, from, to)).when();
+  }
+
+  @Test
+  void theManualShowsTheTable() throws IOException {
+    var table = new StringBuilder(HEAD + "| --- | --- | --- |\n");
+    for (EffectTable.Row row : EffectTable.rows()) {
+      String guest = row.type() == null ? "both" : row.type() == GuestType.LXC ? "container" : "VM";
+      String when =
+          switch (row.when()) {
+            case AT_ONCE -> "at once";
+            case PENDING -> "after a restart; pending in Proxmox";
+            case STORED -> "after a restart; shown at once";
+            case WITHHELD -> "after a restart; waits in the entry";
+            case AT_CREATION -> "only at its creation";
+          };
+      table.append("| %s | %s | %s |\n".formatted(guest, row.change(), when));
+    }
+    String page = Files.readString(Path.of("..", PAGE));
+    assertThat(page).contains(HEAD);
+    GeneratedFile.expect(
+        PAGE,
+        page.replaceFirst(
+            "\\Q" + HEAD + "\\E(\\|.*\n)*", Matcher.quoteReplacement(table.toString())));
+  }
+}
