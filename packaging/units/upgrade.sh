@@ -28,7 +28,7 @@ the_earlier_timers_apply_a_change() {
   systemctl enable pivm-guests.timer
   systemctl restart pivm-guests.timer pivm-drift.timer
   eventually has_memory 2304
-  eventually fails cluster_has /pools pivm-lock
+  eventually fails cluster_has /pools 'pivm-lock-[0-9]'
   pivm history --json | grep -oE '[0-9]{8}T[0-9]{6}Z-[0-9a-f]+' | head -n 1 | grep . >/root/first-run
 }
 
@@ -59,7 +59,7 @@ END
 the_timers_go_on_with_the_new_units() {
   declare_ban 192.0.2.1
   eventually cluster_has /nodes/pve-1/firewall/rules 192.0.2.1
-  eventually fails cluster_has /pools pivm-lock
+  eventually fails cluster_has /pools 'pivm-lock-[0-9]'
   is_banned 192.0.2.1
   declare_dns 10.0.0.53
   eventually grep 10.0.0.53 /var/log/pivm/mail
