@@ -199,7 +199,7 @@ class ChosenChangesTest {
       assertThat(page).contains("1 change was declined", "Declined by root@pam");
       assertThat(root.get("/").body()).doesNotContain("needs your approval");
 
-      String said = page.replaceFirst("(?s).*name=\"question\" value=\"([0-9a-f]+)\">Ask.*", "$1");
+      String said = page.replaceFirst("(?s).*name=\"question\" value=\"([0-9a-f]+)\">Take.*", "$1");
       root.post("/withdraw", root.form("/plan") + "&question=" + said);
       assertThat(root.get("/plan").body()).contains("1 change needs your approval: ct102");
       assertThat(site.value(102, "memory")).isEqualTo("512");

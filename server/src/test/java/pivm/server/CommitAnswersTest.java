@@ -55,14 +55,14 @@ class CommitAnswersTest {
   }
 
   @Test
-  void aDeclinedChangeIsShownAsDeclinedWithAWayToAskAgain() throws Exception {
+  void aDeclinedChangeIsShownAsDeclinedWithAWayToTakeItBack() throws Exception {
     root.post("/decline", root.form("/plan") + "&question=");
 
     site.await(() -> root.get("/").body().contains("<h1>1 change was declined: vm101.</h1>"));
-    assertThat(root.get("/").body()).contains("declined by root@pam", "Ask again");
-    assertThat(root.get("/plan").body()).contains("<h1>1 change was declined</h1>", "Ask again");
+    assertThat(root.get("/").body()).contains("declined by root@pam");
+    assertThat(root.get("/plan").body()).contains("<h1>1 change was declined</h1>", "Take back");
     assertThat(root.get("/guests/101").body())
-        .contains(">a change was declined<", "Declined by root@pam", "Ask again")
+        .contains(">a change was declined<", "Declined by root@pam", "Take back")
         .doesNotContain("Apply now");
   }
 }

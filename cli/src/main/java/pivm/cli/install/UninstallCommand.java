@@ -138,7 +138,8 @@ public final class UninstallCommand implements Command {
     node.pools().keySet().stream()
         .filter(pool ->
             List.of(Cluster.SECRETS_POOL, Cluster.SOURCE_POOL).contains(pool)
-                || pool.startsWith(Cluster.HOLD_POOLS))
+                || pool.startsWith(Cluster.HOLD_POOLS)
+                || pool.startsWith(Cluster.REFUSAL_POOLS))
         .forEach(pool -> commands.add("pvesh delete /pools --poolid " + pool));
     if (!commands.isEmpty()) {
       call.printProgress(

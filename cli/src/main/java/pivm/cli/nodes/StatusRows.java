@@ -185,7 +185,7 @@ final class StatusRows {
     for (Answer decline : declined) {
       add(
           "Declined by",
-          "%s, %s: %s. To be asked again: pivm approve --withdraw %s"
+          "%s, %s: %s. To take that back: pivm approve --withdraw %s"
               .formatted(
                   decline.by(),
                   screen.dates().moment(decline.at()),

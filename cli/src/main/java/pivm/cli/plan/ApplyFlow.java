@@ -455,6 +455,11 @@ public final class ApplyFlow implements ApplyClient {
   }
 
   @Override
+  public boolean isScript() {
+    return !call.shell().terminal().in();
+  }
+
+  @Override
   public void refused(PreparedPlan prepared) {
     dialog.remarks(prepared);
     PlanPrinter.ofAssistant(call, prepared.planned());

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Actors;
@@ -54,7 +55,7 @@ public final class ApproveCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .parameters("ID", 0, 1, "the plan's id, or its first characters; omit it to list approvals")
-        .value("--decline", "ID", "decline a plan; PIVM asks again only if the plan changes")
+        .value("--decline", "ID", "decline a plan; no run makes its changes until a person approves")
         .value(
             "--withdraw",
             "ID",
@@ -116,7 +117,7 @@ public final class ApproveCommand implements Command {
       if (storedPlan.ofAssistant() || storedPlan.order().start() != null) {
         return declined == null
             ? AssistantApproval.approve(call, manager, storedPlan)
-            : AssistantApproval.decline(call, records, storedPlan);
+            : AssistantApproval.decline(call, manager, storedPlan);
       }
     }
     // Computes the plan again so that the user sees what would be done now.
@@ -192,15 +193,20 @@ public final class ApproveCommand implements Command {
   private static ExitCode decline(CommandCall call, ClusterManager manager, PreparedPlan prepared) {
     List<Answer> declines = manager.approvals().decline(prepared);
     if (declines.isEmpty()) {
-      call.output().line("This plan needs no approval, so there is nothing to decline.");
+      call.output().line("This plan has nothing to decline.");
       return ExitCode.DONE;
     }
     declines.forEach(one -> call.output().line("Declined: " + one.question().question()));
+    String id = declines.getFirst().question().id();
+    if (declines.size() > 1) {
+      manager.approvals().keep(prepared);
+      id = prepared.planned().plan().id();
+    }
     call.output()
         .line(
-            "The plan stays declined until it changes or someone approves it. To be asked"
-                + " again: pivm approve --withdraw "
-                + declines.getFirst().question().id());
+            "No run makes these changes until a person approves them. To take that back:"
+                + " pivm approve --withdraw "
+                + id);
     return ExitCode.DONE;
   }
 
@@ -209,16 +215,16 @@ public final class ApproveCommand implements Command {
       List<Answer> approvals = manager.answers().approvals();
       if (!call.output().json()) {
         manager
-            .answers()
-            .declines()
+            .books()
+            .refusals()
             .forEach(one ->
                 call.output()
                     .line(
-                        "Declined by "
+                        (one.isDecline() ? "Declined by " : "Left out by ")
                             + one.by()
                             + ": "
                             + one.question().question()
-                            + ". To be asked again: pivm approve --withdraw "
+                            + ". To take that back: pivm approve --withdraw "
                             + one.question().id()));
       }
       Instant now = manager.context().time().now();
@@ -257,17 +263,10 @@ public final class ApproveCommand implements Command {
       var records = new PlanRecords(manager.context().store());
       PlanRecord plan = records.findReviewable(id);
       if (plan != null && plan.state() == PlanRecord.State.OPEN && plan.approved()) {
-        return AssistantApproval.decline(call, records, plan);
+        return AssistantApproval.decline(call, manager, plan);
       }
       Set<String> steps = steps(call, id.length() < SHORTEST_ID ? null : records.find(id));
-      List<Question> found =
-          manager.answers().answers().stream()
-              .filter(one -> !one.isStanding())
-              .filter(one ->
-                  one.question().id().equals(id)
-                      || (!one.isDecline() && !Collections.disjoint(one.question().steps(), steps)))
-              .map(Answer::question)
-              .toList();
+      List<Answer> found = answers(manager, id, steps);
       String running = found.isEmpty() ? manager.changing() : null;
       if (running != null) {
         throw new PivmException(
@@ -288,9 +287,20 @@ public final class ApproveCommand implements Command {
             null);
       }
       manager.approvals().withdraw(found);
-      found.forEach(one -> call.output().line("Withdrawn: " + one.question()));
+      found.forEach(one -> call.output().line("Withdrawn: " + one.question().question()));
       return ExitCode.DONE;
     }
+  }
+
+  /** A plan's id stands for its approvals or, if it has none, for its refusals. */
+  private static List<Answer> answers(ClusterManager manager, String id, Set<String> steps) {
+    Predicate<Answer> named =
+        one ->
+            one.question().id().equals(id) || !Collections.disjoint(one.question().steps(), steps);
+    List<Answer> approvals = manager.answers().approvals().stream().filter(named).toList();
+    return approvals.isEmpty()
+        ? manager.books().refusals().stream().filter(named).toList()
+        : approvals;
   }
 
   /** Returns the steps of a command's or a commit's plan, whose answers have ids of their own. */

@@ -43,9 +43,10 @@ import pivm.engine.workspace.Workspace;
  */
 final class AssistantApproval {
   /** Declines a plan, or cancels it if it is scheduled. */
-  static ExitCode decline(CommandCall call, PlanRecords records, PlanRecord storedPlan) {
+  static ExitCode decline(CommandCall call, ClusterManager manager, PlanRecord storedPlan)
+      throws InterruptedException {
     String done =
-        switch (AssistantPlanDecline.decline(records.store(), storedPlan, call.caller().actor())) {
+        switch (AssistantPlanDecline.decline(manager, storedPlan, call.caller().actor())) {
           case DECLINED -> "Declined: ";
           case CANCELLED -> "Cancelled: ";
           case TOO_LATE ->
@@ -122,7 +123,7 @@ final class AssistantApproval {
       if (answers == null) {
         boolean declined =
             prompt.declined()
-                && AssistantPlanDecline.decline(records.store(), storedPlan, call.caller().actor())
+                && AssistantPlanDecline.decline(manager, storedPlan, call.caller().actor())
                     == AssistantPlanDecline.Outcome.DECLINED;
         call.printReason(
             declined ? "Declined; the assistant will be notified." : "Nothing was approved.");
@@ -239,7 +240,7 @@ final class AssistantApproval {
                 call.printProgress("Waiting " + wait.reason());
               }
             });
-    try (var _ = InterruptHandler.asking(stop, () -> {})) {
+    try (var _ = InterruptHandler.of(call, stop, () -> {})) {
       PlanRecord after = new PlanRun(manager, observer).runInPerson(plan, login, typed);
       after.resultText().lines().forEach(line -> call.output().line(PrintableText.line(line)));
       call.output()

@@ -3,7 +3,10 @@ package pivm.cli.plan;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CtrlC;
+import pivm.engine.rails.Actor;
 import pivm.engine.run.follow.ExitDelay;
 import pivm.engine.run.follow.StopSignal;
 
@@ -20,7 +23,7 @@ public final class InterruptHandler implements AutoCloseable {
   private volatile boolean awaitsCommand;
   private final ExitDelay delay;
 
-  private InterruptHandler(StopSignal stop, Runnable onInterrupt) {
+  private InterruptHandler(Runnable stop, Runnable onInterrupt) {
     delay =
         new ExitDelay(
             () -> {
@@ -29,7 +32,7 @@ public final class InterruptHandler implements AutoCloseable {
               // hook.
               CtrlC.runs(() -> Runtime.getRuntime().halt(CtrlC.EXIT_CODE));
               onInterrupt.run();
-              stop.ask();
+              stop.run();
             },
             this::beforeExit);
   }
@@ -39,7 +42,14 @@ public final class InterruptHandler implements AutoCloseable {
    *     the wait
    */
   public static InterruptHandler asking(StopSignal stop, Runnable onInterrupt) {
-    return new InterruptHandler(stop, onInterrupt);
+    return new InterruptHandler(stop::ask, onInterrupt);
+  }
+
+  /** Variant for a command, which a person at its terminal stops because they don't want the rest. */
+  static InterruptHandler of(CommandCall call, StopSignal stop, Runnable onInterrupt) {
+    return call.shell().terminal().in() && Actors.of(call.shell()) instanceof Actor.Human person
+        ? new InterruptHandler(() -> stop.ask(person), onInterrupt)
+        : asking(stop, onInterrupt);
   }
 
   /**

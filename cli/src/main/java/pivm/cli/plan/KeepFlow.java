@@ -245,8 +245,9 @@ public final class KeepFlow {
   /** Decides on the edits alone, and leaves out the blocked steps of the entries that are to go. */
   PlanDecision decide(PreparedPlan prepared, Function<PreparedPlan, PlanDecision> usual) {
     PreparedPlan edits = edits(prepared);
-    if (edits == null || !(usual.apply(edits) instanceof PlanDecision.Run run)) {
-      return new PlanDecision.Cancel();
+    PlanDecision decision = edits == null ? new PlanDecision.Cancel() : usual.apply(edits);
+    if (edits == null || !(decision instanceof PlanDecision.Run run)) {
+      return decision;
     }
     var leftOut = new TreeSet<>(prepared.planned().plan().steps().stream().map(Step::id).toList());
     edits.planned().plan().steps().forEach(step -> leftOut.remove(step.id()));

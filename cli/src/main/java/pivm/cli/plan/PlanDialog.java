@@ -3,6 +3,7 @@ package pivm.cli.plan;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
@@ -184,8 +185,7 @@ final class PlanDialog {
   }
 
   private boolean isReadByPerson() {
-    return new Prompt(call).present()
-        && manager.context().actor() instanceof Actor.Human
+    return isAnsweredByPerson()
         && !manner.resumes
         && call.output().terminal()
         && !call.output().markdown()
@@ -233,6 +233,16 @@ final class PlanDialog {
     return new PlanDecision.Cancel();
   }
 
+  /** Ends without a yes. If a person was asked, that is their no. */
+  private PlanDecision decline(PlanningResult planned) {
+    PlanDecision nothing = leave(ExitCode.UNCONFIRMED);
+    return isAnsweredByPerson() ? PlanDecision.Cancel.declining(planned) : nothing;
+  }
+
+  private boolean isAnsweredByPerson() {
+    return new Prompt(call).present() && manager.context().actor() instanceof Actor.Human;
+  }
+
   void printEmptyRun() {
     if (call.output().json()) {
       RunResult nothing = new RunResult("", List.of(), false, false);
@@ -264,7 +274,7 @@ final class PlanDialog {
   private PlanDecision askOnce(PlanningResult planned) {
     var prompt = new Prompt(call).afterBriefPlan(brief);
     if (manner.offered && asTyped && !EditOffer.isAccepted(call)) {
-      return leave(ExitCode.UNCONFIRMED);
+      return decline(planned);
     }
     if (planned.answered() || !manner.asks || asTyped) {
       return new PlanDecision.Run();
@@ -281,7 +291,7 @@ final class PlanDialog {
                 : (manner.keep == null || brief)
                     ? prompt.confirmBriefly(QUESTION)
                     : manner.keep.confirm(QUESTION);
-    return confirmed ? new PlanDecision.Run() : leave(ExitCode.UNCONFIRMED);
+    return confirmed ? new PlanDecision.Run() : decline(planned);
   }
 
   /** True if the plan won't run, because nobody can be asked. */
@@ -322,7 +332,15 @@ final class PlanDialog {
       return rest ? new PlanDecision.Run() : leave(ExitCode.UNCONFIRMED);
     }
     if (reviewed.blocked() && !skipsBlocked() && !prompt.yes(PlanPrinter.applyTheRest(planned))) {
-      return leave(ExitCode.UNCONFIRMED);
+      return decline(planned);
+    }
+    if (call.parsed().has("--yes")
+        && request instanceof Request.Reconcile apply
+        && !apply.guests().isEmpty()
+        && reviewed.asksOnlyRefused()) {
+      // Whoever names a guest takes back the refusal of its change.
+      return new PlanDecision.Run(
+          reviewed.openConfirmations().stream().map(Answer::now).toList(), new TreeSet<>());
     }
     Instant opens = planned.request().window().open() ? null : planned.request().window().opens();
     List<Answer> answers =
@@ -342,7 +360,7 @@ final class PlanDialog {
     String held = HeldBack.by(chosen.leftOut(), planned);
     if (atomic || !some || !prompt.yes(left + " left alone" + held + ". Apply the rest?")) {
       call.printReason("Declined. Nothing was changed.");
-      return leave(ExitCode.UNCONFIRMED);
+      return decline(planned);
     }
     return HeldBack.withChangedQuestions(chosen, planned, call);
   }

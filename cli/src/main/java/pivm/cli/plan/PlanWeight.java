@@ -87,7 +87,7 @@ enum PlanWeight {
 
   /**
    * Whoever has just named the guests that get a tag or a note isn't asked about their number, and
-   * whoever has typed a value isn't asked because it needs root.
+   * whoever has typed a value isn't asked because it needs root, or was refused before.
    */
   static List<Answer> impliedAnswers(PlanningResult planned) {
     ReviewedPlan reviewed = planned.reviewed();
@@ -113,7 +113,7 @@ enum PlanWeight {
                 .allMatch(step -> step.operation() instanceof Operation.Configure)
             && planned.plan().steps().stream()
                 .noneMatch(step -> disturbs(step) || step.operation().makesGuest());
-    return onlyNotes || onlyRoot
+    return onlyNotes || onlyRoot || reviewed.asksOnlyRefused()
         ? reviewed.openConfirmations().stream().map(Answer::now).toList()
         : List.of();
   }

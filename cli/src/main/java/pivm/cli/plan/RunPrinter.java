@@ -62,13 +62,13 @@ final class RunPrinter {
   ProgressListener follow(StopSignal stop) {
     var run = new RunProgress(approvedPlan, call.output().dates());
     RunProgressView progress = RunProgressView.of(call, run);
-    InterruptHandler interruption = InterruptHandler.asking(stop, progress::stopping);
+    InterruptHandler interruption = InterruptHandler.of(call, stop, progress::stopping);
     return new ProgressListener() {
       @Override
       public void on(RunEvent event) {
         progress.on(event);
         if (event instanceof RunEvent.RunEnded end) {
-          if (request.outdatesEntries()) {
+          if (request.outdatesEntries() || stop.isRefused()) {
             interruption.awaitCommand();
           }
           RunSummary ended = run.summary(end);

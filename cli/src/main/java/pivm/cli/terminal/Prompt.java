@@ -100,10 +100,10 @@ public final class Prompt {
         : typed;
   }
 
-  /** A y is enough for restarts, which lose nothing. */
+  /** A y is enough for what loses nothing, such as a restart. */
   private @Nullable String answerTo(List<Question> questions, String text) {
     String typed = ask(text);
-    return isYes(typed) && questions.stream().allMatch(Question::restart)
+    return isYes(typed) && questions.stream().allMatch(one -> one.restart() || one.isOnlyRefused())
         ? Question.YES
         : inFull(typed, questions.getFirst().word());
   }

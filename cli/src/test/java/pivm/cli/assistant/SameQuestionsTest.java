@@ -144,6 +144,7 @@ class SameQuestionsTest {
     Matcher id =
         Pattern.compile("pivm approve (\\w+)").matcher(run(Terminal.none(), "", "apply").err());
     assertThat(id.find()).isTrue();
+    run(PERSON, "", "approve", "--withdraw", id.group(1));
     assertThat(asked(run(PERSON, "\n", "approve", id.group(1)))).containsExactly(word);
     assertThat(onPage()).containsExactly(word);
     String plan = ofAssistant(resolved);

@@ -2,14 +2,15 @@ package pivm.engine.rails;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A user's answer to a question about a plan. An answer for the current run expires when that run
  * ends. An advance approval is valid {@link #until} it expires. It ends earlier if it is used or
- * withdrawn, or if what the plan would do or destroy changes. A refusal is valid until the plan's
- * actions change or a user approves the plan.
+ * withdrawn, or if what the plan would do or destroy changes. A refusal binds its {@link
+ * Question#changes} until a user approves them, or takes it back.
  *
  * @param by the user; empty for the one who started the current run
  * @param backup false if the person has chosen to lose data without a backup, or was told that none
@@ -55,8 +56,10 @@ public record Answer(
      * Question#standing}.
      */
     STANDING,
-    /** Declined. */
-    NEVER
+    /** Declined. Nobody is asked again, but a user can still approve it. */
+    NEVER,
+    /** Left out, withdrawn or stopped. The question stays open. */
+    LEFT_OUT
   }
 
   public Answer(Question question, When when, String by, Instant at, boolean backup) {
@@ -132,6 +135,15 @@ public record Answer(
     return new Answer(question, When.NEVER, person(question, actor, "decline"), at, false);
   }
 
+  /**
+   * Keeps a question open, even if no rail asks it any more.
+   *
+   * @throws IllegalArgumentException if the actor is not a person
+   */
+  public static Answer leftOut(Question question, Actor actor, Instant at) {
+    return new Answer(question, When.LEFT_OUT, person(question, actor, "leave out"), at, false);
+  }
+
   private static String person(Question question, Actor actor, String verb) {
     if (!(actor instanceof Actor.Human human)) {
       throw new IllegalArgumentException(
@@ -184,6 +196,27 @@ public record Answer(
 
   public boolean isDecline() {
     return when == When.NEVER;
+  }
+
+  /** True if a user has declined the changes, or left them out. */
+  public boolean isRefusal() {
+    return isDecline() || when == When.LEFT_OUT;
+  }
+
+  /** Says who refused: {@code left out by mara@pam}. */
+  public String refusedBy() {
+    return (isDecline() ? "declined by " : "left out by ") + by;
+  }
+
+  /** Identifies a stored answer on every machine. */
+  public String key() {
+    return question.id() + " " + when + " " + at;
+  }
+
+  /** True if this is a refusal of a change that the given question is about. */
+  public boolean refuses(Question asked) {
+    return isRefusal()
+        && (answers(asked) || !Collections.disjoint(question.changes(), asked.changes()));
   }
 
   /** True if an approval has not expired. */

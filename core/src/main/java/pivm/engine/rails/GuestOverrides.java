@@ -14,7 +14,7 @@ import java.util.TreeSet;
  * @param named undeclared guests that the command names itself
  * @param reset guests that a user wants to reset to their entries, including manual starts and
  *     stops
- * @param declines the questions that users have declined
+ * @param declines the answers with which users have declined changes, or left them out
  * @param undone guests that an undo returns to their earlier values
  */
 public record GuestOverrides(

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,8 @@ import pivm.engine.model.plan.Step;
  * @param loss determines how strictly the answer is checked
  * @param earlier the content as {@link EarlierFingerprints} computes it, to recognize the answers
  *     that earlier releases stored; a further form of it may follow after a space
+ * @param changes the marks of the changes that wait for the answer. A refusal binds these, whether
+ *     or not a rail goes on asking. Empty for a command's own plan, and in earlier releases
  */
 public record Question(
     String id,
@@ -43,7 +46,8 @@ public record Question(
     Instant issued,
     Loss loss,
     String earlier,
-    Target target) {
+    Target target,
+    SortedSet<String> changes) {
   private static final int KEY_DIGITS = 8;
 
   /** How long an id is valid. */
@@ -66,7 +70,9 @@ public record Question(
     /** The action is only a restart, which can be postponed while the other changes are applied. */
     RESTART,
     /** Any other action, such as powering a guest off. */
-    SERVICE
+    SERVICE,
+    /** Nothing is lost. The question is only asked because a user has refused the change before. */
+    NONE
   }
 
   /**
@@ -93,6 +99,7 @@ public record Question(
   public Question {
     steps = Collections.unmodifiableSortedSet(new TreeSet<>(steps));
     target = target == null ? Target.earlier(subject, question, steps) : target;
+    changes = Collections.unmodifiableSortedSet(new TreeSet<>(changes));
   }
 
   /** Creates a question from the members that earlier releases stored. */
@@ -115,7 +122,8 @@ public record Question(
         issued,
         loss,
         "",
-        Target.earlier(subject, question, steps));
+        Target.earlier(subject, question, steps),
+        new TreeSet<>());
   }
 
   /** Returns a copy with an id that is only valid for the given plan and this moment. */
@@ -131,7 +139,8 @@ public record Question(
         issued,
         loss,
         earlier,
-        target);
+        target,
+        changes);
   }
 
   /**
@@ -167,7 +176,8 @@ public record Question(
         Instant.EPOCH,
         Loss.SERVICE,
         earlier,
-        target);
+        target,
+        new TreeSet<>());
   }
 
   /**
@@ -200,6 +210,10 @@ public record Question(
   /** Returns the guests that the question's steps act on. */
   public SortedSet<Integer> guests() {
     return target.guests();
+  }
+
+  public boolean isOnlyRefused() {
+    return loss == Loss.NONE;
   }
 
   /** True if the question is only about a restart. */
@@ -244,6 +258,18 @@ public record Question(
   /** True if both questions are about the same steps or permission, however they are worded. */
   public boolean sameQuestion(Question other) {
     return identity().equals(other.identity());
+  }
+
+  /** True if both questions have a change in common. */
+  public boolean overlaps(Question other) {
+    return changes.isEmpty() || other.changes.isEmpty()
+        ? sameQuestion(other)
+        : !Collections.disjoint(changes, other.changes);
+  }
+
+  /** True if the question has changes, and all of them are among the given ones. */
+  public boolean isWithin(Set<String> marks) {
+    return !changes.isEmpty() && marks.containsAll(changes);
   }
 
   private List<?> identity() {

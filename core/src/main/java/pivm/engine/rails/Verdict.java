@@ -117,7 +117,7 @@ public record Verdict(
   public Verdict declined(Answer decline) {
     String again = "pivm approve --withdraw " + decline.question().id();
     String words =
-        "; declined by %s, %s. To be asked again: %s"
+        "; declined by %s, %s. To take that back: %s"
             .formatted(decline.by(), decline.at().truncatedTo(ChronoUnit.SECONDS), again);
     return new Verdict(
         rail,

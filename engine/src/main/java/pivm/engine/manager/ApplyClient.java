@@ -42,6 +42,11 @@ public interface ApplyClient {
     return false;
   }
 
+  /** True if nobody reads the plan, although the run is in a person's name, as in a cron job. */
+  default boolean isScript() {
+    return false;
+  }
+
   /** Shows a plan that an assistant may not apply; the reason follows as an error. */
   default void refused(PreparedPlan prepared) {}
 

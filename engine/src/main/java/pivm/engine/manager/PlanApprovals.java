@@ -3,6 +3,7 @@ package pivm.engine.manager;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -10,6 +11,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.approval.TakenApprovals;
 import pivm.engine.manager.order.Order;
@@ -20,6 +22,7 @@ import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.PermissionCheck;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.UserPermissions;
@@ -28,6 +31,8 @@ import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.review.PersonalSteps;
 import pivm.engine.rails.review.Rails;
+import pivm.engine.rails.review.ReviewedPlan;
+import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
 import pivm.engine.workspace.Workspace;
@@ -46,6 +51,9 @@ public final class PlanApprovals {
 
   /** The stored approvals that the run in progress relies on. */
   private List<Answer> taken = List.of();
+
+  /** What was left out when a person stopped the run in progress. */
+  private volatile List<Answer> stoppedWith = List.of();
 
   /** The approvals as they were when last read. */
   private List<Answer> read = List.of();
@@ -113,12 +121,15 @@ public final class PlanApprovals {
    * approved.
    */
   public void approveReserved(PreparedPlan shown, Actor person) {
-    List<Answer> declines = store.declines();
-    store.withdraw(
-        questions(shown.planned()).stream()
-            .filter(
-                one -> declines.stream().anyMatch(decline -> decline.question().sameQuestion(one)))
-            .toList());
+    List<Question> approved = questions(shown.planned());
+    store.remove(one ->
+        one.isRefusal()
+            && approved.stream()
+                .anyMatch(asked ->
+                    one.question().changes().isEmpty()
+                        ? one.question().sameQuestion(asked)
+                        : one.question().isWithin(asked.changes())));
+    share();
     approvePermissions(shown.planned(), person);
   }
 
@@ -160,6 +171,7 @@ public final class PlanApprovals {
     store.answer(
         approvals(questions, answers, context.actor(), at).stream().map(this::lasting).toList(),
         at);
+    share();
   }
 
   /** The next maintenance window may be weeks away. */
@@ -219,31 +231,150 @@ public final class PlanApprovals {
   }
 
   /**
-   * Declines all questions of a plan.
+   * Declines all questions of a plan; if it has none, all of its changes.
    *
    * @throws IllegalArgumentException if the actor is not a person
    */
   public List<Answer> decline(PreparedPlan shown) {
-    return decline(shown.planned().reviewed().choices());
+    ReviewedPlan reviewed = shown.planned().reviewed();
+    return reviewed.choices().isEmpty()
+        ? decline(reviewed, reviewed.possibleSteps().stream().map(Step::id).toList())
+        : decline(reviewed.choices());
+  }
+
+  /** Declines the changes that some steps are part of, if another run could make them. */
+  public List<Answer> decline(ReviewedPlan shown, Collection<String> steps) {
+    return decline(binding(shown.questionsAbout(steps)));
   }
 
   /**
-   * Declines questions. A declined question is not asked again unless a different change is
-   * planned.
+   * Declines questions. No run makes their changes until a person approves them.
    *
    * @throws IllegalArgumentException if the actor is not a person
    */
   public List<Answer> decline(Collection<Question> questions) {
     Instant now = context.time().now();
-    List<Answer> declines =
-        questions.stream().map(one -> Answer.decline(one, context.actor(), now)).toList();
-    store.answer(declines, now);
-    return declines;
+    return refuse(questions.stream().map(one -> Answer.decline(one, context.actor(), now)).toList());
   }
 
-  /** Deletes approvals and declines, so that the questions are asked again. */
-  public void withdraw(Collection<Question> questions) {
-    store.withdraw(questions);
+  /**
+   * Keeps questions open, so that their changes wait even when no rail asks any more.
+   *
+   * @throws IllegalArgumentException if the actor is not a person
+   */
+  public void leaveOut(Collection<Question> questions) {
+    leaveOut(questions, context.actor());
+  }
+
+  private List<Answer> leaveOut(Collection<Question> questions, Actor person) {
+    Instant now = context.time().now();
+    return refuse(binding(questions).stream().map(one -> Answer.leftOut(one, person, now)).toList());
+  }
+
+  private static List<Question> binding(Collection<Question> questions) {
+    return questions.stream().filter(one -> !one.changes().isEmpty()).toList();
+  }
+
+  private List<Answer> refuse(List<Answer> refusals) {
+    if (!refusals.isEmpty()) {
+      store.answer(refusals, context.time().now());
+      share();
+    }
+    return refusals;
+  }
+
+  private void share() {
+    context.books().explain(context.books().shareRefusals(), "the answer");
+  }
+
+  /**
+   * Takes answers back. What was approved then waits for a person; what was refused doesn't.
+   *
+   * @throws PivmException if anybody but a person takes a refusal back
+   */
+  public void withdraw(Collection<Answer> answers) {
+    boolean person = context.actor() instanceof Actor.Human;
+    if (!person && answers.stream().anyMatch(Answer::isRefusal)) {
+      throw new PivmException(
+          ExitCode.UNCONFIRMED, "Nothing was withdrawn: only a person can take a refusal back.");
+    }
+    if (person) {
+      leaveOut(answers.stream().filter(Answer::isApproval).map(Answer::question).toList());
+    }
+    remove(answers);
+  }
+
+  private void remove(Collection<Answer> answers) {
+    Set<String> keys = answers.stream().map(Answer::key).collect(Collectors.toSet());
+    store.remove(one -> keys.contains(one.key()));
+    share();
+  }
+
+  /** Keeps other runs from taking up the rest of a run, as soon as a person stops it. */
+  void stopped(ReviewedPlan running, Set<String> done, Actor person) {
+    List<String> rest =
+        running.runnable().stream().map(Step::id).filter(id -> !done.contains(id)).toList();
+    stoppedWith = leaveOut(running.questionsAbout(rest), person);
+  }
+
+  /**
+   * Replaces what {@link #stopped} has left out with what the run has really left.
+   *
+   * @param off the guests that ran before, and must not stay off
+   */
+  void leftByStop(ReviewedPlan ran, RunResult result, ReviewedPlan left, Set<Integer> off) {
+    List<Answer> before = stoppedWith;
+    if (before.isEmpty()) {
+      return;
+    }
+    Set<String> units =
+        ran.runnable().stream()
+            .filter(step -> !result.done().contains(step.id()) && !off.contains(step.vmid()))
+            .map(Step::unit)
+            .collect(Collectors.toSet());
+    List<String> rest =
+        left.plan().steps().stream()
+            .filter(step -> units.contains(step.unit()))
+            .map(Step::id)
+            .toList();
+    List<Answer> after =
+        leaveOut(left.questionsAbout(rest), new Actor.Human(before.getFirst().by()));
+    remove(
+        before.stream()
+            .filter(one -> after.stream().map(Answer::key).noneMatch(one.key()::equals))
+            .toList());
+  }
+
+  /**
+   * Ends the refusals whose changes the manifests no longer ask for. Only a person's apply of
+   * everything tells, and only on the machine that they were given on: others may be behind.
+   */
+  void forgetOutdated(Request request, PlanningResult now) {
+    List<Answer> refusals = store.refusals();
+    if (!refusals.isEmpty()
+        && context.actor() instanceof Actor.Human
+        && request instanceof Request.Reconcile all
+        && all.guests().isEmpty()
+        && !all.isPartial()
+        && all.resources().containsAll(ResourceKinds.applied())
+        && now.plan().obstacles().isEmpty()
+        && now.plan().coverage().complete()) {
+      Set<String> asked = now.reviewed().changes();
+      store.remove(one ->
+          refusals.contains(one)
+              && isCompared(one.question(), all)
+              && Collections.disjoint(one.question().changes(), asked));
+    }
+    context.books().shareRefusals();
+  }
+
+  /** A refusal from another machine has no steps. */
+  private static boolean isCompared(Question refused, Request.Reconcile request) {
+    String kind = refused.about().address().kind();
+    return !refused.steps().isEmpty()
+        && !refused.changes().isEmpty()
+        && ResourceKinds.planned().stream()
+            .noneMatch(one -> one.object().word().equals(kind) && !request.resources().contains(one));
   }
 
   /** Returns the questions that a person can answer, now or for the next maintenance window. */
@@ -269,12 +400,12 @@ public final class PlanApprovals {
       }
       given.add(Answer.byId(asked));
     }
-    return new Pipeline.ReviewInput(given, approvals(), true, named).declining(store.declines());
+    return new Pipeline.ReviewInput(given, approvals(), true, named);
   }
 
   /** Returns the approvals that apply to this call, including standing ones. */
   List<Answer> approvals() {
-    read = store.answers().stream().filter(one -> !one.isDecline()).toList();
+    read = store.answers().stream().filter(one -> !one.isRefusal()).toList();
     if (context.policy().withoutBackup()) {
       // Whoever approved something earlier has counted on the backup.
       read = read.stream().filter(Answer::isStanding).toList();
@@ -314,6 +445,11 @@ public final class PlanApprovals {
             .toList();
     store.forget(answered);
     new TakenApprovals(context.store()).take(taken);
+    if (store.answers().stream().anyMatch(one -> !one.question().changes().isEmpty())) {
+      Set<String> made = planned.reviewed().runnableChanges();
+      store.remove(one -> one.question().isWithin(made));
+      context.books().shareRefusals();
+    }
   }
 
   /** Gives back the approvals for work that the run never began. */

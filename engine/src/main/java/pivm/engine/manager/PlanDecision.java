@@ -15,6 +15,9 @@ import pivm.engine.rails.review.ReviewedPlan;
 /** The user's decision about a plan. */
 public sealed interface PlanDecision {
 
+  /** Returns the ids of the steps that a person has said no to. */
+  List<String> declined();
+
   /**
    * Runs the plan.
    *
@@ -70,6 +73,14 @@ public sealed interface PlanDecision {
       return answers.stream().filter(one -> !one.inWindow() && !one.isDecline()).toList();
     }
 
+    @Override
+    public List<String> declined() {
+      return answers.stream()
+          .filter(Answer::isDecline)
+          .flatMap(one -> one.question().steps().stream())
+          .toList();
+    }
+
     /** Returns the restart questions that the user has approved for the next maintenance window. */
     public List<Question> forWindow() {
       return answers.stream().filter(Answer::inWindow).map(Answer::question).toList();
@@ -77,5 +88,13 @@ public sealed interface PlanDecision {
   }
 
   /** Changes nothing. */
-  record Cancel() implements PlanDecision {}
+  record Cancel(List<String> declined) implements PlanDecision {
+    public Cancel() {
+      this(List.of());
+    }
+
+    public static Cancel declining(PlanningResult shown) {
+      return new Cancel(shown.reviewed().possibleSteps().stream().map(Step::id).toList());
+    }
+  }
 }

@@ -81,7 +81,7 @@ record RequestApplier(
    */
   ApplyOutcome apply(Request request, List<String> ids, ApplyClient client, Turn turn)
       throws InterruptedException {
-    gate.enter();
+    gate.enter(client.isScript());
     try {
       return request.urgent()
           ? urgently(request, client, turn)
@@ -91,7 +91,7 @@ record RequestApplier(
     }
   }
 
-  /** False if a person has declined the steps, since nothing may be written then. */
+  /** False if a person has declined the steps, since nothing else may be written then. */
   private boolean sharesHoldsWithoutRun(ReviewedPlan reviewed) {
     Actor actor = parts.context().actor();
     boolean nothingToDecide =
@@ -130,6 +130,7 @@ record RequestApplier(
     if (approved.planned().plan().steps().isEmpty()) {
       if (request.isRepeatable()) {
         base.verified(approved, approved.planned());
+        answers.forgetOutdated(request, prepared.planned());
       }
       edits.follow(approved, null);
       closeUndo(approved);
@@ -180,9 +181,13 @@ record RequestApplier(
           rollback()
               .after((back, line) -> run(turn, back, unanswered(), line), turn.hasRootLogin());
       base.applied(approved, result, failed);
-      client.leftOff(recorder.leftOff(begun), result);
+      SortedSet<Integer> off = recorder.leftOff(begun);
+      client.leftOff(off, result);
       @Nullable PlanningResult left = left(approved, answers);
-
+      if (left != null) {
+        answers.leftByStop(approved.planned().reviewed(), result, left.reviewed(), off);
+        answers.forgetOutdated(request, left);
+      }
       List<String> unverified =
           rollback().unverified(approved, begun.open().duties(Duty.Check.class));
       ApplyOutcome outcome =
@@ -309,6 +314,9 @@ record RequestApplier(
       }
       Instant shown = parts.context().time().now();
       PlanDecision decision = client.decide(prepared);
+      if (!decision.declined().isEmpty()) {
+        answers.decline(prepared.planned().reviewed(), decision.declined());
+      }
       OwnLogin login = login(prepared, decision, client);
       // A run on another machine leaves no journal here.
       boolean aged = parts.context().time().now().isAfter(shown.plus(FRESH));

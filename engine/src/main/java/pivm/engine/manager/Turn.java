@@ -2,6 +2,9 @@ package pivm.engine.manager;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -13,6 +16,7 @@ import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.request.RequestWords;
 import pivm.engine.model.access.AccessState;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.engine.run.RunCause;
 import pivm.engine.run.RunResumer;
@@ -189,6 +193,9 @@ final class Turn implements AutoCloseable {
       throws InterruptedException {
     PlanApplier held = take();
     var stop = new StopSignal();
+    Set<String> done = ConcurrentHashMap.newKeySet();
+    Consumer<Actor.Human> refusal =
+        person -> answers.stopped(approved.planned().reviewed(), done, person);
     client.begins(approved);
     try (ApplyClient.ProgressListener listener = client.follow(stop);
         Store.Held _ = gate.watch(stop)) {
@@ -199,16 +206,20 @@ final class Turn implements AutoCloseable {
               event -> {
                 if (event instanceof RunEvent.StepStarted) {
                   started = true;
+                } else if (event instanceof RunEvent.StepEnded end && end.result().done()) {
+                  done.add(end.result().step());
                 }
                 listener.on(event);
               },
               planned -> {
                 answers.use(planned);
                 context.books().applied().add(request, planned.reviewed(), planned.inventory());
+                stop.onRefusal(refusal);
                 return approved.renewal().renew(planned);
               },
               cause,
               login);
+      stop.onRefusal(_ -> {});
       answers.ended(result);
       approved.renewal().ended(result);
       return result;

@@ -225,7 +225,7 @@ record CommitResult(
   }
 
   static String declined(Answer decline, Workspace settings) {
-    return "declined by %s, %s: %s. To be asked again: %s"
+    return "declined by %s, %s: %s. To take that back: %s"
         .formatted(
             decline.by(),
             new DateText(ZoneId.systemDefault(), decline.at(), false).moment(decline.at()),

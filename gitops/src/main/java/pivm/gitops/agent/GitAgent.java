@@ -338,17 +338,14 @@ public final class GitAgent {
         : List.of();
   }
 
-  /** An approval ends when a later commit takes back the change that was waiting for it. */
+  /** An answer ends when a later commit takes back the change that was waiting for it. */
   private void forgetReverted(RequestedFields touched, AgentState before, AgentState after) {
     var settled = new TreeSet<>(before.left().guests());
     settled.retainAll(touched.guests());
     settled.removeAll(after.left().guests());
-    var answers = new AnswerStore(store);
-    answers.forget(
-        answers.approvals().stream()
-            .map(Answer::question)
-            .filter(one -> !one.guests().isEmpty() && settled.containsAll(one.guests()))
-            .toList());
+    new AnswerStore(store)
+        .remove(one ->
+            !one.question().guests().isEmpty() && settled.containsAll(one.question().guests()));
   }
 
   private void refuseEmpty(

@@ -161,7 +161,7 @@ final class GuestTable {
           case BLOCKED -> "See why";
           case DIFFERS -> "Decide";
           case PENDING -> "Restart";
-          case DECLINED -> "Ask again";
+          case DECLINED -> "See plan";
           case SYNC, SCHEDULED, HELD, FOREIGN, UNKNOWN -> "";
         };
     return word.isEmpty()

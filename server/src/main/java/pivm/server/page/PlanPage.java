@@ -216,14 +216,17 @@ public final class PlanPage {
   static Html given(GivenAnswer answer, boolean declined, PageFrame frame) {
     return Html.of(
         "<p>{} by {} {}{}</p><form class=\"with-note slim\" method=\"post\""
-            + " action=\"/withdraw\">{}<button name=\"question\" value=\"{}\">{}</button><small>You can then approve or decline it again.</small></form>",
+            + " action=\"/withdraw\">{}<button name=\"question\" value=\"{}\">{}</button><small>{}</small></form>",
         declined ? "Declined" : "Approved",
         answer.by(),
         MomentText.past(answer.at()),
         answer.inWindow() ? ", for the maintenance window" : "",
         frame.field(),
         answer.id(),
-        declined ? "Ask again" : "Withdraw");
+        declined ? "Take back" : "Withdraw",
+        declined
+            ? "It can then be applied, with an approval if it needs one."
+            : "You can then approve or decline it again.");
   }
 
   private static Html move(PlanView.Move move, String guest, PageFrame frame) {

@@ -40,7 +40,7 @@ public interface PlanService {
    */
   RequestResult decline(LoggedInUser visitor, List<String> questions);
 
-  /** Withdraws an approval or a refusal, so that the question is asked again. */
+  /** Withdraws the approvals or the declines of one line of the plan. */
   RequestResult withdraw(LoggedInUser visitor, String question);
 
   /**

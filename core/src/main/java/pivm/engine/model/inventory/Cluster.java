@@ -53,6 +53,9 @@ public record Cluster(
    */
   public static final String HOLD_POOLS = LOCK_POOLS + "holds-";
 
+  /** The name prefix of the pools that record the changes which people have refused. */
+  public static final String REFUSAL_POOLS = LOCK_POOLS + "declined-";
+
   /** The pool whose comment says that the cluster follows git. */
   public static final String SOURCE_POOL = "pivm-source";
 

@@ -2,7 +2,9 @@ package pivm.engine.rails.review;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -11,6 +13,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.identity.GuestIdentity;
@@ -18,6 +21,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.EarlierFingerprints;
 import pivm.engine.model.plan.Fingerprint;
@@ -33,6 +37,7 @@ import pivm.engine.rails.QuestionBinding;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.rule.BlastRadiusRail;
 import pivm.engine.rails.rule.DestructiveActions;
 import pivm.engine.rails.rule.DestructiveRail;
@@ -52,6 +57,7 @@ final class PlanQuestions {
 
   private final Set<String> inserted;
   private final PersonalSteps personal;
+  private final ChangeMarks marks;
   private final List<Question> open = new ArrayList<>();
   private final List<Question> answered = new ArrayList<>();
 
@@ -81,6 +87,7 @@ final class PlanQuestions {
     this.plan = plan;
     this.verdicts = verdicts;
     this.inserted = inserted;
+    this.marks = new ChangeMarks(request);
   }
 
   List<Question> open() {
@@ -180,6 +187,65 @@ final class PlanQuestions {
   }
 
   /**
+   * Asks about the changes that a user has refused, unless a rail asks already.
+   *
+   * @param possible the steps that aren't blocked
+   */
+  void askAboutRefused(List<Step> possible) {
+    List<Answer> refusals = request.overrides().declines();
+    if (refusals.isEmpty()) {
+      return;
+    }
+    var asked = new HashSet<String>();
+    Stream.concat(open.stream(), answered.stream()).forEach(one -> asked.addAll(one.steps()));
+    var refused = new HashSet<String>();
+    for (Answer refusal : refusals) {
+      Question question = refusal.question();
+      refused.addAll(question.changes().isEmpty() ? question.steps() : question.changes());
+    }
+    for (List<Step> unit : units(possible)) {
+      List<String> ids = unit.stream().map(Step::id).toList();
+      if (!Collections.disjoint(asked, ids)
+          || (Collections.disjoint(refused, ids) && Collections.disjoint(refused, marks.of(unit)))) {
+        continue;
+      }
+      Question question = change(unit);
+      refusals.stream()
+          .filter(one -> one.refuses(question) && !isPostponed(question))
+          .findFirst()
+          .ifPresent(refusal -> askAgain(question, refusal));
+    }
+  }
+
+  private void askAgain(Question question, Answer refusal) {
+    // The verdict on a change that is declined as a whole gets that said later.
+    List<String> remarks =
+        ReviewedPlan.decline(request, question) != null
+            ? List.of()
+            : List.of(
+                (refusal.question().changes().containsAll(question.changes())
+                        ? "it was "
+                        : "part of it was ")
+                    + refusal.refusedBy());
+    verdicts.add(
+        Verdict.confirm(
+                Rail.DESTRUCTIVE,
+                question.steps().first(),
+                question.question() + remarks.stream().map(": "::concat).findAny().orElse(""))
+            .with(new VerdictDetail.Disruption(remarks, List.of())));
+    question.guests().forEach(vmid -> single.put(vmid, question));
+    ask(question, Rail.DESTRUCTIVE);
+  }
+
+  /** Groups steps by what is changed as a whole, without those that only protect others. */
+  Collection<List<Step>> units(List<Step> steps) {
+    return steps.stream()
+        .filter(step -> !inserted.contains(step.id()))
+        .collect(Collectors.groupingBy(Step::unit, LinkedHashMap::new, Collectors.toList()))
+        .values();
+  }
+
+  /**
    * Asks about the number of changes made at once. Changes that a user has selected individually
    * don't count, because they are clearly intentional.
    */
@@ -214,7 +280,11 @@ final class PlanQuestions {
     var chosen = new HashSet<Integer>();
     for (int vmid : BlastRadiusRail.disturbed(start)) {
       boolean own = single.containsKey(vmid);
-      Question question = single.computeIfAbsent(vmid, _ -> change(vmid, start));
+      Question question = single.computeIfAbsent(vmid, _ -> plain(
+                  "change",
+                  request.asSubject(vmid),
+                  BlastRadiusRail.steps(start, Set.of(vmid)),
+                  Question.Loss.SERVICE));
       if (isChosen(question)) {
         chosen.add(vmid);
         if (!own) {
@@ -225,18 +295,30 @@ final class PlanQuestions {
     return chosen;
   }
 
-  /** Creates a question about a change that needs no approval on its own. */
-  private Question change(int vmid, ProjectedCluster start) {
-    Subject subject = request.asSubject(vmid);
-    SortedSet<String> steps = BlastRadiusRail.steps(start, Set.of(vmid));
-    return question(
-        subject,
-        "change " + subject,
-        "change " + subject,
-        steps,
-        null,
-        List.of(),
-        Question.Loss.SERVICE);
+  /** Creates the question about one of the {@link #units} that no rail asks about. */
+  Question change(List<Step> unit) {
+    Step first = unit.getFirst();
+    Subject subject =
+        !first.onGuest() && first.operation() instanceof Work work
+            ? work.asSubject()
+            : request.asSubject(first.vmid());
+    SortedSet<String> disturbing =
+        BlastRadiusRail.steps(new ProjectedCluster(request), Set.of(first.vmid()));
+    if (!disturbing.isEmpty()) {
+      return plain("change", subject, disturbing, Question.Loss.NONE);
+    }
+    String verb =
+        plan.changes().stream()
+            .filter(one -> one.includes(first) && one.action() != ChangeAction.REPORT)
+            .map(one -> one.action().word())
+            .findFirst()
+            .orElse("change");
+    return plain(verb, subject, new TreeSet<>(unit.stream().map(Step::id).toList()), Question.Loss.NONE);
+  }
+
+  private Question plain(String verb, Subject subject, SortedSet<String> steps, Question.Loss loss) {
+    String words = verb + " " + subject;
+    return question(subject, words, words, steps, null, List.of(), loss);
   }
 
   private static List<DestructiveAction> actions(List<PendingStep> steps) {
@@ -282,8 +364,21 @@ final class PlanQuestions {
             request.now(),
             loss,
             earlier,
-            new Question.Target(subject, action, guests))
+            new Question.Target(subject, action, guests),
+            changes(steps))
         .withIdFor(plan.id());
+  }
+
+  private SortedSet<String> changes(Set<String> asked) {
+    Set<String> units =
+        plan.steps().stream()
+            .filter(step -> asked.contains(step.id()))
+            .map(Step::unit)
+            .collect(Collectors.toSet());
+    return marks.of(
+        plan.steps().stream()
+            .filter(step -> units.contains(step.unit()) && !inserted.contains(step.id()))
+            .toList());
   }
 
   private List<String> secretMarks(ShownContent shown) {
@@ -353,19 +448,21 @@ final class PlanQuestions {
 
   /** True if a user has approved this exact change, or has postponed its restart. */
   private boolean isChosen(Question asked) {
-    boolean later =
-        request.actor() instanceof Actor.Human
-            && request.given().stream()
-                .anyMatch(given ->
-                    given.when() == Answer.When.LATER
-                        && given.question().subject().equals(asked.subject()));
     // A confirmation id approves everything that was printed together with the id, so it doesn't
     // count as an
     // individual selection.
-    return later
+    return isPostponed(asked)
         || answersTo(asked)
             .filter(one -> one.when() != Answer.When.NOW_BY_ID)
             .anyMatch(one -> whyInvalid(one, asked).isEmpty());
+  }
+
+  private boolean isPostponed(Question asked) {
+    return request.actor() instanceof Actor.Human
+        && request.given().stream()
+            .anyMatch(given ->
+                given.when() == Answer.When.LATER
+                    && given.question().subject().equals(asked.subject()));
   }
 
   /** Explains why an answer doesn't count; empty if it does. */

@@ -127,6 +127,7 @@ final class PlanReview {
         new PlanQuestions(request, plan, verdicts, guarded.inserted().keySet(), personal);
     questions.askGuests(asked);
     questions.askNodes(askedOfNodes);
+    questions.askAboutRefused(possibleSteps());
     questions.askAboutBlastRadius();
     List<Question> open = questions.open();
     Map<String, Integer> places = new HashMap<>();

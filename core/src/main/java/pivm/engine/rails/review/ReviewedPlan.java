@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -101,16 +102,12 @@ public final class ReviewedPlan {
         request.overrides().declines().isEmpty() ? List.<Question>of() : choices()) {
       Answer decline = decline(question);
       if (decline != null) {
-        Predicate<Verdict> asks =
-            one ->
-                one.result() == Verdict.Result.CONFIRM
+        marked.replaceAll(one ->
+            one.result() == Verdict.Result.CONFIRM
                     && one.step() != null
-                    && question.steps().contains(one.step());
-        if (marked.stream().noneMatch(asks)) {
-          marked.add(
-              Verdict.confirm(Rail.BLAST_RADIUS, question.steps().first(), question.question()));
-        }
-        marked.replaceAll(one -> asks.test(one) ? one.declined(decline) : one);
+                    && question.steps().contains(one.step())
+                ? one.declined(decline)
+                : one);
       }
     }
     return List.copyOf(marked);
@@ -118,10 +115,55 @@ public final class ReviewedPlan {
 
   /** Returns the answer with which a user has declined a question; null if nobody has. */
   public @Nullable Answer decline(Question question) {
-    return request.overrides().declines().stream()
-        .filter(one -> one.answers(question))
-        .findFirst()
-        .orElse(null);
+    return decline(request, question);
+  }
+
+  /** Several declines may cover a question together. One with a further change is open again. */
+  static @Nullable Answer decline(ReviewRequest request, Question question) {
+    var marks = new HashSet<String>();
+    for (Answer one : request.overrides().declines()) {
+      if (one.isDecline() && one.refuses(question)) {
+        marks.addAll(one.question().changes());
+        if (one.answers(question) || question.isWithin(marks)) {
+          return one;
+        }
+      }
+    }
+    return null;
+  }
+
+  /** True if there are questions, but only because users have refused their changes before. */
+  public boolean asksOnlyRefused() {
+    return !openConfirmations().isEmpty()
+        && openConfirmations().stream().allMatch(Question::isOnlyRefused);
+  }
+
+  /** Returns a question for each object that the steps change, whether or not a rail asks one. */
+  public List<Question> questionsAbout(Collection<String> steps) {
+    var questions = new PlanQuestions(request, plan, new ArrayList<>(), Set.of(), personal);
+    List<Question> known =
+        Stream.concat(open.stream(), answered.stream())
+            .filter(one -> !one.isAboutWholePlan())
+            .toList();
+    return questions.units(plan.steps()).stream()
+        .filter(unit -> unit.stream().map(Step::id).anyMatch(steps::contains))
+        .map(unit ->
+            known.stream()
+                .filter(one -> unit.stream().map(Step::id).anyMatch(one.steps()::contains))
+                .findFirst()
+                .orElseGet(() -> questions.change(unit)))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the {@link Question#changes} of the steps that can run now. */
+  public Set<String> runnableChanges() {
+    return new ChangeMarks(request).of(runnable());
+  }
+
+  /** Returns the {@link Question#changes} of the whole plan. */
+  public Set<String> changes() {
+    return new ChangeMarks(request).all();
   }
 
   /** Returns the {@link #choices} that nobody has declined. */

@@ -4,9 +4,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.rails.Answer;
@@ -18,19 +23,24 @@ import pivm.engine.store.Store;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
-/** Stores questions, approvals and declines. Their document also has the copy of the holds. */
+/** Stores questions, approvals and refusals. Their document also has the copy of the holds. */
 public final class AnswerStore {
   private static final String CONFIRMATION = "confirmation";
   private static final String APPROVAL = "approved";
   private static final String DECLINE = "declined";
+
+  private static final String LEFT_OUT = "left-out";
+
+  /** Has the key of a refusal that the cluster was last seen with. */
+  private static final String AGREED = "agreed-refusal";
 
   private static final String STANDING = "standing";
 
   private static final String DOCUMENT = "consents";
 
   /**
-   * The maximum number of declined questions to keep. The oldest are deleted first; most of them
-   * concern old commits.
+   * The maximum number of declines to keep that bind no change. The oldest are deleted first; most
+   * of them concern old commands.
    */
   private static final int MOST_DECLINES = 200;
 
@@ -129,7 +139,7 @@ public final class AnswerStore {
   }
 
   /**
-   * Stores approvals and declines, including standing ones. Each answer replaces earlier answers to
+   * Stores approvals and refusals, including standing ones. Each answer replaces earlier answers to
    * the same question; expired approvals are deleted.
    */
   public void answer(Collection<Answer> answers, Instant now) {
@@ -137,25 +147,30 @@ public final class AnswerStore {
       var updated = new ArrayList<>(entries);
       updated.removeIf(one -> one.kind().equals(APPROVAL) && !answer(one).isValid(now));
       // One permission can cover several steps, each of which has its own standing approval.
-      answers.forEach(answer -> updated.removeIf(one -> isAnswerTo(one, answer.question())));
-      for (Answer answer : answers) {
-        updated.removeIf(one -> !answer.isStanding() && isAnswerTo(one, answer.question()));
-        updated.add(entry(answer));
-      }
-      long most =
-          updated.stream().filter(one -> one.kind().equals(DECLINE)).count() - MOST_DECLINES;
-      for (var each = updated.iterator(); most > 0 && each.hasNext(); ) {
-        if (each.next().kind().equals(DECLINE)) {
-          each.remove();
-          most--;
-        }
-      }
+      updated.removeIf(one -> isAnswer(one) && isReplaced(answer(one), answers));
+      answers.forEach(answer -> updated.add(entry(answer)));
+      updated.removeAll(
+          updated.reversed().stream()
+              .filter(one -> one.kind().equals(DECLINE))
+              .filter(one -> answer(one).question().changes().isEmpty())
+              .skip(MOST_DECLINES)
+              .toList());
       return updated;
     });
   }
 
+  /** A refusal stays as long as it has a change that no later answer is about. */
+  private static boolean isReplaced(Answer old, Collection<Answer> later) {
+    Question asked = old.question();
+    return later.stream()
+        .anyMatch(one ->
+            old.isRefusal() && !asked.changes().isEmpty()
+                ? asked.isWithin(one.question().changes())
+                : asked.sameQuestion(one.question()) || one.refuses(asked));
+  }
+
   private static boolean isAnswer(Entry entry) {
-    return List.of(APPROVAL, DECLINE, STANDING).contains(entry.kind());
+    return List.of(APPROVAL, DECLINE, LEFT_OUT, STANDING).contains(entry.kind());
   }
 
   private static Answer answer(Entry entry) {
@@ -165,9 +180,10 @@ public final class AnswerStore {
       return new Answer(permission, Answer.When.STANDING, one.by(), one.at(), false);
     }
     Answer one = CODEC.read(Answer.class, entry.value());
-    return entry.kind().equals(DECLINE)
-        ? new Answer(one.question(), Answer.When.NEVER, one.by(), one.at(), false)
-        : one;
+    Answer.When when = entry.kind().equals(DECLINE) ? Answer.When.NEVER : Answer.When.LEFT_OUT;
+    return entry.kind().equals(APPROVAL)
+        ? one
+        : new Answer(one.question(), when, one.by(), one.at(), false);
   }
 
   private static Entry entry(Answer answer) {
@@ -178,25 +194,26 @@ public final class AnswerStore {
             CODEC.write(
                 new StandingApproval(
                     asked.subject(), asked.question(), asked.content(), answer.by(), answer.at())))
-        : new Entry(answer.isDecline() ? DECLINE : APPROVAL, CODEC.write(answer));
+        : new Entry(answer.isDecline() ? DECLINE : answer.isRefusal() ? LEFT_OUT : APPROVAL, CODEC.write(answer));
   }
 
   private static boolean isAnswerTo(Entry entry, Question question) {
-    return isAnswer(entry) && answer(entry).question().sameQuestion(question);
+    return isAnswer(entry) && answer(entry).question().overlaps(question);
   }
 
-  /** Returns the approvals that were not used yet, the standing ones, and the declines. */
+  /** Returns the approvals that were not used yet, the standing ones, and the refusals. */
   public List<Answer> answers() {
     List<Answer> shared =
         read().stream().filter(AnswerStore::isAnswer).map(AnswerStore::answer).toList();
-    // An approval deletes earlier declines, so any decline is newer than the reserved approval.
     return Stream.concat(
             shared.stream(),
             reserved.stream()
                 .filter(own ->
                     shared.stream()
-                        .noneMatch(
-                            one -> one.isDecline() && one.question().sameQuestion(own.question()))))
+                        .noneMatch(one ->
+                            one.isRefusal()
+                                && one.question().overlaps(own.question())
+                                && !one.at().isBefore(own.at()))))
         .toList();
   }
 
@@ -209,12 +226,68 @@ public final class AnswerStore {
     return answers().stream().filter(Answer::isDecline).toList();
   }
 
-  /** Deletes approvals and declines, so that the questions are asked again. */
+  /** Returns the declines, and the answers that have left changes out. */
+  public List<Answer> refusals() {
+    return answers().stream().filter(Answer::isRefusal).toList();
+  }
+
+  /** Deletes approvals and refusals. */
   public void withdraw(Collection<Question> questions) {
-    change(entries ->
-        entries.stream()
-            .filter(one -> questions.stream().noneMatch(question -> isAnswerTo(one, question)))
-            .toList());
+    remove(one -> questions.stream().anyMatch(one.question()::overlaps));
+  }
+
+  /** Deletes some answers, and writes nothing if there are none. */
+  public void remove(Predicate<Answer> which) {
+    Predicate<Entry> gone = one -> isAnswer(one) && which.test(answer(one));
+    if (read().stream().anyMatch(gone)) {
+      change(entries -> entries.stream().filter(gone.negate()).toList());
+    }
+  }
+
+  /** Returns the keys of the refusals that the cluster was last seen with. */
+  public Set<String> agreed() {
+    return read().stream()
+        .filter(one -> one.kind().equals(AGREED))
+        .map(one -> one.value().text("key", ""))
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Notes what has changed in the cluster's refusals, and does the same to those here.
+   *
+   * @param gone the keys of those that it no longer has
+   */
+  public void agree(Collection<Answer> added, Set<String> gone) {
+    if (added.isEmpty() && gone.isEmpty()) {
+      return;
+    }
+    change(entries -> {
+      var updated = new LinkedHashSet<Entry>();
+      var known = new HashSet<String>();
+      for (Entry entry : entries) {
+        Answer answer = isAnswer(entry) ? answer(entry) : null;
+        String key =
+            answer != null && answer.isRefusal()
+                ? answer.key()
+                : entry.kind().equals(AGREED) ? entry.value().text("key", "") : "";
+        known.add(key);
+        boolean overruled =
+            answer != null
+                && answer.isApproval()
+                && added.stream()
+                    .anyMatch(one -> one.refuses(answer.question()) && one.at().isAfter(answer.at()));
+        if (!gone.contains(key) && !overruled) {
+          updated.add(entry);
+        }
+      }
+      for (Answer refusal : added) {
+        if (!known.contains(refusal.key())) {
+          updated.add(entry(refusal));
+        }
+        updated.add(new Entry(AGREED, Json.object().put("key", refusal.key()).build()));
+      }
+      return List.copyOf(updated);
+    });
   }
 
   /**
@@ -223,13 +296,7 @@ public final class AnswerStore {
    */
   public void forget(Collection<Question> questions) {
     reserved.removeIf(one -> questions.stream().anyMatch(one::answers));
-    if (read().stream().anyMatch(one -> isApproved(one, questions))) {
-      change(entries -> entries.stream().filter(one -> !isApproved(one, questions)).toList());
-    }
-  }
-
-  private static boolean isApproved(Entry entry, Collection<Question> questions) {
-    return entry.kind().equals(APPROVAL) && questions.stream().anyMatch(answer(entry)::answers);
+    remove(one -> one.isApproval() && questions.stream().anyMatch(one::answers));
   }
 
   /** Stores approvals again that a run has taken, but not used. Later answers are kept. */

@@ -64,6 +64,7 @@ public final class AssistantGate {
   /** True for a stored plan, whose run has checked and used its approval already. */
   private final boolean stored;
 
+  private boolean script;
   private @Nullable PlanRecord begun;
 
   /** A plan whose steps have succeeded, until the cluster is compared with it. */
@@ -137,6 +138,23 @@ public final class AssistantGate {
     if (isAssistant()) {
       check(context);
     }
+  }
+
+  /**
+   * Variant for an apply.
+   *
+   * @param script true if nobody reads its plan, even if it runs in a person's name
+   */
+  public void enter(boolean script) {
+    this.script = script;
+    enter();
+  }
+
+  /** True if a run applies whatever the entries say. A script may name its own values. */
+  private boolean isUnattended(Request request) {
+    return request instanceof Request.Reconcile
+        && (context.actor() instanceof Actor.Timer
+            || (script && context.actor() instanceof Actor.Human && !request.isPartial()));
   }
 
   /** Returns the approvals that people have given for this assistant's commands. */
@@ -236,12 +254,11 @@ public final class AssistantGate {
   }
 
   /**
-   * Removes from a timer's plan the guests whose entries an assistant has edited, unless the
+   * Removes from an unattended plan the guests whose entries an assistant has edited, unless the
    * assistant could apply those edits without approval. An approval is only for its own command.
    */
   public PreparedPlan withoutUnapprovedEdits(PreparedPlan prepared) {
-    if (!(context.actor() instanceof Actor.Timer)
-        || !(prepared.request() instanceof Request.Reconcile)) {
+    if (!isUnattended(prepared.request())) {
       return prepared;
     }
     PreparedPlan rest = prepared;
@@ -300,8 +317,7 @@ public final class AssistantGate {
     if (changesNothing(approved)) {
       return;
     }
-    if (context.actor() instanceof Actor.Timer
-        && approved.request() instanceof Request.Reconcile
+    if (isUnattended(approved.request())
         && !Collections.disjoint(
             PreparedPlan.guests(approved.planned()),
             new AssistantEdits(context.store()).open(approved.planned().desired()).keySet())) {

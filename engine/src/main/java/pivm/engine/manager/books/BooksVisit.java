@@ -19,6 +19,8 @@ import pivm.proxmox.ProxmoxException;
 
 /** One operation on the holds: it goes to each place, and notes which of them it has missed. */
 final class BooksVisit {
+  static final String NO_CONNECTION = "there is no connection to the cluster";
+
   private final StoredHolds own;
   private final @Nullable Pools pools;
   private final @Nullable StoredHolds nodes;
@@ -128,7 +130,7 @@ final class BooksVisit {
 
   private boolean send(Set<Integer> keys, Collection<Hold> holds) {
     if (pools == null) {
-      clusterFailure = "there is no connection to the cluster";
+      clusterFailure = NO_CONNECTION;
       return false;
     }
     try {

@@ -2,6 +2,7 @@ package pivm.engine.manager.books;
 
 import java.io.UncheckedIOException;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,8 +15,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.books.StoredHolds.Copy;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.SshNodes;
@@ -26,6 +29,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.store.Documents;
@@ -35,7 +39,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 
 /**
- * A cluster's holds, its emergency stop, and the repository that it follows.
+ * A cluster's holds, its refusals, its emergency stop, and the repository that it follows.
  *
  * <p>Reading never changes the cluster, and fails if a record is damaged or the API is away. A
  * change only fails if this machine can't store it; its {@link Reach} says whom it has missed.
@@ -252,6 +256,64 @@ public final class ClusterBooks {
     }
     if (review.actor() instanceof Actor.Commit) {
       source().share();
+    }
+  }
+
+  /** Returns the changes that people have refused, on any machine. */
+  public List<Answer> refusals() {
+    return refusals(true);
+  }
+
+  /** Like {@link #refusals()}, but sends no request if a fresh inventory shows none. */
+  public List<Answer> refusals(Inventory seen) {
+    return refusals(seen.cluster().pools().stream().anyMatch(RefusalPools::isOwn));
+  }
+
+  private List<Answer> refusals(boolean expectsPools) {
+    var own = new AnswerStore(store);
+    // This comes first, or a refusal that was given in between would look withdrawn.
+    Set<String> agreed = own.agreed();
+    if (pools == null || (!expectsPools && agreed.isEmpty())) {
+      return own.refusals();
+    }
+    var cluster = new RefusalPools(pools);
+    List<Answer> added = cluster.all().stream().filter(one -> !agreed.contains(one.key())).toList();
+    var gone = new HashSet<>(agreed.isEmpty() || cluster.isComplete() ? agreed : Set.of());
+    cluster.all().forEach(one -> gone.remove(one.key()));
+    try {
+      own.agree(added, gone);
+      return own.refusals();
+    } catch (UncheckedIOException readOnly) {
+      return Stream.concat(own.refusals().stream(), added.stream()).toList();
+    }
+  }
+
+  /** Sends the refusals that were given or ended here. What fails is sent with the next call. */
+  public Reach shareRefusals() {
+    var own = new AnswerStore(store);
+    Set<String> agreed = own.agreed();
+    List<Answer> here = own.refusals();
+    List<Answer> added =
+        here.stream()
+            .filter(one -> !one.question().changes().isEmpty() && !agreed.contains(one.key()))
+            .toList();
+    var gone = new HashSet<>(agreed);
+    here.forEach(one -> gone.remove(one.key()));
+    if (added.isEmpty() && gone.isEmpty()) {
+      return new Reach(null, null, false);
+    }
+    try {
+      RefusalPools cluster = pools == null ? null : new RefusalPools(pools);
+      if (cluster == null || !cluster.isComplete()) {
+        return new Reach(cluster == null ? BooksVisit.NO_CONNECTION : Pools.RIGHTS, null, true);
+      }
+      cluster.add(added);
+      own.agree(added, Set.of());
+      cluster.remove(gone);
+      own.agree(List.of(), gone);
+      return new Reach(null, null, false);
+    } catch (ProxmoxException | PivmException | UncheckedIOException failed) {
+      return new Reach(Pools.reason(failed), null, true);
     }
   }
 

@@ -138,7 +138,7 @@ final class HoldPools {
   }
 
   /** A node's commands don't decode their arguments as the API does. */
-  private static String ascii(String json) {
+  static String ascii(String json) {
     return json.chars()
         .mapToObj(one -> one < 127 ? Character.toString(one) : "\\u%04x".formatted(one))
         .collect(Collectors.joining());

@@ -1,5 +1,5 @@
 /**
- * What binds every machine that manages a cluster: holds, the assistants' emergency stop, and the
+ * What binds every machine that manages a cluster: holds, refusals, the assistants' emergency stop, and the
  * repository that the cluster follows. {@link pivm.engine.manager.books.ClusterBooks} is the only
  * way to change them.
  *

@@ -1,7 +1,13 @@
 package pivm.engine.manager.order;
 
+import pivm.engine.PivmException;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.PlanDecision;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.rails.Actor;
 import pivm.engine.store.Store;
+import pivm.proxmox.ProxmoxException;
 
 /** Declines an assistant's plan, or cancels it if it is approved. Every front end uses this. */
 public final class AssistantPlanDecline {
@@ -18,14 +24,37 @@ public final class AssistantPlanDecline {
    *
    * @throws IllegalArgumentException if the plan isn't approved and the actor is not a person
    */
-  public static Outcome decline(Store store, PlanRecord plan, Actor actor) {
-    var records = new PlanRecords(store);
-    if (plan.approved()) {
-      return records.expire(plan, actor.displayName() + " has cancelled it.")
-          ? Outcome.CANCELLED
-          : Outcome.TOO_LATE;
+  public static Outcome decline(ClusterManager manager, PlanRecord plan, Actor actor)
+      throws InterruptedException {
+    var records = new PlanRecords(manager.context().store());
+    boolean ended =
+        plan.approved()
+            ? records.expire(plan, actor.displayName() + " has cancelled it.")
+            : records.decline(plan, actor);
+    if (!ended) {
+      return Outcome.TOO_LATE;
     }
-    return records.decline(plan, actor) ? Outcome.DECLINED : Outcome.TOO_LATE;
+    if (actor instanceof Actor.Human) {
+      declineChanges(manager, plan);
+    }
+    return plan.approved() ? Outcome.CANCELLED : Outcome.DECLINED;
+  }
+
+  /** Otherwise a timer could make the same changes, or the assistant could make them in parts. */
+  private static void declineChanges(ClusterManager manager, PlanRecord plan)
+      throws InterruptedException {
+    try (PlanDraft draft = PlanDraft.toApprove(manager, plan)) {
+      for (PreparedPlan prepared : draft.prepared()) {
+        PlanningResult shown = prepared.planned();
+        manager.approvals().decline(shown.reviewed(), PlanDecision.Cancel.declining(shown).declined());
+      }
+    } catch (PivmException | ProxmoxException unplanned) {
+      manager
+          .workspace()
+          .remark(
+              "warning: other runs may still make the plan's changes, because it can't be planned now: "
+                  + unplanned.getMessage());
+    }
   }
 
   private AssistantPlanDecline() {}

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.RunOptionSteps;
 import pivm.engine.kinds.keep.KeepRules;
+import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.identity.GuestMatches;
 import pivm.engine.model.inventory.AccessRights;
@@ -150,7 +151,6 @@ public final class Pipeline {
    * @param approvals answers given in advance
    * @param named guests that the command names itself
    * @param reset guests that a user wants to reset to their entries
-   * @param declines the questions that users have declined
    */
   public record ReviewInput(
       List<Answer> given,
@@ -158,11 +158,10 @@ public final class Pipeline {
       boolean obeysHolds,
       SortedSet<Integer> named,
       SortedSet<Integer> reset,
-      List<Answer> declines,
       SortedSet<Integer> undone) {
     public ReviewInput(
         List<Answer> given, List<Answer> approvals, boolean obeysHolds, SortedSet<Integer> named) {
-      this(given, approvals, obeysHolds, named, new TreeSet<>(), List.of(), new TreeSet<>());
+      this(given, approvals, obeysHolds, named, new TreeSet<>(), new TreeSet<>());
     }
 
     public static ReviewInput none() {
@@ -179,16 +178,12 @@ public final class Pipeline {
 
     /** Returns a copy that lists the guests to reset to their declared state. */
     public ReviewInput resetting(SortedSet<Integer> guests) {
-      return new ReviewInput(given, approvals, obeysHolds, named, guests, declines, undone);
-    }
-
-    public ReviewInput declining(List<Answer> answers) {
-      return new ReviewInput(given, approvals, obeysHolds, named, reset, answers, undone);
+      return new ReviewInput(given, approvals, obeysHolds, named, guests, undone);
     }
 
     /** Returns a copy that lists the guests whose earlier changes are undone. */
     public ReviewInput undoing(SortedSet<Integer> guests) {
-      return new ReviewInput(given, approvals, obeysHolds, named, reset, declines, guests);
+      return new ReviewInput(given, approvals, obeysHolds, named, reset, guests);
     }
   }
 
@@ -645,6 +640,15 @@ public final class Pipeline {
     return expires ? NodeClock.agreed(context.proxmox(), now) : now;
   }
 
+  /** Other machines can only have refused what the manifests ask for. */
+  private List<Answer> refusals(Plan plan, Inventory inventory) {
+    return plan.steps().isEmpty()
+        ? List.of()
+        : plan.coverage().compares()
+            ? context.books().refusals(inventory)
+            : new AnswerStore(context.store()).refusals();
+  }
+
   private ReviewRequest request(
       Plan plan, Inventory inventory, DesiredState desired, ReviewInput input) {
     SortedMap<Integer, Hold> holds = input.obeysHolds() ? holds(plan, inventory) : new TreeMap<>();
@@ -664,7 +668,7 @@ public final class Pipeline {
             .withHolds(holds)
             .withNamed(input.named())
             .withReset(input.reset())
-            .withDeclines(input.declines())
+            .withDeclines(input.obeysHolds() ? refusals(plan, inventory) : List.of())
             .withUndone(input.undone())
             .withWindow(context.window())
             .withShells(shells(plan, inventory))

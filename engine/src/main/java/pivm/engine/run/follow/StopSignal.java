@@ -1,7 +1,9 @@
 package pivm.engine.run.follow;
 
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.rails.Actor;
 
 /**
  * Lets the user stop a run. After the first request, no new steps start; after the second, the run
@@ -11,6 +13,8 @@ public final class StopSignal {
 
   private final AtomicInteger asked = new AtomicInteger();
   private @Nullable StopSignal next;
+  private Actor.@Nullable Human person;
+  private Consumer<Actor.Human> refusal = _ -> {};
 
   /** Requests a stop. Can be called from any thread and from signal handlers. */
   public synchronized void ask() {
@@ -18,6 +22,27 @@ public final class StopSignal {
     if (next != null) {
       next.ask();
     }
+  }
+
+  /** Requests a stop for a person who doesn't want the rest, unlike a service that is ending. */
+  public synchronized void ask(Actor.Human by) {
+    ask();
+    if (person == null) {
+      person = by;
+      refusal.accept(by);
+    }
+  }
+
+  /** Sets what the first person's request does. The process may end right after it. */
+  public synchronized void onRefusal(Consumer<Actor.Human> action) {
+    refusal = action;
+    if (person != null) {
+      action.accept(person);
+    }
+  }
+
+  public synchronized boolean isRefused() {
+    return person != null;
   }
 
   /** Passes all requests, including earlier ones, to another signal instead of the previous one. */

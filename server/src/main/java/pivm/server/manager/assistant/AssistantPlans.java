@@ -427,7 +427,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
               }
             }
           }
-          return switch (AssistantPlanDecline.decline(records.store(), stored, person.actor())) {
+          return switch (AssistantPlanDecline.decline(manager, stored, person.actor())) {
             case DECLINED -> new RequestResult(true, "Declined.");
             case CANCELLED -> new RequestResult(true, "Cancelled.");
             case TOO_LATE -> {

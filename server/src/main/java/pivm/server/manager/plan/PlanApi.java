@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
@@ -145,6 +146,10 @@ public final class PlanApi implements PlanService {
       return new RequestResult(false, wrong);
     }
     PlanningResult chosen = userPlan.planned().without(choice.leftOut(userPlan.planned()));
+    List<Question> leftOut = rest || plan.isEmpty() ? List.of() : userPlan.unanswered(answers);
+    if (!leftOut.isEmpty()) {
+      keep(new Actor.Human(visitor.user()), approvals -> approvals.leaveOut(leftOut), "");
+    }
     return starter.start(
         new RunStarter.RunOrder(
             visitor,
@@ -290,7 +295,13 @@ public final class PlanApi implements PlanService {
                 .withBackup(submission.backup()));
       }
     }
-    return keep(person, all -> all.approve(approved, approvals, time.now()), "Approved.");
+    return keep(
+        person,
+        all -> {
+          all.leaveOut(plan.isEmpty() ? List.of() : userPlan.unanswered(answers));
+          all.approve(approved, approvals, time.now());
+        },
+        "Approved.");
   }
 
   @Override
@@ -322,20 +333,34 @@ public final class PlanApi implements PlanService {
     AccessRights rights = visitors.rightsNow(visitor);
     var userPlan = new UserPlan(visitor, PageRequest.ALL, cache.plan(ClusterCache.ALL), rights);
     var person = new Actor.Human(visitor.user());
-    List<Question> answered = new ArrayList<>();
-    userPlan.planned().request().approvals().stream()
-        .filter(Answer::isApproval)
-        .forEach(one -> answered.add(one.question()));
-    cache.view().next().declines().forEach(one -> answered.add(one.question()));
-    answered.removeIf(one -> !one.key().equals(question) || !new Visibility(rights).sees(one));
+    List<String> keys = List.of(question.split(","));
+    List<Answer> answered =
+        Stream.concat(
+                userPlan.planned().request().approvals().stream().filter(Answer::isApproval),
+                cache.view().next().declines().stream())
+            .filter(one -> keys.contains(one.question().key()))
+            .filter(one -> new Visibility(rights).sees(one.question()))
+            .toList();
     if (answered.isEmpty()) {
       return new RequestResult(
           false, "This change no longer has an approval or refusal to withdraw.");
     }
+    // A refusal from another machine has no steps of its own.
+    List<Question> asked =
+        userPlan.planned().reviewed().choices().stream()
+            .filter(one -> answered.stream().anyMatch(answer -> answer.refuses(one)))
+            .toList();
+    if (answered.stream()
+        .anyMatch(one -> one.question().steps().isEmpty() && asked.stream().noneMatch(one::refuses))) {
+      return new RequestResult(false, CHANGED);
+    }
     String against =
         userPlan
             .permissionCheck()
-            .against(PermissionCheck.steps(userPlan.planned().plan(), answered.getFirst()));
+            .against(
+                Stream.concat(answered.stream().map(Answer::question), asked.stream())
+                    .flatMap(one -> PermissionCheck.steps(userPlan.planned().plan(), one).stream())
+                    .toList());
     return against.isEmpty()
         ? keep(person, approvals -> approvals.withdraw(answered), "Withdrawn.")
         : new RequestResult(false, against + " Nothing was withdrawn.");

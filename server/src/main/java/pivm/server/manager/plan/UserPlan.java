@@ -13,6 +13,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.PermissionCheck;
@@ -99,7 +101,7 @@ public final class UserPlan {
   }
 
   private static @Nullable Answer decline(NextChanges next, Question question) {
-    return next.declines().stream().filter(one -> one.answers(question)).findFirst().orElse(null);
+    return next.declines().isEmpty() ? null : next.planned().reviewed().decline(question);
   }
 
   public PlanningResult planned() {
@@ -241,25 +243,30 @@ public final class UserPlan {
   }
 
   private @Nullable GivenAnswer approved(PlanGroup.Line line) {
-    return planned.request().approvals().stream()
-        .filter(one -> one.isValid(planned.request().now()))
-        .filter(one -> one.question().steps().stream().anyMatch(line.steps()::contains))
-        .map(UserPlan::givenAnswer)
-        .findFirst()
-        .orElse(null);
+    return given(
+        planned.request().approvals().stream()
+            .filter(one -> one.isValid(planned.request().now()))
+            .filter(one -> one.question().steps().stream().anyMatch(line.steps()::contains))
+            .toList());
   }
 
-  private static GivenAnswer givenAnswer(Answer one) {
-    return new GivenAnswer(one.question().key(), one.by(), one.at(), one.inWindow());
+  /** Several guests may share a line, so its id names all their answers. */
+  private static @Nullable GivenAnswer given(List<Answer> answers) {
+    return answers.isEmpty()
+        ? null
+        : new GivenAnswer(
+            answers.stream().map(one -> one.question().key()).collect(Collectors.joining(",")),
+            answers.stream().map(Answer::by).distinct().collect(Collectors.joining(", ")),
+            answers.getFirst().at(),
+            answers.getFirst().inWindow());
   }
 
   private @Nullable GivenAnswer declined(PlanGroup.Line line) {
-    return questionsFor(planned.reviewed().choices(), line).stream()
-        .map(one -> decline(view.next(), one))
-        .filter(Objects::nonNull)
-        .map(one -> new GivenAnswer(one.question().key(), one.by(), one.at(), false))
-        .findFirst()
-        .orElse(null);
+    List<Question> choices = questionsFor(planned.reviewed().choices(), line);
+    return given(
+        view.next().declines().stream()
+            .filter(one -> choices.stream().anyMatch(one::refuses))
+            .toList());
   }
 
   private PlanView.Question question(PlanGroup.Line line, List<Question> lineQuestions) {
@@ -372,6 +379,17 @@ public final class UserPlan {
 
   public static int vmid(Question question) {
     return question.guests().isEmpty() ? 0 : question.guests().first();
+  }
+
+  /** Returns the questions that the user was asked, and hasn't answered. */
+  List<Question> unanswered(List<Submission> answers) {
+    Set<String> answered = answers.stream().map(Submission::question).collect(Collectors.toSet());
+    return parts.stream()
+        .flatMap(part -> part.rows().stream())
+        .flatMap(row -> Stream.ofNullable(row.question()))
+        .filter(one -> one.why().isEmpty() && !answered.contains(one.id()))
+        .flatMap(one -> asked.getOrDefault(one.id(), List.of()).stream())
+        .toList();
   }
 
   /** Returns the number of changes that the user can approve or decline. */

@@ -15,6 +15,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
+import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanGroup.Category;
 import pivm.gitops.agent.AgentState;
@@ -236,9 +237,11 @@ public record WaitingChanges(GuestOverview overview, AccessRights rights, List<P
   }
 
   private Wait declined(PlanGroup.Line line) {
+    ReviewedPlan reviewed = overview.view().next().planned().reviewed();
     Answer decline =
-        overview.view().next().planned().reviewed().declined().stream()
-            .filter(one -> one.question().steps().stream().anyMatch(line.steps()::contains))
+        reviewed.choices().stream()
+            .filter(one -> one.steps().stream().anyMatch(line.steps()::contains))
+            .flatMap(one -> Stream.ofNullable(reviewed.decline(one)))
             .findFirst()
             .orElse(null);
     return new Wait(
@@ -249,7 +252,7 @@ public record WaitingChanges(GuestOverview overview, AccessRights rights, List<P
         line.word() + (line.what().isEmpty() ? "" : ": " + line.what()),
         decline == null ? null : decline.at(),
         "/plan",
-        "Ask again");
+        "See plan");
   }
 
   private Wait single(Category category, PlanGroup.Line line, ScheduledChanges next) {

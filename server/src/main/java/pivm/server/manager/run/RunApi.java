@@ -14,6 +14,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
+import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
 import pivm.server.manager.UserLookup;
@@ -185,8 +186,11 @@ public record RunApi(
           false,
           "You don't have permission to stop this run: stopping another user's run requires Sys.Modify.");
     }
-    return tracker.stop()
-        ? new RequestResult(true, "Running steps will finish, but no new ones will start.")
-        : new RequestResult(false, "Nothing runs.");
+    StopSignal stop = tracker.stop();
+    if (stop == null) {
+      return new RequestResult(false, "Nothing runs.");
+    }
+    stop.ask(new Actor.Human(visitor.user()));
+    return new RequestResult(true, "Running steps will finish, but no new ones will start.");
   }
 }

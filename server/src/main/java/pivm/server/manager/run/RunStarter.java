@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ApplyOutcome;
@@ -387,7 +388,7 @@ public final class RunStarter {
    */
   public void close() {
     closed = true;
-    tracker.stop();
+    Stream.ofNullable(tracker.stop()).forEach(StopSignal::ask);
     runs.close();
   }
 }

@@ -197,12 +197,9 @@ public final class RunTracker implements RunEventListener {
     changes.note();
   }
 
-  synchronized boolean stop() {
-    if (!running || stop == null) {
-      return false;
-    }
-    stop.ask();
-    return true;
+  /** Returns the signal that stops the run in progress; null if there is none. */
+  synchronized @Nullable StopSignal stop() {
+    return running ? stop : null;
   }
 
   @Override

@@ -1,0 +1,211 @@
+package pivm.cli.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.cli.InProcess;
+import pivm.cli.terminal.Terminal;
+import pivm.engine.ExitCode;
+import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.SafeFile;
+import pivm.simulator.Simulation;
+
+/** A person's "no" binds the changes that they saw, whoever comes to apply them next. */
+class RefusalsTest {
+  private static final Terminal PERSON = new Terminal(true, true, true, 200, false, true, false);
+  private static final String APPLY = "apply guests --yes";
+
+  @TempDir Path folder;
+  private Simulation simulation;
+
+  @BeforeEach
+  void start() throws IOException {
+    simulation = Simulation.start(Simulation.Options.standard().withSpeed(1000));
+    SafeFile.write(folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE), "[]\n");
+    run("human", "laptop", "import 100 101 102 103 104 105");
+  }
+
+  @AfterEach
+  void end() {
+    simulation.close();
+  }
+
+  private InProcess as(String actor, String machine) {
+    var environment = new HashMap<>(InProcess.over(simulation, "PIVM_ACTOR", actor));
+    environment.put("PIVM_SETUP_STATE_DIR", folder.resolve(machine).toString());
+    return InProcess.in(folder).with(environment);
+  }
+
+  private InProcess.Result run(String actor, String machine, String line) {
+    return as(actor, machine).run(line.split(" "));
+  }
+
+  private InProcess.Result timer() {
+    return run("timer", "laptop", APPLY);
+  }
+
+  private InProcess.Result type(String machine, String line, String answers) {
+    return new InProcess(folder, as("human", machine).environment(), PERSON, answers)
+        .run(line.split(" "));
+  }
+
+  private InProcess.Result type(String line, String answers) {
+    return type("laptop", line, answers);
+  }
+
+  private void edit(String change, int... vmids) {
+    for (int vmid : vmids) {
+      InProcess.Result set = run("human", "laptop", "guest set " + vmid + " " + change);
+      assertThat(set.exit()).as(set.screen()).isEqualTo(ExitCode.DONE);
+    }
+  }
+
+  private String value(int vmid, String key) {
+    return simulation
+        .cluster()
+        .with(all -> Objects.requireNonNull(all.findGuest(vmid)).config().get(key, "").strip());
+  }
+
+  private List<Integer> described() {
+    return IntStream.rangeClosed(100, 105)
+        .filter(vmid -> value(vmid, "description").equals("new"))
+        .boxed()
+        .toList();
+  }
+
+  private List<String> pools() {
+    return simulation.cluster().with(all -> List.copyOf(all.pools().keySet()));
+  }
+
+  private static String id(String command, InProcess.Result result) {
+    assertThat(result.screen()).contains(command);
+    return Pattern.compile(command + " ([0-9a-f]{8,})")
+        .matcher(result.screen())
+        .results()
+        .findFirst()
+        .orElseThrow()
+        .group(1);
+  }
+
+  @Test
+  void declinedChangesStayWhenTheirNumberNoLongerAsks() {
+    edit("description=new", 100, 101, 102, 103, 104, 105);
+    String plan = id("pivm approve", timer());
+    type("approve --decline " + plan, "");
+
+    assertThat(type("apply 100 101 102 103", "yes\n").exit()).isEqualTo(ExitCode.DONE);
+    assertThat(timer().screen()).contains("Declined by");
+    run("human", "laptop", APPLY);
+    assertThat(described()).containsExactly(100, 101, 102, 103);
+
+    type("approve --withdraw " + plan, "");
+    timer();
+    assertThat(described()).hasSize(6);
+  }
+
+  @Test
+  void aNoToAnApplyBindsEveryMachineUntilAPersonSaysYes() {
+    List<String> before = pools();
+    edit("memory=640", 100);
+    type("apply", "n\n");
+    edit("description=new", 102);
+
+    assertThat(run("timer", "node", APPLY).exit()).isEqualTo(ExitCode.PARTLY_DONE);
+    timer();
+    assertThat(value(100, "memory")).isEqualTo("512");
+    assertThat(described()).containsExactly(102);
+
+    InProcess.Result again = type("apply", "y\n");
+    assertThat(again.exit()).as(again.screen()).isEqualTo(ExitCode.DONE);
+    assertThat(value(100, "memory")).isEqualTo("640");
+    assertThat(pools()).isEqualTo(before);
+    assertThat(run("human", "node", "approve").screen()).doesNotContain("Declined");
+  }
+
+  @Test
+  void aNoToAnOfferOutlastsOtherEditsButNotAnotherValue() {
+    type("guest set 100 memory=640", "n\n");
+    edit("description=new", 100);
+    assertThat(timer().screen()).contains("declined by");
+    assertThat(value(100, "memory")).isEqualTo("512");
+
+    edit("memory=768", 100);
+    timer();
+    assertThat(value(100, "memory")).isEqualTo("768");
+  }
+
+  @Test
+  void whoeverTypesADeclinedChangeOrItsGuestIsNotAskedAgain() {
+    type("guest set 100 memory=640", "n\n");
+    type("guest set 102 description=new", "n\n");
+
+    assertThat(type("guest set 100 memory=640 --apply", "").exit()).isEqualTo(ExitCode.DONE);
+    assertThat(type("apply --yes", "").exit()).isEqualTo(ExitCode.UNCONFIRMED);
+    assertThat(type("apply 102 --yes", "").exit()).isEqualTo(ExitCode.DONE);
+    assertThat(value(100, "memory")).isEqualTo("640");
+    assertThat(described()).containsExactly(102);
+  }
+
+  @Test
+  void aDeclineIsListedAndTakenBackOnAnotherMachine() {
+    type("pool add tools", "n\n");
+    run("timer", "laptop", "apply --yes");
+    assertThat(pools()).doesNotContain("tools");
+
+    type("node", "approve --withdraw " + id("--withdraw", type("node", "approve", "")), "");
+    run("timer", "laptop", "apply --yes");
+    assertThat(pools()).contains("tools").noneMatch(pool -> pool.startsWith("pivm-lock"));
+  }
+
+  @Test
+  void aDeclineEndsWhenAPersonsApplyFindsItsChangeGone() {
+    type("guest set 100 memory=640", "n\n");
+    edit("memory=512", 100);
+    type("apply", "");
+
+    edit("memory=640", 100);
+    timer();
+    assertThat(value(100, "memory")).isEqualTo("640");
+  }
+
+  @Test
+  void aWithdrawnApprovalHoldsWhenItsQuestionVanishes() {
+    edit("description=new", 100, 101, 102, 103);
+    String plan = id("pivm approve", timer());
+    type("approve " + plan, "yes\n");
+    type("approve --withdraw " + plan, "");
+    type("apply 100 101", "y\n");
+
+    timer();
+    assertThat(described()).containsExactly(100, 101);
+  }
+
+  @Test
+  void decliningAnAssistantsPlanBindsTheTimer() {
+    edit("memory=640", 100);
+    type("approve --decline " + id("pivm approve", run("assistant", "laptop", APPLY)), "");
+
+    timer();
+    assertThat(value(100, "memory")).isEqualTo("512");
+  }
+
+  @Test
+  void aRunWithoutATerminalLeavesAnAssistantsEditForAPerson() {
+    run("assistant", "laptop", "guest set 100 memory=640 --no-apply");
+
+    assertThat(run("human", "laptop", APPLY).screen()).contains("has edited its entry");
+    assertThat(value(100, "memory")).isEqualTo("512");
+    type("apply", "y\n");
+    assertThat(value(100, "memory")).isEqualTo("640");
+  }
+}
