@@ -55,7 +55,8 @@ public final class ApproveCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .parameters("ID", 0, 1, "the plan's id, or its first characters; omit it to list approvals")
-        .value("--decline", "ID", "decline a plan; no run makes its changes until a person approves")
+        .value(
+            "--decline", "ID", "decline a plan; no run makes its changes until a person approves")
         .value(
             "--withdraw",
             "ID",

@@ -3,8 +3,8 @@ package pivm.cli.plan;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Actors;
+import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CtrlC;
 import pivm.engine.rails.Actor;
 import pivm.engine.run.follow.ExitDelay;
@@ -45,7 +45,9 @@ public final class InterruptHandler implements AutoCloseable {
     return new InterruptHandler(stop::ask, onInterrupt);
   }
 
-  /** Variant for a command, which a person at its terminal stops because they don't want the rest. */
+  /**
+   * Variant for a command, which a person at its terminal stops because they don't want the rest.
+   */
   static InterruptHandler of(CommandCall call, StopSignal stop, Runnable onInterrupt) {
     return call.shell().terminal().in() && Actors.of(call.shell()) instanceof Actor.Human person
         ? new InterruptHandler(() -> stop.ask(person), onInterrupt)

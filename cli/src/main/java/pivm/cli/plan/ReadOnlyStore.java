@@ -77,7 +77,7 @@ public record ReadOnlyStore(Store store, ExitCode end, boolean identified) {
     try (ClusterConnection connection =
         identified ? ClusterConnection.open(call.workspace()) : null) {
       if (connection != null) {
-        return use.apply(ClusterBooks.of(connection, store, call::printReason));
+        return use.apply(ClusterBooks.of(connection, store, null, call::printReason));
       }
     } catch (ProxmoxException away) {
       call.printReason("warning: " + String.valueOf(away.getMessage()).strip());

@@ -143,13 +143,7 @@ public final class ServeCommand implements Command {
         AgentRunner.start(
             served.call(),
             served.fleet(),
-            cluster ->
-                event -> {
-                  ClusterApi api = apis.api(cluster.name());
-                  if (api != null) {
-                    api.events().on(event);
-                  }
-                },
+            cluster -> ClusterApi.events(() -> apis.api(cluster.name())),
             cluster -> {
               ClusterApi api = apis.api(cluster.name());
               if (api != null) {

@@ -200,6 +200,24 @@ class RefusalsTest {
   }
 
   @Test
+  void aHoldOutlastsATimerWhoseFolderHasAnotherEntry(@TempDir Path other) throws IOException {
+    SafeFile.write(
+        other.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE),
+        "[{\"type\": \"lxc\", \"vmid\": 100, \"template\": \"EXISTING\", \"memory\": 640}]");
+    run("human", "nodes", "guest hold 100");
+
+    InProcess.Result timer =
+        InProcess.in(other).with(as("timer", "nodes").environment()).run(APPLY.split(" "));
+
+    assertThat(value(100, "memory")).as(timer.screen()).isEqualTo("512");
+    assertThat(pools()).anyMatch(pool -> pool.startsWith("pivm-lock-holds-"));
+
+    edit("description=new", 100);
+    run("timer", "nodes", APPLY);
+    assertThat(described()).containsExactly(100);
+  }
+
+  @Test
   void aRunWithoutATerminalLeavesAnAssistantsEditForAPerson() {
     run("assistant", "laptop", "guest set 100 memory=640 --no-apply");
 

@@ -262,7 +262,7 @@ public record Question(
 
   /** True if both questions have a change in common. */
   public boolean overlaps(Question other) {
-    return changes.isEmpty() || other.changes.isEmpty()
+    return (changes.isEmpty() || other.changes.isEmpty())
         ? sameQuestion(other)
         : !Collections.disjoint(changes, other.changes);
   }

@@ -41,7 +41,7 @@ public enum Rail {
   /** A user has put the guest on hold. */
   HOLD("hold", true),
   /**
-   * A user has to decide what happens to the guest. In machine-readable output, this rail appears
+   * A user has to decide what happens to the object. In machine-readable output, this rail appears
    * as the hold rail.
    */
   DECISION("hold", true),

@@ -18,6 +18,7 @@ import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.manager.observed.Readings;
+import pivm.engine.manager.pipeline.BaseStore;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PreflightSource;
 import pivm.engine.model.operation.ContainerImageOperation;
@@ -245,6 +246,7 @@ final class ClusterParts {
         SdnCommit.KIND,
         new SdnWorker(networks.networks(), connection.hasRoot(), declared::guests, shell, fromGit));
     kinds.forEach(kind -> workers.put(kind.kind().object(), kind.worker()));
+    BaseStore base = FolderBase.open(workspace, store);
     this.context =
         new PipelineContext(
             new RunConnection(
@@ -264,8 +266,8 @@ final class ClusterParts {
             lock,
             shell,
             new LocalUses(workspace, node, machine, declared),
-            ClusterBooks.of(connection, store, workspace::remark),
-            FolderBase.open(workspace, store));
+            ClusterBooks.of(connection, store, base.checkout(), workspace::remark),
+            base);
   }
 
   /**

@@ -254,7 +254,8 @@ public final class PlanApprovals {
    */
   public List<Answer> decline(Collection<Question> questions) {
     Instant now = context.time().now();
-    return refuse(questions.stream().map(one -> Answer.decline(one, context.actor(), now)).toList());
+    return refuse(
+        questions.stream().map(one -> Answer.decline(one, context.actor(), now)).toList());
   }
 
   /**
@@ -268,7 +269,8 @@ public final class PlanApprovals {
 
   private List<Answer> leaveOut(Collection<Question> questions, Actor person) {
     Instant now = context.time().now();
-    return refuse(binding(questions).stream().map(one -> Answer.leftOut(one, person, now)).toList());
+    return refuse(
+        binding(questions).stream().map(one -> Answer.leftOut(one, person, now)).toList());
   }
 
   private static List<Question> binding(Collection<Question> questions) {
@@ -374,7 +376,8 @@ public final class PlanApprovals {
     return !refused.steps().isEmpty()
         && !refused.changes().isEmpty()
         && ResourceKinds.planned().stream()
-            .noneMatch(one -> one.object().word().equals(kind) && !request.resources().contains(one));
+            .noneMatch(
+                one -> one.object().word().equals(kind) && !request.resources().contains(one));
   }
 
   /** Returns the questions that a person can answer, now or for the next maintenance window. */

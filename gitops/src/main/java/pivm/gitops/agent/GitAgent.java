@@ -19,7 +19,6 @@ import pivm.engine.memory.Run;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.RequestedFields;
-import pivm.engine.rails.Answer;
 import pivm.engine.report.DateText;
 import pivm.engine.run.history.History;
 import pivm.engine.run.progress.RunEventListener;

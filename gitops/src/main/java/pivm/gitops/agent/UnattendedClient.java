@@ -65,6 +65,7 @@ final class UnattendedClient implements ApplyClient {
   @Override
   public ProgressListener follow(StopSignal run) {
     ending.during(run);
+    told.follows(run);
     return new ProgressListener() {
       @Override
       public void on(RunEvent event) {

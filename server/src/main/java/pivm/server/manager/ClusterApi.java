@@ -16,6 +16,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.notice.NoticeSender;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.StorageContent;
+import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.store.Store;
@@ -445,14 +446,36 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     return runs;
   }
 
-  /** Receives the events of runs started elsewhere in this process, so that pages show them too. */
-  public RunEventListener events() {
-    return event -> {
-      tracker.on(event);
-      if (event instanceof RunEvent.RunEnded) {
-        cache.forget(tracker.guests());
+  /**
+   * Follows the runs that are started elsewhere in this process, so that pages show them too.
+   *
+   * @param cluster gives null while the cluster isn't served
+   */
+  public static RunEventListener events(Supplier<@Nullable ClusterApi> cluster) {
+    return new RunEventListener() {
+      @Override
+      public void on(RunEvent event) {
+        ClusterApi api = cluster.get();
+        if (api != null) {
+          api.tracker.on(event);
+          if (event instanceof RunEvent.RunEnded) {
+            api.cache.forget(api.tracker.guests());
+          }
+        }
+      }
+
+      @Override
+      public void follows(StopSignal stop) {
+        ClusterApi api = cluster.get();
+        if (api != null) {
+          api.tracker.follows(stop);
+        }
       }
     };
+  }
+
+  public RunEventListener events() {
+    return events(() -> this);
   }
 
   /** Updates open pages after the agent's status has changed. */
@@ -468,7 +491,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     try (ClusterManager manager = managers.open(new Actor.Human(visitor.user()))) {
       answered =
           Assistants.stop(
-              store, ClusterBooks.of(manager.connection(), store, _ -> {}), rights, stopped);
+              store, ClusterBooks.of(manager.connection(), store, null, _ -> {}), rights, stopped);
     } catch (PivmException | ProxmoxException away) {
       answered = Assistants.stop(store, ClusterBooks.offline(store), rights, stopped);
     } catch (InterruptedException interrupted) {

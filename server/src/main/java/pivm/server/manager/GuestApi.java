@@ -25,6 +25,7 @@ import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.books.Reach;
 import pivm.engine.manager.query.Visibility;
+import pivm.engine.memory.Run;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.inventory.AccessRights;
@@ -37,7 +38,9 @@ import pivm.engine.model.load.GuestLoad;
 import pivm.engine.model.load.LoadSeries;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.observe.SlowGuestReader;
@@ -51,6 +54,8 @@ import pivm.engine.report.ScreenStyle;
 import pivm.engine.report.plan.PlanDetails;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanReport;
+import pivm.engine.run.history.History;
+import pivm.engine.store.Store;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
@@ -188,10 +193,35 @@ final class GuestApi implements GuestService {
             && entry.power() != DesiredGuest.Power.ABSENT
             && line.unseen() == null
             && ProposalApi.mayCreate(rights, vmid),
+        entry != null && entry.power() == DesiredGuest.Power.ABSENT
+            ? failedDestroy(view.store(), vmid)
+            : null,
         ProposalApi.may(rights, vmid),
         proposals.followed(),
         load == null ? null : charts(load, details, entry, rights, view),
         risks.broken(risk -> risk.guests().contains(vmid)));
+  }
+
+  /** Returns the last run that did anything to a guest, if it was to destroy it, and failed. */
+  private static @Nullable String failedDestroy(Store store, int vmid) {
+    for (Run run : new History(store).runsAffecting(vmid)) {
+      List<Run.StepRecord> sent =
+          run.steps().stream()
+              .filter(step -> step.vmid() == vmid && !step.intents().isEmpty())
+              .toList();
+      if (!sent.isEmpty()) {
+        boolean failed =
+            sent.stream()
+                .flatMap(step -> Stream.ofNullable(step.outcome()))
+                .anyMatch(end -> end.result().equals(StepStatus.FAILED.word()));
+        return failed
+                && run.changes().stream()
+                    .anyMatch(one -> one.vmid() == vmid && one.action() == ChangeAction.DESTROY)
+            ? run.id()
+            : null;
+      }
+    }
+    return null;
   }
 
   /** If the guest can't be read now, the last observation of the cluster is used. */

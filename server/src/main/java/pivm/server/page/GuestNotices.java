@@ -92,6 +92,11 @@ final class GuestNotices {
     List<Html> notes =
         seen.notes().stream().map(note -> Html.of("<p class=\"small soft\">{}</p>", note)).toList();
     GuestView.Requested requested = seen.requested();
+    if (differ.stream().anyMatch(one -> one.name().equals("state") && one.git().equals("absent"))
+        && guest.state() != GuestState.SCHEDULED
+        && (requested == null || requested.declined() == null)) {
+      return destroy(notes);
+    }
     if (requested != null) {
       Map<Boolean, List<Field>> parts =
           differ.stream()
@@ -113,6 +118,34 @@ final class GuestNotices {
             differ,
             notes,
             restart == null ? Html.NONE : PlanPage.restart(restart, false));
+  }
+
+  /** Applying this difference reverts nothing, so it gets other words than the rest. */
+  private Html destroy(List<Html> notes) {
+    String failed = seen.failedDestroy();
+    return notice(
+        failed == null ? "It is to be destroyed" : "The destroy failed",
+        List.of(),
+        failed == null
+            ? notes
+            : List.of(
+                Html.of(
+                    "<p>{} still exists, and is still declared as absent. <a href=\"/run/{}\">See why</a></p>",
+                    guest.name(),
+                    failed)),
+        Html.of(
+            "<div class=\"guest-answers\"><ul>{}<li><a class=\"button\" href=\"{}\">{}</a><small>shows the plan first</small></li></ul></div>",
+            Html.when(
+                forms.mayEdit(),
+                Html.of(
+                    "<li>{}<small>keeps {}</small></li>",
+                    forms.preview(
+                        "state", guest.running() ? "running" : "stopped", "", "Cancel the destroy"),
+                    guest.name())),
+            seen.proposes()
+                ? "/plan"
+                : new PageRequest(Action.APPLY, Integer.toString(guest.vmid()), "").address(),
+            failed == null ? "Review" : "Try again"));
   }
 
   /** A change that a commit asks for is answered on the plan, which leaves manual changes alone. */

@@ -22,8 +22,9 @@ public final class RunPage {
     if (run.id().isEmpty() && run.steps().isEmpty() && !run.running()) {
       return Html.of(
           "<header class=\"lead\"><h1>{}</h1><p>This page shows the progress of changes as PIVM applies them."
-              + " <a href=\"/plan\">See the plan</a></p></header>",
-          run.title());
+              + " <a href=\"/plan\">See the plan</a></p></header>{}",
+          run.title(),
+          waiting(run, frame));
     }
     List<Html> open = new ArrayList<>();
     run.steps().stream()
@@ -35,7 +36,7 @@ public final class RunPage {
     return Html.of(
         """
         <header class="lead side"><div>{}<p>{}{}</p></div>{}</header>
-        {}{}
+        {}{}{}
         <div class="halves uneven"><section class="panel padded"><h2>{}</h2>{}</section>
         <section class="panel padded">{}{}{}</section></div>
         """,
@@ -43,6 +44,7 @@ public final class RunPage {
         start(run.start()),
         run.running() ? "The run continues if you close this page." : "",
         actions(run),
+        waiting(run, frame),
         run.steps().isEmpty() ? Html.NONE : StepTimeline.of(run),
         Html.all(run.notes().stream().map(RunPage::note).toList()),
         run.running() ? "In progress" : open.isEmpty() ? "Done" : "Not done",
@@ -55,7 +57,7 @@ public final class RunPage {
                         : "<p class=\"soft\">All steps are done.</p>")
             : Html.all(open),
         guests(run.steps()),
-        run.running() ? stop(frame) : Html.NONE,
+        run.running() ? stop(run, frame) : Html.NONE,
         Html.when(
             !run.id().isEmpty(),
             Html.of("<p class=\"small soft after\">Run <code>{}</code></p>", run.id())));
@@ -130,11 +132,29 @@ public final class RunPage {
             Html.of(" or <a href=\"/guests/{}\">restore it here</a>", note.vmid())));
   }
 
-  private static Html stop(PageFrame frame) {
+  private static Html waiting(RunView run, PageFrame frame) {
+    return Html.when(
+        !run.waiting().isEmpty(),
+        Html.of(
+            "<section class=\"panel padded\"><h2>Waiting for the run in progress</h2>{}</section>",
+            Html.all(
+                run.waiting().stream()
+                    .map(one ->
+                        Html.of(
+                            "<form class=\"side\" method=\"post\" action=\"/stop\">{}<p><strong>{}</strong>, approved by {}</p><button name=\"waiting\" value=\"{}\">Cancel</button></form>",
+                            frame.field(),
+                            one.what(),
+                            one.by(),
+                            one.id()))
+                    .toList())));
+  }
+
+  private static Html stop(RunView run, PageFrame frame) {
     return Html.of(
         "<form class=\"with-note after\" method=\"post\" action=\"/stop\">{}<button>Stop the"
-            + " run</button><small>Running steps will finish, but no new ones will start.</small></form>",
-        frame.field());
+            + " run</button><small>Running steps will finish, but no new ones will start.{}</small></form>",
+        frame.field(),
+        run.waiting().isEmpty() ? "" : " What is waiting is cancelled.");
   }
 
   private static Html step(StepView step) {

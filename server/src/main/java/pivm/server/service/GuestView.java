@@ -36,6 +36,7 @@ import pivm.engine.rails.backup.BackupNotes;
  * @param others all guests and templates that the user may see, by name; empty if they are many
  * @param troubled those of them that are broken or slow
  * @param destroys true if the user may declare it absent
+ * @param failedDestroy the run that last tried to destroy it; null unless it is declared as absent
  * @param edits true if the user may propose changes to its entry
  * @param proposes true if the cluster follows git, so that changes can be proposed
  * @param load null if the guest isn't running or can't be read now
@@ -70,6 +71,7 @@ public record GuestView(
     List<GuestLine> others,
     List<Integer> troubled,
     boolean destroys,
+    @Nullable String failedDestroy,
     boolean edits,
     boolean proposes,
     @Nullable LoadView load,

@@ -10,6 +10,11 @@ public interface RunService {
    */
   RunView run(LoggedInUser visitor, String id);
 
-  /** Stops the current run after the steps in progress have finished. */
+  /**
+   * Stops the current run after the steps in progress have finished, and cancels what waits for it.
+   */
   RequestResult stop(LoggedInUser visitor);
+
+  /** Cancels an action that waits for its turn. */
+  RequestResult cancel(LoggedInUser visitor, String id);
 }

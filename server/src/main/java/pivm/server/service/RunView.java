@@ -14,6 +14,7 @@ import pivm.engine.model.plan.StepStatus;
  * @param millis time since its start
  * @param notes additional results, such as the location of a backup
  * @param start null until the run has a record
+ * @param waiting what starts after the run in progress
  */
 public record RunView(
     String id,
@@ -22,7 +23,15 @@ public record RunView(
     long millis,
     List<Note> notes,
     List<StepView> steps,
-    @Nullable Start start) {
+    @Nullable Start start,
+    List<Waiting> waiting) {
+
+  /** An approved action that waits for its turn. */
+  public record Waiting(String id, String what, String by) {}
+
+  public RunView with(List<Waiting> next) {
+    return new RunView(id, title, running, millis, notes, steps, start, next);
+  }
 
   /**
    * Details about how a run was started.
@@ -61,7 +70,8 @@ public record RunView(
         millis,
         Stream.concat(notes.stream(), more.stream()).toList(),
         steps,
-        recorded);
+        recorded,
+        waiting);
   }
 
   /**

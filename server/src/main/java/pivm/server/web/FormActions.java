@@ -70,7 +70,12 @@ record FormActions(ClusterService service) {
       case "/withdraw" -> Next.of(service.plans().withdraw(visitor, form.text("question")), PLAN);
       case "/assistants" ->
           Next.of(service.stopAssistants(visitor, !form.text("do").equals("resume")), "/");
-      case "/stop" -> Next.of(service.runs().stop(visitor), RUN);
+      case "/stop" ->
+          Next.of(
+              form.text("waiting").isEmpty()
+                  ? service.runs().stop(visitor)
+                  : service.runs().cancel(visitor, form.text("waiting")),
+              RUN);
       case "/settle" ->
           Next.of(
               service.settleNetwork(visitor, form.text("of"), form.text("do").equals("keep")),

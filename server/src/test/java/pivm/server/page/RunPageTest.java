@@ -20,7 +20,8 @@ class RunPageTest {
   }
 
   private static String page(StepView... steps) {
-    var run = new RunView("a1b2", "Partly done", false, 1000, List.of(), List.of(steps), null);
+    var run =
+        new RunView("a1b2", "Partly done", false, 1000, List.of(), List.of(steps), null, List.of());
     return RunPage.of(run, new PageFrame(new PageHeader("test"))).markup();
   }
 
@@ -54,7 +55,8 @@ class RunPageTest {
             false,
             null,
             null);
-    var run = new RunView("a1b2", "2 not done", false, 1000, List.of(), List.of(), start);
+    var run =
+        new RunView("a1b2", "2 not done", false, 1000, List.of(), List.of(), start, List.of());
     assertThat(RunPage.of(run, new PageFrame(new PageHeader("test"))).markup())
         .contains("<h1>“More memory”: failed</h1>", "2 not done");
   }

@@ -53,7 +53,7 @@ final class ChangeMarks {
   /** Includes the changes without steps, such as those that wait for a restart. */
   SortedSet<String> all() {
     SortedSet<String> marks = of(request.plan().steps());
-    request.plan().changes().stream().flatMap(this::of).forEach(marks::add);
+    marks.addAll(request.plan().changes().stream().flatMap(this::of).toList());
     return marks;
   }
 

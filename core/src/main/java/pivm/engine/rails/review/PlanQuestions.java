@@ -206,7 +206,8 @@ final class PlanQuestions {
     for (List<Step> unit : units(possible)) {
       List<String> ids = unit.stream().map(Step::id).toList();
       if (!Collections.disjoint(asked, ids)
-          || (Collections.disjoint(refused, ids) && Collections.disjoint(refused, marks.of(unit)))) {
+          || (Collections.disjoint(refused, ids)
+              && Collections.disjoint(refused, marks.of(unit)))) {
         continue;
       }
       Question question = change(unit);
@@ -229,12 +230,12 @@ final class PlanQuestions {
                     + refusal.refusedBy());
     verdicts.add(
         Verdict.confirm(
-                Rail.DESTRUCTIVE,
+                Rail.DECISION,
                 question.steps().first(),
                 question.question() + remarks.stream().map(": "::concat).findAny().orElse(""))
             .with(new VerdictDetail.Disruption(remarks, List.of())));
     question.guests().forEach(vmid -> single.put(vmid, question));
-    ask(question, Rail.DESTRUCTIVE);
+    ask(question, Rail.DECISION);
   }
 
   /** Groups steps by what is changed as a whole, without those that only protect others. */
@@ -280,11 +281,15 @@ final class PlanQuestions {
     var chosen = new HashSet<Integer>();
     for (int vmid : BlastRadiusRail.disturbed(start)) {
       boolean own = single.containsKey(vmid);
-      Question question = single.computeIfAbsent(vmid, _ -> plain(
-                  "change",
-                  request.asSubject(vmid),
-                  BlastRadiusRail.steps(start, Set.of(vmid)),
-                  Question.Loss.SERVICE));
+      Question question =
+          single.computeIfAbsent(
+              vmid,
+              _ ->
+                  plain(
+                      "change",
+                      request.asSubject(vmid),
+                      BlastRadiusRail.steps(start, Set.of(vmid)),
+                      Question.Loss.SERVICE));
       if (isChosen(question)) {
         chosen.add(vmid);
         if (!own) {
@@ -313,10 +318,12 @@ final class PlanQuestions {
             .map(one -> one.action().word())
             .findFirst()
             .orElse("change");
-    return plain(verb, subject, new TreeSet<>(unit.stream().map(Step::id).toList()), Question.Loss.NONE);
+    return plain(
+        verb, subject, new TreeSet<>(unit.stream().map(Step::id).toList()), Question.Loss.NONE);
   }
 
-  private Question plain(String verb, Subject subject, SortedSet<String> steps, Question.Loss loss) {
+  private Question plain(
+      String verb, Subject subject, SortedSet<String> steps, Question.Loss loss) {
     String words = verb + " " + subject;
     return question(subject, words, words, steps, null, List.of(), loss);
   }

@@ -13,7 +13,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -149,7 +148,7 @@ public final class ReviewedPlan {
         .filter(unit -> unit.stream().map(Step::id).anyMatch(steps::contains))
         .map(unit ->
             known.stream()
-                .filter(one -> unit.stream().map(Step::id).anyMatch(one.steps()::contains))
+                .filter(one -> unit.stream().anyMatch(step -> one.steps().contains(step.id())))
                 .findFirst()
                 .orElseGet(() -> questions.change(unit)))
         .distinct()

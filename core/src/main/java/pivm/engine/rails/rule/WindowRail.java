@@ -56,10 +56,18 @@ public final class WindowRail implements RailRule {
                 before.subject(step),
                 (step.effect() == ChangeEffect.PAUSE
                         ? "may only be paused for a snapshot"
-                        : approved ? "restarts" : "may only restart")
+                        : approved ? approvedWords(step, request) : "may only restart")
                     + " in the maintenance window, which "
                     + closed(window, takes))
             .advising(advice(window)));
+  }
+
+  private static String approvedWords(Step step, ReviewRequest request) {
+    return request.approvals().stream()
+            .map(Answer::question)
+            .anyMatch(one -> one.restart() && one.guests().contains(step.vmid()))
+        ? "restarts"
+        : "is changed";
   }
 
   /** The pull waits too, or each timer would start a run for it. */

@@ -69,7 +69,7 @@ public final class PlanLines {
         blockingVerdicts.computeIfAbsent(step, _ -> new ArrayList<>()).add(verdict);
       }
       if (step != null
-          && verdict.rail() == Rail.DESTRUCTIVE
+          && (verdict.rail() == Rail.DESTRUCTIVE || verdict.rail() == Rail.DECISION)
           && verdict.result() == Verdict.Result.ALLOWED
           && !(verdict.detail() instanceof VerdictDetail.Permitted)) {
         approved.add(step);

@@ -25,7 +25,7 @@ final class RailRemarks {
     List<String> remarks = new ArrayList<>();
     for (Verdict verdict : report.verdicts()) {
       boolean applies =
-          verdict.rail() == Rail.DESTRUCTIVE
+          (verdict.rail() == Rail.DESTRUCTIVE || verdict.rail() == Rail.DECISION)
               && verdict.result() == Verdict.Result.CONFIRM
               && steps.stream().anyMatch(step -> step.id().equals(verdict.step()));
       if (applies && verdict.detail() instanceof VerdictDetail.Disruption detail) {

@@ -164,7 +164,7 @@ public final class AnswerStore {
     Question asked = old.question();
     return later.stream()
         .anyMatch(one ->
-            old.isRefusal() && !asked.changes().isEmpty()
+            (old.isRefusal() && !asked.changes().isEmpty())
                 ? asked.isWithin(one.question().changes())
                 : asked.sameQuestion(one.question()) || one.refuses(asked));
   }
@@ -194,7 +194,9 @@ public final class AnswerStore {
             CODEC.write(
                 new StandingApproval(
                     asked.subject(), asked.question(), asked.content(), answer.by(), answer.at())))
-        : new Entry(answer.isDecline() ? DECLINE : answer.isRefusal() ? LEFT_OUT : APPROVAL, CODEC.write(answer));
+        : new Entry(
+            answer.isDecline() ? DECLINE : answer.isRefusal() ? LEFT_OUT : APPROVAL,
+            CODEC.write(answer));
   }
 
   private static boolean isAnswerTo(Entry entry, Question question) {
@@ -275,7 +277,8 @@ public final class AnswerStore {
             answer != null
                 && answer.isApproval()
                 && added.stream()
-                    .anyMatch(one -> one.refuses(answer.question()) && one.at().isAfter(answer.at()));
+                    .anyMatch(
+                        one -> one.refuses(answer.question()) && one.at().isAfter(answer.at()));
         if (!gone.contains(key) && !overruled) {
           updated.add(entry);
         }

@@ -28,10 +28,10 @@ final class BooksVisit {
   private @Nullable String clusterFailure;
   private @Nullable String nodesFailure;
 
-  BooksVisit(Documents own, @Nullable Pools pools, @Nullable Documents nodes) {
-    this.own = new StoredHolds(own);
+  BooksVisit(StoredHolds own, @Nullable Pools pools, @Nullable Documents nodes) {
+    this.own = own;
     this.pools = pools;
-    this.nodes = nodes == null ? null : new StoredHolds(nodes);
+    this.nodes = nodes == null ? null : new StoredHolds(nodes, "");
   }
 
   Reach reach(boolean tokenOnly) {

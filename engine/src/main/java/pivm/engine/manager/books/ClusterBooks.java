@@ -33,8 +33,10 @@ import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.store.Documents;
+import pivm.engine.store.MachineName;
 import pivm.engine.store.NodeStore;
 import pivm.engine.store.Store;
+import pivm.engine.workspace.Checkout;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 
@@ -46,6 +48,7 @@ import pivm.proxmox.TimeSource;
  */
 public final class ClusterBooks {
   private final Store store;
+  private final StoredHolds own;
   private final @Nullable Pools pools;
   private final @Nullable Observer observer;
   private final @Nullable SshNodes ssh;
@@ -56,12 +59,14 @@ public final class ClusterBooks {
 
   private ClusterBooks(
       Store store,
+      String place,
       @Nullable Pools pools,
       @Nullable Observer observer,
       @Nullable SshNodes ssh,
       boolean tokenOnly,
       Consumer<String> remarks) {
     this.store = store;
+    this.own = new StoredHolds(store, place);
     this.pools = pools;
     this.observer = observer;
     this.ssh = ssh;
@@ -70,13 +75,18 @@ public final class ClusterBooks {
   }
 
   /**
+   * @param checkout null for the manifests of a followed repository
    * @param remarks gets a line for each place that was missed
    */
   public static ClusterBooks of(
-      ClusterConnection connection, Store store, Consumer<String> remarks) {
+      ClusterConnection connection,
+      Store store,
+      @Nullable Checkout checkout,
+      Consumer<String> remarks) {
     boolean onNode = store instanceof NodeStore;
     return new ClusterBooks(
         store,
+        checkout == null ? "" : MachineName.get() + " " + checkout.name(),
         connection.hasApi()
             ? new Pools(
                 connection.proxmox(), connection::pools, "root@pam".equals(connection.user()))
@@ -89,7 +99,7 @@ public final class ClusterBooks {
 
   /** Returns this machine's copy, for work that can't wait for the cluster. */
   public static ClusterBooks offline(Store store) {
-    return new ClusterBooks(store, null, null, null, true, _ -> {});
+    return new ClusterBooks(store, "", null, null, null, true, _ -> {});
   }
 
   /** Returns the holds, including those that have expired or whose entries have changed. */
@@ -198,7 +208,7 @@ public final class ClusterBooks {
       reading = visit.read(true);
     } catch (ProxmoxException away) {
       // The release is sent later.
-      reading = new BooksVisit(store, null, null).read(false);
+      reading = new BooksVisit(own, null, null).read(false);
     }
     SortedMap<Integer, Hold> holds = reading.holds(time.now());
     var found = new TreeSet<Integer>();
@@ -237,7 +247,6 @@ public final class ClusterBooks {
             .filter(hold -> review.activeHold(hold.vmid()) != null)
             .collect(Collectors.toSet());
     try {
-      var own = new StoredHolds(store);
       SortedMap<Integer, Copy> turning = own.read();
       turning
           .values()
@@ -270,29 +279,29 @@ public final class ClusterBooks {
   }
 
   private List<Answer> refusals(boolean expectsPools) {
-    var own = new AnswerStore(store);
+    var answers = new AnswerStore(store);
     // This comes first, or a refusal that was given in between would look withdrawn.
-    Set<String> agreed = own.agreed();
+    Set<String> agreed = answers.agreed();
     if (pools == null || (!expectsPools && agreed.isEmpty())) {
-      return own.refusals();
+      return answers.refusals();
     }
     var cluster = new RefusalPools(pools);
     List<Answer> added = cluster.all().stream().filter(one -> !agreed.contains(one.key())).toList();
     var gone = new HashSet<>(agreed.isEmpty() || cluster.isComplete() ? agreed : Set.of());
     cluster.all().forEach(one -> gone.remove(one.key()));
     try {
-      own.agree(added, gone);
-      return own.refusals();
+      answers.agree(added, gone);
+      return answers.refusals();
     } catch (UncheckedIOException readOnly) {
-      return Stream.concat(own.refusals().stream(), added.stream()).toList();
+      return Stream.concat(answers.refusals().stream(), added.stream()).toList();
     }
   }
 
   /** Sends the refusals that were given or ended here. What fails is sent with the next call. */
   public Reach shareRefusals() {
-    var own = new AnswerStore(store);
-    Set<String> agreed = own.agreed();
-    List<Answer> here = own.refusals();
+    var answers = new AnswerStore(store);
+    Set<String> agreed = answers.agreed();
+    List<Answer> here = answers.refusals();
     List<Answer> added =
         here.stream()
             .filter(one -> !one.question().changes().isEmpty() && !agreed.contains(one.key()))
@@ -308,9 +317,9 @@ public final class ClusterBooks {
         return new Reach(cluster == null ? BooksVisit.NO_CONNECTION : Pools.RIGHTS, null, true);
       }
       cluster.add(added);
-      own.agree(added, Set.of());
+      answers.agree(added, Set.of());
       cluster.remove(gone);
-      own.agree(List.of(), gone);
+      answers.agree(List.of(), gone);
       return new Reach(null, null, false);
     } catch (ProxmoxException | PivmException | UncheckedIOException failed) {
       return new Reach(Pools.reason(failed), null, true);
@@ -351,7 +360,7 @@ public final class ClusterBooks {
   }
 
   private BooksVisit visit(boolean overSsh) {
-    return new BooksVisit(store, pools, overSsh ? nodes() : null);
+    return new BooksVisit(own, pools, overSsh ? nodes() : null);
   }
 
   private @Nullable Documents nodes() {

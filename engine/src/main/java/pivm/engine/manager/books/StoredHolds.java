@@ -2,6 +2,7 @@ package pivm.engine.manager.books;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,12 +23,17 @@ import pivm.proxmox.json.Json;
  * A store's copy of the holds and the emergency stop. What was agreed is in the same document as
  * the value, so the two change together, and a deleted file releases nothing. Earlier releases keep
  * the parts that they don't know.
+ *
+ * @param place names the machine and its manifest folder; empty for a followed repository, whose
+ *     entries are the same everywhere. Nodes and folders share a store, and their entries may
+ *     differ without any edit, so only the entry in the place of a hold can end it
  */
-record StoredHolds(Documents documents) {
+record StoredHolds(Documents documents, String place) {
   static final String HOLDS = "consents";
   static final String POLICY = "assistant";
 
   private static final String HOLD = "hold";
+  private static final String PLACE = "place";
   private static final String AGREED = "agreed-hold";
 
   /**
@@ -146,18 +152,26 @@ record StoredHolds(Documents documents) {
 
   private Hold hold(Json.Obj form) {
     try {
-      return HoldForm.read(form.get("vmid"), form);
+      Hold hold = HoldForm.read(form.get("vmid"), form);
+      boolean elsewhere = !place.isEmpty() && !form.text(PLACE, place).equals(place);
+      // Any node may resume an unfinished action.
+      return elsewhere && !form.flag("lapsed") && !hold.awaitsResume() ? hold.forAnyEntry() : hold;
     } catch (IllegalArgumentException wrong) {
       throw damaged(documents, HOLDS, wrong.getMessage());
     }
   }
 
-  private static Json withHolds(Json document, Collection<Copy> copies) {
+  private Json withHolds(Json document, Collection<Copy> copies) {
     List<Json> entries = new ArrayList<>(document.elements());
+    var earlier = new HashMap<Hold, Json.Obj>();
+    entries.stream()
+        .filter(entry -> kind(entry).equals(HOLD))
+        .map(entry -> entry.asObject().get("value").asObject())
+        .forEach(form -> earlier.put(hold(form), form.without("lapsed")));
     entries.removeIf(StoredHolds::isOwn);
     for (Copy copy : copies) {
       if (copy.hold() != null) {
-        Json.Obj form = HoldForm.inStore(copy.hold());
+        Json.Obj form = earlier.getOrDefault(copy.hold(), form(copy.hold()));
         entries.add(entry(HOLD, copy.lapsed() ? form.with("lapsed", Json.of(true)) : form));
       }
       if (copy.agreed() != null) {
@@ -165,6 +179,11 @@ record StoredHolds(Documents documents) {
       }
     }
     return Json.array(entries);
+  }
+
+  private Json.Obj form(Hold hold) {
+    Json.Obj form = HoldForm.inStore(hold);
+    return place.isEmpty() || hold.isForAnyEntry() ? form : form.with(PLACE, Json.of(place));
   }
 
   /** The document's other entries are questions and answers. */

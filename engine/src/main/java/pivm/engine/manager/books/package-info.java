@@ -1,7 +1,7 @@
 /**
- * What binds every machine that manages a cluster: holds, refusals, the assistants' emergency stop, and the
- * repository that the cluster follows. {@link pivm.engine.manager.books.ClusterBooks} is the only
- * way to change them.
+ * What binds every machine that manages a cluster: holds, refusals, the assistants' emergency stop,
+ * and the repository that the cluster follows. {@link pivm.engine.manager.books.ClusterBooks} is
+ * the only way to change them.
  *
  * <p>They are kept in the comments of empty resource pools, the one place that both a token and
  * root can write. Each store has a copy, in the documents that releases up to 1.2.0 use. What

@@ -6,7 +6,6 @@ import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.rails.Actor;
-import pivm.engine.store.Store;
 import pivm.proxmox.ProxmoxException;
 
 /** Declines an assistant's plan, or cancels it if it is approved. Every front end uses this. */
@@ -46,7 +45,9 @@ public final class AssistantPlanDecline {
     try (PlanDraft draft = PlanDraft.toApprove(manager, plan)) {
       for (PreparedPlan prepared : draft.prepared()) {
         PlanningResult shown = prepared.planned();
-        manager.approvals().decline(shown.reviewed(), PlanDecision.Cancel.declining(shown).declined());
+        manager
+            .approvals()
+            .decline(shown.reviewed(), PlanDecision.Cancel.declining(shown).declined());
       }
     } catch (PivmException | ProxmoxException unplanned) {
       manager

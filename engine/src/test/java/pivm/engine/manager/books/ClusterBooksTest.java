@@ -59,6 +59,7 @@ class ClusterBooksTest {
         new ClusterConnection(
             proxmox, Observer.over(proxmox), "root@pam", "test", null, null, null),
         new FileStore(folder.resolve(machine)),
+        null,
         remarks::add);
   }
 

@@ -157,7 +157,7 @@ public final class PlanApi implements PlanService {
             choice,
             holds(visitor, request, chosen),
             again -> against(visitor, again)),
-        NextChanges.report(chosen),
+        chosen,
         view.dates());
   }
 
@@ -202,7 +202,7 @@ public final class PlanApi implements PlanService {
                   again -> against(visitor, again)),
               write,
               plan,
-              userPlan.report(),
+              userPlan.planned(),
               edit.view().dates());
       case PendingEdit.InGit(var merge) -> {
         try {
@@ -351,7 +351,8 @@ public final class PlanApi implements PlanService {
             .filter(one -> answered.stream().anyMatch(answer -> answer.refuses(one)))
             .toList();
     if (answered.stream()
-        .anyMatch(one -> one.question().steps().isEmpty() && asked.stream().noneMatch(one::refuses))) {
+        .anyMatch(
+            one -> one.question().steps().isEmpty() && asked.stream().noneMatch(one::refuses))) {
       return new RequestResult(false, CHANGED);
     }
     String against =

@@ -28,12 +28,16 @@ import pivm.server.manager.plan.PlanSelection;
  *
  * @param against called when the run starts; returns the reason why the user is no longer permitted
  *     to apply the selection, or empty if they still are
+ * @param cancelled ends the wait for the turn
+ * @param turn called when the run has its turn
  * @param afterwards receives the run's result before another one may start
  */
 record PageApplyClient(
     PlanSelection choice,
     RunTracker tracker,
     Function<PlanningResult, String> against,
+    StopSignal cancelled,
+    Runnable turn,
     Runnable accepted,
     Consumer<RunResult> afterwards,
     Supplier<OwnLogin> session)
@@ -79,6 +83,11 @@ record PageApplyClient(
     return new PlanDecision.Cancel();
   }
 
+  @Override
+  public void hasTurn() {
+    turn.run();
+  }
+
   /** Reports the changes that will only take effect when the guest restarts. */
   @Override
   public void begins(PreparedPlan answered) {
@@ -91,12 +100,16 @@ record PageApplyClient(
 
   @Override
   public ProgressListener follow(StopSignal stop) {
-    tracker.begin(stop);
+    cancelled.forwardTo(stop);
     return new ProgressListener() {
       private @Nullable RunResult result;
 
       @Override
       public void on(RunEvent event) {
+        // A run that only waits for its turn isn't the one that the page's button stops.
+        if (!(event instanceof RunEvent.Waiting) || !tracker.isBusy()) {
+          tracker.follows(stop);
+        }
         tracker.on(event);
         if (event instanceof RunEvent.RunEnded end) {
           result = end.result();

@@ -147,7 +147,8 @@ public final class PastRuns {
     String summary = RunIndex.summary(run, run.changes());
     // For a partly completed run, the summary counts the remaining changes.
     String title = result == RunLine.Result.PARTLY ? summary : summary + ": " + result.text();
-    return new RunView(run.id(), title, false, since(start.at(), last), List.of(), steps, null);
+    return new RunView(
+        run.id(), title, false, since(start.at(), last), List.of(), steps, null, List.of());
   }
 
   /** Returns the notes that a run recorded about its guests. */

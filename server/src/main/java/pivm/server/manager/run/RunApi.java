@@ -50,9 +50,35 @@ public record RunApi(
   @Override
   public RunView run(LoggedInUser visitor, String id) {
     AccessRights rights = visitors.rights(visitor);
+    return run(visitor, id, rights)
+        .with(
+            waiting(visitor, rights).stream()
+                .map(one ->
+                    new RunView.Waiting(
+                        one.id(),
+                        one.user().equals(visitor.user()) || new Visibility(rights).seesEverything()
+                            ? one.what()
+                            : "Another user's changes",
+                        one.user()))
+                .toList());
+  }
+
+  /** Returns the waiting runs that a user may cancel. */
+  private List<WaitingRun> waiting(LoggedInUser visitor, AccessRights rights) {
+    return starter.waiting().stream()
+        .filter(one -> one.user().equals(visitor.user()) || stopsOthers(rights))
+        .toList();
+  }
+
+  /** Proxmox requires the same privilege to stop another user's task. */
+  private static boolean stopsOthers(AccessRights rights) {
+    return rights.has("/nodes", "Sys.Modify");
+  }
+
+  private RunView run(LoggedInUser visitor, String id, AccessRights rights) {
     RunLine last = id.isEmpty() && tracker.untouched() ? index.runs().last(rights) : null;
     if (last != null) {
-      return run(visitor, last.id());
+      return run(visitor, last.id(), rights);
     }
     RunView now = tracker.view(index::name);
     // If the git agent started the run, the plan is only available from the run's record.
@@ -142,7 +168,8 @@ public record RunApi(
                         ? List.of()
                         : filter.texts(step.log())))
             .toList(),
-        run.start());
+        run.start(),
+        run.waiting());
   }
 
   private RunView.Start start(Run run, AccessRights rights) {
@@ -180,17 +207,33 @@ public record RunApi(
   @Override
   public RequestResult stop(LoggedInUser visitor) {
     AccessRights rights = visitors.rightsNow(visitor);
-    // Proxmox requires the same privilege to stop another user's task.
-    if (!starter.began(visitor) && !rights.has("/nodes", "Sys.Modify")) {
+    if (!starter.began(visitor) && !stopsOthers(rights)) {
       throw new AccessRefused(
           false,
           "You don't have permission to stop this run: stopping another user's run requires Sys.Modify.");
     }
+    var person = new Actor.Human(visitor.user());
     StopSignal stop = tracker.stop();
     if (stop == null) {
       return new RequestResult(false, "Nothing runs.");
     }
-    stop.ask(new Actor.Human(visitor.user()));
+    // Otherwise the next one would begin as soon as this one has ended.
+    List<WaitingRun> waiting = waiting(visitor, rights);
+    waiting.forEach(one -> one.cancelled().ask());
+    stop.ask(person);
+    waiting.forEach(one -> starter.cancel(one, person));
     return new RequestResult(true, "Running steps will finish, but no new ones will start.");
+  }
+
+  @Override
+  public RequestResult cancel(LoggedInUser visitor, String id) {
+    for (WaitingRun one : waiting(visitor, visitors.rightsNow(visitor))) {
+      if (one.id().equals(id)) {
+        one.cancelled().ask();
+        starter.cancel(one, new Actor.Human(visitor.user()));
+        return new RequestResult(true, "Cancelled.");
+      }
+    }
+    return new RequestResult(false, "It can't be cancelled, because it is no longer waiting.");
   }
 }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ApplyOutcome;
@@ -33,7 +35,6 @@ import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.engine.report.DateText;
-import pivm.engine.report.plan.PlanReport;
 import pivm.engine.request.Request;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunResult;
@@ -66,6 +67,9 @@ public final class RunStarter {
   /** What the running job and the waiting ones do, so that a second click adds nothing. */
   private final Set<Object> accepted = ConcurrentHashMap.newKeySet();
 
+  /** The orders that haven't got their turn yet, in order. */
+  private final List<WaitingRun> waiting = new CopyOnWriteArrayList<>();
+
   private volatile boolean closed;
 
   /**
@@ -86,6 +90,13 @@ public final class RunStarter {
       List<PowerHold> holds,
       Function<PlanningResult, String> against) {}
 
+  /** What was cancelled can be ordered again at once. */
+  private record Keyed(Object order, WaitingRun run) {
+    boolean does(Object other) {
+      return order.equals(other) && !run.cancelled().stopping();
+    }
+  }
+
   public RunStarter(
       ManagerFactory managers,
       ClusterCache cache,
@@ -102,13 +113,13 @@ public final class RunStarter {
   /**
    * @param chosen the selected part of the plan
    */
-  public RequestResult start(RunOrder runOrder, PlanReport chosen, DateText dates) {
+  public RequestResult start(RunOrder runOrder, PlanningResult chosen, DateText dates) {
+    var own = WaitingRun.of(runOrder.visitor().user(), chosen, true, dates);
     return start(
-        runOrder,
+        own,
         List.of(runOrder.request(), runOrder.choice()),
-        chosen,
         dates,
-        manager -> run(runOrder, manager, () -> {}));
+        manager -> run(runOrder, own, manager, () -> {}));
   }
 
   /**
@@ -120,26 +131,27 @@ public final class RunStarter {
       RunOrder runOrder,
       ClusterCache.Reading<Runnable> edit,
       String id,
-      PlanReport chosen,
+      PlanningResult chosen,
       DateText dates) {
+    var own = WaitingRun.of(runOrder.visitor().user(), chosen, false, dates);
     return start(
-        runOrder,
+        own,
         id,
-        chosen,
         dates,
         manager -> {
           // No timer may see the edit before it is checked again.
           try (var _ =
                   manager.awaitTurn(
                       "an edit by " + runOrder.visitor().user(),
-                      client(runOrder, () -> {}, _ -> {}));
+                      client(runOrder, own, () -> {}, _ -> {}));
               ClusterManager inTurn = manager.inTurn()) {
-            runEdit(runOrder, edit.read(inTurn), inTurn);
+            hasTurn(own);
+            runEdit(runOrder, own, edit.read(inTurn), inTurn);
           }
         });
   }
 
-  private void runEdit(RunOrder runOrder, Runnable takeBack, ClusterManager manager)
+  private void runEdit(RunOrder runOrder, WaitingRun own, Runnable takeBack, ClusterManager manager)
       throws InterruptedException {
     if (runOrder.choice().isEmpty()) {
       tracker.refused("The manifest is saved. Nothing had to change in Proxmox.");
@@ -147,7 +159,7 @@ public final class RunStarter {
     }
     var kept = new AtomicBoolean();
     try {
-      run(runOrder, manager, () -> kept.set(true));
+      run(runOrder, own, manager, () -> kept.set(true));
     } finally {
       if (!kept.get()) {
         takeBack.run();
@@ -156,14 +168,40 @@ public final class RunStarter {
   }
 
   private PageApplyClient client(
-      RunOrder runOrder, Runnable accepted, Consumer<RunResult> afterwards) {
+      RunOrder runOrder, WaitingRun own, Runnable accepted, Consumer<RunResult> afterwards) {
     return new PageApplyClient(
         runOrder.choice(),
         tracker,
         runOrder.against(),
+        own.cancelled(),
+        () -> hasTurn(own),
         accepted,
         afterwards,
         () -> visitors.ownLogin(runOrder.visitor()));
+  }
+
+  private void hasTurn(WaitingRun own) {
+    if (waiting.remove(own)) {
+      by = own.user();
+      tracker.queueChanged();
+    }
+    if (own.cancelled().stopping()) {
+      throw new PivmException(ExitCode.UNCONFIRMED, "It was cancelled. Nothing was done.");
+    }
+  }
+
+  List<WaitingRun> waiting() {
+    return waiting.stream().filter(one -> !one.cancelled().stopping()).toList();
+  }
+
+  /** Keeps other runs from making the changes of one that was cancelled. */
+  void cancel(WaitingRun run, Actor.Human person) {
+    try (ClusterManager manager = managers.open(person)) {
+      manager.approvals().leaveOut(run.questions());
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    cache.forget();
   }
 
   /**
@@ -204,20 +242,39 @@ public final class RunStarter {
     return new RequestResult(true, "Merged.");
   }
 
-  private RequestResult start(
-      RunOrder runOrder, Object key, PlanReport chosen, DateText dates, Job job) {
+  private RequestResult start(WaitingRun own, Object order, DateText dates, Job job) {
     boolean waits;
+    var key = new Keyed(order, own);
     synchronized (this) {
       waits = isBusy() || tracker.isRunning();
-      if (!accepted.add(key)) {
+      if (accepted.stream().anyMatch(one -> one instanceof Keyed other && other.does(order))) {
         return new RequestResult(true, "This is already being done.");
       }
-      if (!waits) {
-        by = runOrder.visitor().user();
-        tracker.announce(chosen, dates);
+      accepted.add(key);
+      if (waits) {
+        waiting.add(own);
+        tracker.queueChanged();
+      } else {
+        by = own.user();
+        tracker.announce(NextChanges.report(own.chosen()), dates);
       }
     }
-    queue(key, runOrder.visitor().user(), job);
+    queue(
+        key,
+        own.user(),
+        manager -> {
+          // It may still have to wait for the git agent's run, which isn't this user's.
+          by = waiting.contains(own) ? "" : by;
+          try {
+            if (!own.cancelled().stopping()) {
+              job.run(manager);
+            }
+          } catch (PivmException failed) {
+            if (!own.cancelled().stopping()) {
+              throw failed;
+            }
+          }
+        });
     return new RequestResult(
         true, waits ? "It starts when the run in progress has finished." : "The run has started.");
   }
@@ -235,7 +292,7 @@ public final class RunStarter {
 
   /** Shows a stored plan's run on the page. */
   public RunObserver observer(StopSignal stop) {
-    tracker.begin(stop);
+    tracker.follows(stop);
     return new RunObserver(
         stop,
         tracker::on,
@@ -265,6 +322,9 @@ public final class RunStarter {
         }
       } finally {
         accepted.remove(key);
+        if (key instanceof Keyed order && waiting.remove(order.run())) {
+          tracker.queueChanged();
+        }
       }
     });
   }
@@ -285,7 +345,7 @@ public final class RunStarter {
   /**
    * @param accepted called once its changes begin, or are approved for later
    */
-  private void run(RunOrder runOrder, ClusterManager manager, Runnable accepted)
+  private void run(RunOrder runOrder, WaitingRun own, ClusterManager manager, Runnable accepted)
       throws InterruptedException {
     var person = new Actor.Human(runOrder.visitor().user());
     Consumer<RunResult> afterwards =
@@ -295,7 +355,7 @@ public final class RunStarter {
                 .forEach(one -> manager.books().hold(one.hold()));
 
     ApplyOutcome outcome =
-        manager.apply(runOrder.request(), List.of(), client(runOrder, accepted, afterwards));
+        manager.apply(runOrder.request(), List.of(), client(runOrder, own, accepted, afterwards));
     if (runOrder.request() instanceof Request.Undo && proposals.followed()) {
       proposeUndone(manager, person, outcome);
     } else if (runOrder.request() instanceof Request.Act act && act.action().power() == null) {

@@ -157,7 +157,8 @@ public final class RunTracker implements RunEventListener {
     }
   }
 
-  public synchronized void begin(StopSignal signal) {
+  @Override
+  public synchronized void follows(StopSignal signal) {
     stop = signal;
   }
 
@@ -187,6 +188,11 @@ public final class RunTracker implements RunEventListener {
     if (!running && run.isEmpty()) {
       refused(sentence);
     }
+  }
+
+  /** Updates open pages after a job was queued or cancelled. */
+  void queueChanged() {
+    changes.note();
   }
 
   /** Adds a sentence about what was done after the run. */
@@ -318,7 +324,8 @@ public final class RunTracker implements RunEventListener {
         since(running && !run.isEmpty() ? time.now() : latest),
         List.copyOf(remarks),
         all,
-        null);
+        null,
+        List.of());
   }
 
   /** Returns the objects of the run's steps, including those that haven't started yet. */
@@ -340,6 +347,11 @@ public final class RunTracker implements RunEventListener {
         .filter(step -> !step.getValue().node.isEmpty())
         .map(step -> vmid(step.getKey()))
         .collect(Collectors.toSet());
+  }
+
+  /** True if a run has begun, and not ended. */
+  synchronized boolean isBusy() {
+    return running && !run.isEmpty();
   }
 
   public synchronized boolean isRunning() {
