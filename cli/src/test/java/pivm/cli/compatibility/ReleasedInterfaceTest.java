@@ -81,6 +81,10 @@ class ReleasedInterfaceTest {
     var released = released("options");
     released.remove("*");
     String common = InProcess.in(folder).run("help", "options").out();
+    // Still accepted, but it asks for what happens anyway.
+    released.values().stream()
+        .filter(options -> !options.isEmpty())
+        .forEach(options -> options.remove("--backup-first"));
     // Still accepted, but the plan's record now names the file.
     released.computeIfPresent(
         "approve",
