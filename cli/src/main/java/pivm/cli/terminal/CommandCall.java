@@ -237,13 +237,17 @@ public final class CommandCall {
                   + implied.name()),
           null);
     }
-    return connectedFromAnyFolder();
+    return withImpliedCluster();
   }
 
   /**
    * Variant of {@link #connected} for a command that doesn't use the current folder's manifests.
    */
   public Workspace connectedFromAnyFolder() {
+    return new ManagedClusters(workspace).withAgentsFiles(withImpliedCluster());
+  }
+
+  private Workspace withImpliedCluster() {
     ManagedCluster implied = impliedCluster();
     return implied == null
         ? workspace

@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.InProcess;
@@ -426,6 +427,26 @@ class GitopsTest extends FollowedScene {
     assertThat(inClone.run("approve", id).toString()).contains("Approved for the next apply");
     look(ExitCode.DONE);
     assertThat(memoryOf(100)).isEqualTo("gone");
+  }
+
+  @Test
+  void aPlanOfAnAgentOnANodeIsApprovedAsAdvised(@TempDir Path node) throws Exception {
+    var variables = new HashMap<>(pivm().environment());
+    variables.put("PIVM_SIMULATOR", String.valueOf(simulation.offerRoot(node.resolve("sim"))));
+    InProcess shell = pivm().with(variables);
+    String pmxcfs = simulation.clusterFilesystem(node.resolve("pve")).toString();
+    commit("First", memory(100, 640));
+    shell.run("gitops", "enable", git.folder().toString(), "--yes", "--pmxcfs", pmxcfs);
+    shell.run("gitops", "run", "--once");
+    commit("Retire it", CONTAINER.formatted(100, "\"state\": \"absent\""));
+    InProcess.Result asks = shell.run("gitops", "run", "--once");
+    Matcher id = Pattern.compile("pivm approve ([0-9a-f]{12})").matcher(asks.out());
+    assertThat(id.find()).as(asks.toString()).isTrue();
+
+    InProcess.Result approved =
+        new InProcess(folder, variables, new Terminal(true, true, true, 120, false), "ct100\n")
+            .run("approve", id.group(1));
+    assertThat(approved.exit()).as(approved.toString()).isEqualTo(ExitCode.DONE);
   }
 
   @Test

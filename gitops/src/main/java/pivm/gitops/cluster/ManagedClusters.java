@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -16,6 +17,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.Settings;
 import pivm.engine.model.settings.StoreKeys;
 import pivm.engine.model.settings.VariablesFile;
 import pivm.engine.workspace.PageAddress;
@@ -323,6 +325,27 @@ public final class ManagedClusters {
     var options = new HashMap<>(local.options());
     options.put("--variables", cluster.file().toString());
     return local.with(local.directory(), environment(cluster.file()), options);
+  }
+
+  /**
+   * Adds the cluster file system that the same cluster's agent uses, since its plans are kept
+   * there.
+   */
+  public Workspace withAgentsFiles(Workspace local) {
+    String endpoint = workspace.settings().text(SettingKeys.ENDPOINT);
+    ManagedCluster own =
+        endpoint == null || local.settings().text(SettingKeys.PMXCFS) != null ? null : own();
+    Settings agent = own == null ? null : own.settings().settings();
+    String pmxcfs =
+        agent != null && Objects.equals(endpoint, agent.text(SettingKeys.ENDPOINT))
+            ? agent.text(SettingKeys.PMXCFS)
+            : null;
+    if (pmxcfs == null || !Files.isWritable(Path.of(pmxcfs, "priv"))) {
+      return local;
+    }
+    var options = new HashMap<>(local.options());
+    options.put("--pmxcfs", pmxcfs);
+    return local.with(local.directory(), local.environment(), options);
   }
 
   /** Returns the address of a cluster's pages; empty if no web server is running. */

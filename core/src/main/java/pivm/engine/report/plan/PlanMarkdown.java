@@ -68,7 +68,7 @@ public final class PlanMarkdown {
     return "## Plan "
         + report.id()
         + "\n\n"
-        + PlanComment.of(report, dates, false)
+        + SecretText.masked(PlanComment.of(report, dates, false))
         + "\nShortened to fit in a comment. For the whole plan, use `--output markdown`.\n";
   }
 
