@@ -272,6 +272,11 @@ public final class StatusCommand implements Command {
     if (offline != null) {
       return "ssh root@" + offline.name() + "     if it doesn't respond, use its console or IPMI";
     }
+    for (String node : planned.inventory().cluster().outOfService()) {
+      if (planned.inventory().online(node)) {
+        return "pivm node maintenance " + node + " --end     brings it back into service";
+      }
+    }
     for (ClusterHealth.Risk risk : risks) {
       if (!risk.next().isEmpty()) {
         return risk.next();

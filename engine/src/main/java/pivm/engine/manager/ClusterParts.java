@@ -152,6 +152,11 @@ final class ClusterParts {
             shell,
             policy,
             new GuestRoles(null, machine)::runsPivm,
+            node == null
+                ? null
+                : new NodeMaintenance.OwnNode(
+                    node.node(),
+                    UpdateParts.continuation(workspace, List.of("node", "reboot", node.node()))),
             workspace.settings().integer(SettingKeys.PARALLEL));
     this.collections =
         new CollectionParts(
@@ -214,14 +219,7 @@ final class ClusterParts {
     workers.put(RebuildOperation.KIND, new RebuildWorker(shell));
     workers.put(
         MaintenanceOperation.KIND,
-        maintenance.worker(
-            declared::relations,
-            caller.actor().displayName(),
-            node == null
-                ? null
-                : new NodeMaintenance.OwnNode(
-                    node.node(),
-                    UpdateParts.continuation(workspace, List.of("node", "reboot", node.node())))));
+        maintenance.worker(declared::relations, caller.actor().displayName()));
     workers.put(
         FirewallOperation.KIND,
         new FirewallWorker(

@@ -40,9 +40,9 @@ public final class OutOfServiceRail implements RailRule {
       case Operation.Create _, Operation.Clone _, Operation.Migrate _ -> true;
       case Operation.Start _ -> !restarts(step, before);
       case Operation.SetHa ha -> !ha.stops();
-      // When the node was taken out of service, "Start at boot" was disabled for its stopped
-      // guests.
-      case Operation.Configure configure -> configure.set().containsKey("onboot");
+      // The maintenance switches "Start at boot" until its end.
+      case Operation.Configure configure ->
+          configure.set().containsKey("onboot") || configure.delete().contains("onboot");
       case Work work -> work.has(WorkDescription.Trait.STARTS_GUEST);
       default -> false;
     };

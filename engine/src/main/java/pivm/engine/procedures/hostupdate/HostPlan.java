@@ -13,6 +13,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.HostUpdates;
+import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.plan.Change;
@@ -28,6 +29,7 @@ import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
 import pivm.engine.procedures.maintenance.DrainRecord;
 import pivm.engine.procedures.maintenance.DrainSteps;
+import pivm.engine.procedures.maintenance.OnlyNode;
 import pivm.engine.procedures.maintenance.ReturningGuests;
 import pivm.engine.procedures.maintenance.StoppedGuests;
 import pivm.engine.procedures.node.HostFacts;
@@ -69,6 +71,7 @@ final class HostPlan {
    * @param restarted nodes that have already restarted, and only need their guests moved back
    * @param drained what an interrupted update has done to the guests of each node
    * @param staysUp true if the manifest's restarts are left out, because the quorum needs each node
+   * @param local the node that PIVM runs on; null for none
    */
   record Observation(
       Inventory inventory,
@@ -80,7 +83,8 @@ final class HostPlan {
       GuestRelations declared,
       KeptSnapshots kept,
       SortedMap<String, DrainRecord> drained,
-      boolean staysUp) {}
+      boolean staysUp,
+      @Nullable String local) {}
 
   /**
    * Creates the plan.
@@ -483,6 +487,14 @@ final class HostPlan {
     if (restarts(node) && moves == null) {
       for (String warning : stopped(node).unableToStart(observation.inventory())) {
         change = change.withMomentary(warning);
+      }
+    }
+    if (restarts(node)
+        && manifest.drain() != HostUpdates.Drain.NONE
+        && OnlyNode.isRemote(observation.inventory().nodes().keySet(), observation.local())) {
+      StartOrder order = observation.declared().order(observation.inventory());
+      for (String note : OnlyNode.of(stoppedInPlace(node), order).notes()) {
+        change = change.withMomentary(note);
       }
     }
     changes.add(change);

@@ -233,7 +233,8 @@ public final class HostUpdate {
             declared.get(),
             kept,
             records.drained(),
-            staysUp);
+            staysUp,
+            local);
     Plan plan = HostPlan.of(possible, nodes, observation);
     var lost = new TreeMap<String, List<LostSnapshot>>();
     observation.evacuations().forEach((node, moves) -> lost.put(node, kept.lostIfUpdated(moves)));

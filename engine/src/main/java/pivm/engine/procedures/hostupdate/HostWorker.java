@@ -23,6 +23,7 @@ import pivm.engine.procedures.maintenance.DrainSettings;
 import pivm.engine.procedures.maintenance.NodeDrain;
 import pivm.engine.procedures.maintenance.NodeDrains;
 import pivm.engine.procedures.maintenance.NodeReturn;
+import pivm.engine.procedures.maintenance.OnlyNode;
 import pivm.engine.procedures.node.HostScript;
 import pivm.engine.procedures.node.NodeRestart;
 import pivm.engine.procedures.node.NodeSession;
@@ -188,7 +189,8 @@ final class HostWorker implements OperationWorker, NodeDrains.Ends {
             ObservedGuest::running,
             Map.of(),
             List.of(),
-            false);
+            false,
+            OnlyNode.isRemote(node.nodes(), local));
     drains.open(
         node.name(),
         new NodeDrain(
@@ -204,7 +206,7 @@ final class HostWorker implements OperationWorker, NodeDrains.Ends {
   public WorkEnd emptied(NodeSession node, NodeDrain drain) {
     List<String> problems = drain.finish(node);
     return problems.isEmpty()
-        ? WorkEnd.done("no guests are running on " + node.name())
+        ? WorkEnd.done(node.name() + " is ready to restart")
         : WorkEnd.failed(String.join("; ", problems) + "; it is not restarted");
   }
 

@@ -4,9 +4,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The changes that were made to empty a node, and that must be reverted.
@@ -14,6 +17,8 @@ import java.util.stream.Collectors;
  * @param maintenance true if PIVM has turned on HA's maintenance mode
  * @param noout true if PIVM has set Ceph's {@code noout}
  * @param autostart guests whose "Start at boot" option was disabled
+ * @param lentAutostart by VMID, the earlier {@code onboot} of the guests that have it for one boot;
+ *     empty if it wasn't set
  * @param memory the node's total memory in bytes; 0 if it wasn't recorded
  * @param allocated the bytes that were allocated to its guests before they were moved away
  */
@@ -24,6 +29,7 @@ public record DrainRecord(
     SortedSet<Integer> movedByHa,
     SortedSet<Integer> stopped,
     SortedSet<Integer> autostart,
+    SortedMap<String, String> lentAutostart,
     long memory,
     long allocated) {
 
@@ -40,6 +46,7 @@ public record DrainRecord(
     movedByHa = Collections.unmodifiableSortedSet(movedByHa);
     stopped = Collections.unmodifiableSortedSet(stopped);
     autostart = Collections.unmodifiableSortedSet(autostart);
+    lentAutostart = Collections.unmodifiableSortedMap(lentAutostart);
   }
 
   SortedSet<Integer> guests(GuestList list) {
@@ -60,21 +67,34 @@ public record DrainRecord(
         list == GuestList.MOVED_BY_HA ? guests : movedByHa,
         list == GuestList.STOPPED ? guests : stopped,
         list == GuestList.AUTOSTART ? guests : autostart,
+        lentAutostart,
         memory,
         allocated);
   }
 
   DrainRecord withMaintenance(boolean on) {
-    return new DrainRecord(on, noout, moved, movedByHa, stopped, autostart, memory, allocated);
+    return new DrainRecord(
+        on, noout, moved, movedByHa, stopped, autostart, lentAutostart, memory, allocated);
   }
 
   DrainRecord withNoout(boolean set) {
     return new DrainRecord(
-        maintenance, set, moved, movedByHa, stopped, autostart, memory, allocated);
+        maintenance, set, moved, movedByHa, stopped, autostart, lentAutostart, memory, allocated);
+  }
+
+  /**
+   * @param earlier null once the guest has its own value again
+   */
+  DrainRecord withLentAutostart(int vmid, @Nullable String earlier) {
+    var lent = new TreeMap<>(lentAutostart);
+    lent.compute(Integer.toString(vmid), (_, _) -> earlier);
+    return new DrainRecord(
+        maintenance, noout, moved, movedByHa, stopped, autostart, lent, memory, allocated);
   }
 
   DrainRecord withMemory(long total, long inUse) {
-    return new DrainRecord(maintenance, noout, moved, movedByHa, stopped, autostart, total, inUse);
+    return new DrainRecord(
+        maintenance, noout, moved, movedByHa, stopped, autostart, lentAutostart, total, inUse);
   }
 
   /** Returns the guests that have been moved off the node, or were about to be moved. */
@@ -86,7 +106,11 @@ public record DrainRecord(
 
   /** True if there are changes to revert. */
   public boolean isOpen() {
-    return maintenance || noout || !away().isEmpty() || !stopped.isEmpty();
+    return maintenance
+        || noout
+        || !away().isEmpty()
+        || !stopped.isEmpty()
+        || !lentAutostart.isEmpty();
   }
 
   /** Describes the changes to revert; empty if there are none. */

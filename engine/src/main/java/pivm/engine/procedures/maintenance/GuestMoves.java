@@ -257,18 +257,35 @@ record GuestMoves(NodeSession node, DrainSettings settings, Instant deadline) {
         reserved(
             guest,
             () -> send(new Operation.Start(guest.type(), guest.vmid()), guest, CallOptions.USUAL));
-    return problem == null ? null : guest.subject() + " could not be started again: " + problem;
+    // Its node may have started it at the same time.
+    ObservedGuest now = problem == null ? null : context().observer().guest(guest.vmid());
+    return problem == null || (now != null && now.running())
+        ? null
+        : guest.subject() + " could not be started again: " + problem;
   }
 
   /** Switches a guest's start at boot, without waiting for a lock. */
   @Nullable String setAutostart(ObservedGuest guest, boolean on) {
-    var set = new TreeMap<>(Map.of("onboot", Setting.of(on ? "1" : "0")));
-    var call = new Operation.Configure(guest.type(), guest.vmid(), set, new TreeSet<>());
+    return setAutostart(guest, on ? "1" : "0");
+  }
+
+  /**
+   * @param value empty to remove the setting
+   */
+  @Nullable String setAutostart(ObservedGuest guest, String value) {
+    var call =
+        new Operation.Configure(
+            guest.type(),
+            guest.vmid(),
+            new TreeMap<>(value.isEmpty() ? Map.of() : Map.of("onboot", Setting.of(value))),
+            new TreeSet<>(value.isEmpty() ? List.of("onboot") : List.of()));
     CallOptions options = CallOptions.USUAL.inAHurry(Duration.ZERO);
     String problem = send(call, guest, options);
     // After a lost request, the task of an edit just before it looks like this one's.
     ObservedGuest now = problem == null ? context().observer().guest(guest.vmid()) : null;
-    return now == null || startsAtBoot(now) == on ? problem : send(call, guest, options);
+    return now == null || startsAtBoot(now) == value.equals("1")
+        ? problem
+        : send(call, guest, options);
   }
 
   static boolean startsAtBoot(ObservedGuest guest) {

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -46,6 +47,7 @@ final class MaintenancePlan {
   private final GuestRelations declared;
   private @Nullable String autostart;
   private @Nullable String noRoom;
+  private List<String> byNode = List.of();
   private List<Foreseen.Guest> keptFromBooting = List.of();
 
   MaintenancePlan(Inventory inventory, Evacuation guests, GuestRelations declared) {
@@ -94,7 +96,16 @@ final class MaintenancePlan {
     }
   }
 
-  void restoresAutostart(List<ObservedGuest> held) {
+  void leavesToNode(OnlyNode only) {
+    byNode = only.notes();
+    remarks.addAll(byNode);
+  }
+
+  void restoresAutostart(List<ObservedGuest> held, List<ObservedGuest> lent) {
+    if (!lent.isEmpty()) {
+      byNode = List.of("these guests lose onboot=1 again: " + StoppedGuests.names(lent));
+      remarks.addAll(byNode);
+    }
     noteAutostart("these guests get onboot=1 again: ", held);
   }
 
@@ -257,7 +268,7 @@ final class MaintenancePlan {
             .withMomentary(snapshots)
             .withMomentary(autostart)
             .withMomentary(noRoom);
-    for (String note : guests.notes(inventory)) {
+    for (String note : Stream.concat(byNode.stream(), guests.notes(inventory).stream()).toList()) {
       change = change.withMomentary(note);
     }
     var step =

@@ -5,8 +5,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.DrainOperation;
@@ -48,6 +50,9 @@ final class MaintenanceWorker implements OperationWorker, NodeDrains.Ends {
   private final String actor;
   private final NodeMaintenance.@Nullable OwnNode own;
   private final NodeDrains drains = new NodeDrains();
+
+  /** By node, the step that has prepared its reboot. The record may be that of an earlier run. */
+  private final Map<String, WorkContext> prepared = new ConcurrentHashMap<>();
 
   MaintenanceWorker(
       NodeShell shell,
@@ -112,6 +117,7 @@ final class MaintenanceWorker implements OperationWorker, NodeDrains.Ends {
     if (empty.ceph()) {
       new CephNode(node).preventRebalancing(drainLog);
     }
+    WorkContext reboot = prepared.get(node.name());
     var parameters =
         new NodeDrain.Parameters(
             empty.shutDown()::contains,
@@ -123,7 +129,10 @@ final class MaintenanceWorker implements OperationWorker, NodeDrains.Ends {
                         || empty.restarts().contains(guest.vmid())),
             empty.targets(),
             empty.stay(),
-            true);
+            true,
+            reboot != null
+                && reboot.isInSameRun(node.context())
+                && OnlyNode.isRemote(node.nodes(), own == null ? null : own.name()));
     drains.open(
         node.name(), new NodeDrain(node, drainLog, settings(empty), parameters, now.plus(LIMIT)));
     return WorkEnd.done(node.name() + " takes no more guests");
@@ -153,12 +162,13 @@ final class MaintenanceWorker implements OperationWorker, NodeDrains.Ends {
     return WorkEnd.done(node.name() + " is out of service");
   }
 
-  private static WorkEnd prepare(NodeSession node, MaintenanceOperation.PrepareReboot prepare) {
+  private WorkEnd prepare(NodeSession node, MaintenanceOperation.PrepareReboot prepare) {
     String unsafe = new CephNode(node).awaitRecovery(prepare.timeout());
     if (unsafe != null) {
       return WorkEnd.refused(node.name() + " was not restarted: " + unsafe);
     }
     pools(node).change(node.name(), known -> known.withReboot(true, null));
+    prepared.put(node.name(), node.context());
     return WorkEnd.done("the cluster can do without " + node.name());
   }
 
@@ -167,6 +177,7 @@ final class MaintenanceWorker implements OperationWorker, NodeDrains.Ends {
     String busy = node.awaitDiskTasks(reboot.timeout());
     String unsafe = busy != null ? busy : new CephNode(node).awaitRecovery(reboot.timeout());
     Set<Integer> running = node.running();
+    running.removeAll(drains.leftToNode(node.name()));
     if (unsafe != null || !running.isEmpty()) {
       return WorkEnd.refused(
           node.name()
@@ -224,6 +235,7 @@ final class MaintenanceWorker implements OperationWorker, NodeDrains.Ends {
 
   private WorkEnd bringBack(NodeSession node, MaintenanceOperation.BringBack back)
       throws IOException, InterruptedException {
+    drains.open(node.name(), null);
     drains.openReturn(node.name(), null);
     MaintenancePools pools = pools(node);
     MaintenanceRecord known = pools.all().get(node.name());

@@ -7,11 +7,13 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.StartOrder;
@@ -45,6 +47,12 @@ public final class NodeDrain {
   /** The guests that were on the node at first; their moves belong to this run. */
   private final Set<Integer> present = new HashSet<>();
 
+  /** Null unless the node shuts its guests down itself. */
+  private final @Nullable OnlyNode only;
+
+  /** The guests that keep running until then. */
+  private final Set<Integer> leftToNode = ConcurrentHashMap.newKeySet();
+
   private final AtomicInteger moving = new AtomicInteger();
   private @Nullable Map<Integer, String> assigned;
   private volatile boolean byHa;
@@ -60,13 +68,15 @@ public final class NodeDrain {
    *     room
    * @param stay guests that keep running on the node
    * @param persists true to continue with the other guests after a problem
+   * @param byNode true if an {@link OnlyNode} is rebooted next
    */
   public record Parameters(
       Predicate<Integer> shutDown,
       Predicate<ObservedGuest> moves,
       Map<String, String> targets,
       List<Integer> stay,
-      boolean persists) {}
+      boolean persists,
+      boolean byNode) {}
 
   /** Begins the drain, and records the node's memory for the way back. */
   public NodeDrain(
@@ -82,6 +92,14 @@ public final class NodeDrain {
     Set<Integer> running = node.running();
     this.order = settings.order(running, node.context());
     this.groups = settings.groups(node.context());
+    this.only =
+        parameters.byNode()
+            ? OnlyNode.of(
+                running.stream()
+                    .flatMap(vmid -> Stream.ofNullable(node.context().observer().guest(vmid)))
+                    .toList(),
+                order)
+            : null;
     node.listed().forEach(guest -> present.add(guest.vmid()));
     present.stream()
         .filter(vmid ->
@@ -270,9 +288,31 @@ public final class NodeDrain {
     if (guest == null || !guest.node().equals(node.name()) || !guest.running()) {
       return WorkEnd.done("it no longer runs on " + node.name());
     }
+    if (only != null && !only.early().contains(vmid)) {
+      drainLog.add(GuestList.STOPPED, List.of(vmid));
+      if (only.borrowsAutostart(guest)) {
+        lendAutostart(node, guest);
+      }
+      leftToNode.add(vmid);
+      return WorkEnd.done("it shuts down with " + node.name());
+    }
     String problem =
         moves(node).shutDown(guest, () -> drainLog.add(GuestList.STOPPED, List.of(vmid)));
     return problem == null ? WorkEnd.done("shut down") : WorkEnd.failed(problem);
+  }
+
+  private void lendAutostart(NodeSession node, ObservedGuest guest) {
+    String earlier = Objects.toString(guest.value("onboot"), "");
+    drainLog.change(drain -> drain.withLentAutostart(guest.vmid(), earlier));
+    String problem = moves(node).setAutostart(guest, true);
+    if (problem != null) {
+      node.context().remark(guest.subject() + " doesn't start with its node: " + problem);
+    }
+  }
+
+  /** Returns the guests that the node's reboot is to shut down. */
+  Set<Integer> leftToNode() {
+    return Set.copyOf(leftToNode);
   }
 
   /**
@@ -300,6 +340,7 @@ public final class NodeDrain {
     }
     Set<Integer> left = node.running();
     parameters.stay().forEach(left::remove);
+    left.removeAll(leftToNode);
     if (!left.isEmpty()) {
       problems.add("these guests are still running on " + node.name() + ": " + node.subjects(left));
     }
@@ -320,6 +361,9 @@ public final class NodeDrain {
    */
   void holdAutostart(NodeSession node) {
     Set<Integer> running = node.running();
+    if (only != null) {
+      running.addAll(drainLog.read().stopped());
+    }
     for (ObservedGuest listed : node.listed()) {
       ObservedGuest guest =
           running.contains(listed.vmid())

@@ -3,6 +3,7 @@ package pivm.engine.procedures.maintenance;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -29,6 +30,12 @@ public final class NodeDrains {
    */
   public void openReturn(String node, @Nullable NodeReturn back) {
     returns.compute(node, (_, _) -> back);
+  }
+
+  /** Returns the guests that may still run when a node is rebooted. */
+  Set<Integer> leftToNode(String node) {
+    NodeDrain drain = drains.get(node);
+    return drain == null ? Set.of() : drain.leftToNode();
   }
 
   /** The worker's own ends of a drain and of a return. */

@@ -45,6 +45,7 @@ import pivm.proxmox.command.NodeShell;
  * Reads the cluster to plan the start or end of a node's maintenance.
  *
  * @param own selects the guest that PIVM runs in
+ * @param local null if PIVM doesn't run on a node
  * @param parallel the number of guests that move at the same time
  */
 public record NodeMaintenance(
@@ -53,6 +54,7 @@ public record NodeMaintenance(
     NodeShell shell,
     RailPolicy policy,
     Predicate<ObservedGuest> own,
+    @Nullable OwnNode local,
     int parallel) {
 
   /**
@@ -72,10 +74,8 @@ public record NodeMaintenance(
 
   /**
    * @param actor the user's name, for the record
-   * @param local null if PIVM doesn't run on a node
    */
-  public OperationWorker worker(
-      Supplier<GuestRelations> declared, String actor, @Nullable OwnNode local) {
+  public OperationWorker worker(Supplier<GuestRelations> declared, String actor) {
     return new MaintenanceWorker(shell, policy, declared, actor, local);
   }
 
@@ -135,6 +135,15 @@ public record NodeMaintenance(
    */
   public MaintenanceForecast emptying(Parameters parameters, String reason, boolean stopped)
       throws InterruptedException {
+    return emptying(parameters, reason, stopped, false);
+  }
+
+  /**
+   * @param forReboot true if the same run reboots the node, and brings its guests back
+   */
+  MaintenanceForecast emptying(
+      Parameters parameters, String reason, boolean stopped, boolean forReboot)
+      throws InterruptedException {
     String node = parameters.node();
     MaintenanceRecord known = new MaintenancePools(proxmox).all().get(node);
     OutOfService out = known == null ? null : known.outOfService(node);
@@ -183,7 +192,16 @@ public record NodeMaintenance(
     }
     checkWindow(parameters, plan);
     if (!done) {
-      plan.holdsAutostart(startingAtBoot(guests, inventory));
+      List<ObservedGuest> held = new ArrayList<>(startingAtBoot(guests, inventory));
+      if (forReboot
+          && OnlyNode.isRemote(inventory.nodes().keySet(), local == null ? null : local.name())) {
+        List<ObservedGuest> running =
+            guests.of(MoveMethod.SHUT_DOWN).stream().map(GuestMove::guest).toList();
+        plan.leavesToNode(OnlyNode.of(running, parameters.declared().order(inventory)));
+        held.removeIf(
+            guest -> guest.running() || (out != null && out.off().contains(guest.vmid())));
+      }
+      plan.holdsAutostart(held);
     }
     Plan result =
         done
@@ -390,6 +408,9 @@ public record NodeMaintenance(
       plan.restoresAutostart(
           known.drain().autostart().stream()
               .flatMap(vmid -> Stream.ofNullable(inventory.guest(vmid)))
+              .toList(),
+          known.drain().lentAutostart().keySet().stream()
+              .flatMap(vmid -> Stream.ofNullable(inventory.guest(Integer.parseInt(vmid))))
               .toList());
       result =
           plan.bringBack(

@@ -92,6 +92,21 @@ public final class NodeReturn {
         problems.add("start at boot is still disabled for guest " + vmid + ": " + problem);
       }
     }
+    known
+        .lentAutostart()
+        .forEach((id, earlier) -> {
+          int vmid = Integer.parseInt(id);
+          ObservedGuest guest = moves.unlocked(vmid);
+          String problem =
+              guest == null || !GuestMoves.startsAtBoot(guest)
+                  ? null
+                  : moves.setAutostart(guest, earlier);
+          if (problem == null) {
+            drainLog.change(drain -> drain.withLentAutostart(vmid, null));
+          } else {
+            problems.add("start at boot is still enabled for guest " + vmid + ": " + problem);
+          }
+        });
     known.movedByHa().forEach(moves::prepareForHa);
     var ha = new HaMaintenance(node, drainLog);
     String stuck = ha.disable();

@@ -57,8 +57,10 @@ final class RebootPlan {
     if (goesOn) {
       return assemble(List.of(), List.of());
     }
+    // A node that somebody has taken out of service stays so.
+    boolean returns = known == null || known.forReboot();
     MaintenanceForecast emptying =
-        maintenance.emptying(parameters, known == null || known.forReboot() ? "reboot" : "", false);
+        maintenance.emptying(parameters, returns ? "reboot" : "", false, returns);
     Inventory inventory = emptying.inventory();
     obstacles.addAll(emptying.plan().obstacles());
     if (!inventory.online(node)) {
@@ -81,8 +83,6 @@ final class RebootPlan {
     if (!obstacles.isEmpty()) {
       return assemble(List.of(), inventory.unknown());
     }
-    // A node that somebody has taken out of service stays so.
-    boolean returns = known == null || known.forReboot();
     if (returns) {
       add(
           "prepare-reboot",

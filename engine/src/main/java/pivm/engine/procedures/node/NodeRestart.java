@@ -167,7 +167,11 @@ public record NodeRestart(NodeSession node, List<String> healthChecks, int minut
                 () -> {
                   try {
                     HostFacts now = state(before);
-                    return hasRestarted(before, now) || (now != null && now.stopping()) ? null : "";
+                    // The API answers for as long as the node shuts its guests down.
+                    return hasRestarted(before, now)
+                            || (now == null ? node.runsTask("stopall") : now.stopping())
+                        ? null
+                        : "";
                   } catch (IOException
                       | ProxmoxException.Unreachable
                       | ProxmoxException.NodeUnreachable silent) {
@@ -233,6 +237,10 @@ public record NodeRestart(NodeSession node, List<String> healthChecks, int minut
                   + " minutes; "
                   + again);
     }
+    context()
+        .awaitDespiteErrors(
+            wait.unlessStopped(),
+            () -> node.runsTask("startall") ? node.name() + " starts its guests" : null);
     // A guest that isn't back yet may serve one of the storages, so this is no reason to fail.
     String inactive =
         context()

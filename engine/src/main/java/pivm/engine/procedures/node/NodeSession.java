@@ -152,8 +152,21 @@ public final class NodeSession {
 
   /** True if the cluster has a node with this name. */
   public boolean exists() {
+    return nodes().contains(node);
+  }
+
+  /** Returns the names of all nodes of the cluster. */
+  public List<String> nodes() {
     return context.proxmox().call(ApiCall.get("/nodes")).objects().stream()
-        .anyMatch(one -> node.equals(one.text("node")));
+        .map(one -> one.text("node", ""))
+        .toList();
+  }
+
+  /** True while the node runs a task of a type, such as {@code startall}. */
+  boolean runsTask(String type) {
+    ApiCall active =
+        ApiCall.get("/nodes/" + node + "/tasks").with("source", "active").with("typefilter", type);
+    return context.proxmox().call(active).objects().stream().anyMatch(one -> !one.has("endtime"));
   }
 
   /** True if the node is a member of the corosync cluster and the cluster has quorum. */

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -49,6 +50,24 @@ class HostUpdateGuestsTest extends HostUpdateScene {
         .doesNotContain("move");
     RunResult result = run(AGREED, null);
     assertThat(result.succeeded()).as(result.toString()).isTrue();
+    node("pve-01", node -> assertThat(node.boots()).isEqualTo(2));
+    cluster.change(state -> assertThat(state.guests()).allMatch(guest -> guest.isRunning()));
+  }
+
+  @Test
+  void aSingleNodesGuestsComeBackEvenIfTheyArePivmsWayToIt() throws InterruptedException {
+    use(cluster("pve-01"));
+    PlanningResult planned = plan(AGREED, null);
+    var cutOff = new AtomicBoolean();
+    cluster.intercept((request, answer) ->
+        cutOff.getAndSet(
+                cutOff.get() || (request.isWrite() && request.path().matches(".*/status(/.*)?")))
+            ? SimResponse.empty(401, "cut off")
+            : answer.apply(request));
+
+    assertThat(run(planned, null).succeeded()).isFalse();
+    cluster.advance(Duration.ofMinutes(10));
+
     node("pve-01", node -> assertThat(node.boots()).isEqualTo(2));
     cluster.change(state -> assertThat(state.guests()).allMatch(guest -> guest.isRunning()));
   }

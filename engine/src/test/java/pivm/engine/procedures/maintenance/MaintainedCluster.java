@@ -184,6 +184,7 @@ public final class MaintainedCluster {
         shell,
         RailPolicy.defaults(),
         guest -> guest.vmid() == own,
+        null,
         4);
   }
 
@@ -240,9 +241,7 @@ public final class MaintainedCluster {
             _ -> "",
             GuestUnlocker.none(),
             new OperationWorkers(
-                Map.of(
-                    MaintenanceOperation.KIND,
-                    maintenance().worker(this::relations, "mara", null)))),
+                Map.of(MaintenanceOperation.KIND, maintenance().worker(this::relations, "mara")))),
         proxmox,
         new FileStore(state),
         new PreflightReader(connection, ContainerShell.over(shell), proxmox)::read,

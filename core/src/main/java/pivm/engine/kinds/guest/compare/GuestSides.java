@@ -258,6 +258,17 @@ public final class GuestSides {
             .forEach(this::placement);
     undeclared("pool", "pool");
     undeclared("ha", "ha.state");
+    if (inventory.cluster().isOutOfService(guest.node())) {
+      // The maintenance has set these, and its end sets them back.
+      values.own("onboot");
+      if (!guest.running()) {
+        values.own(GuestValues.POWER);
+        values.own("ha.state");
+      }
+    }
+    if (entry.node() != null && inventory.cluster().isOutOfService(entry.node())) {
+      values.own("node");
+    }
     if (sides.base().hasEarlierValues(guest.vmid())) {
       values.assume(this::earlierSide);
     }
