@@ -229,7 +229,7 @@ final class NewGuest {
       return create(changes, vmid, found);
     }
     try (var draft = new DraftedEdit(workspace)) {
-      var _ = draft.edit(changes, List.of(), SelectedResources.network(call, false));
+      var _ = draft.edit(changes, List.of(), SelectedResources.network(call));
       try (ClusterManager drafted = ClusterManager.open(draft.workspace(), call.caller())) {
         Optional<ExitCode> refused =
             snapshot.refusal(drafted, request(vmid, found, isOnNewVnet(drafted, vmid)));
@@ -473,7 +473,7 @@ final class NewGuest {
       SdnRows.FAMILY.rows().forEach(row -> resources.add(ResourceKinds.of(row)));
     }
     return new Request.Reconcile(
-        resources, new TreeSet<>(List.of(vmid)), SelectedResources.network(call, false));
+        resources, new TreeSet<>(List.of(vmid)), SelectedResources.network(call));
   }
 
   private ExitCode apply(int vmid, FoundImage image) throws InterruptedException {

@@ -72,7 +72,7 @@ final class NetworkSettleCommand implements Command {
   /** Reverting a confirmed change counts as a new change, with its own automatic rollback. */
   private static ExitCode goBackTo(CommandCall call, ClusterManager manager, String node)
       throws InterruptedException {
-    var request = new Request.RevertNetwork(node, SelectedResources.network(call, false));
+    var request = new Request.RevertNetwork(node, SelectedResources.network(call));
     ExitCode exit = new ApplyFlow(call, manager, request).apply();
     if (exit == ExitCode.DONE && !call.output().json()) {
       call.printProgress(

@@ -154,7 +154,7 @@ public final class EditFlow {
           draft.edit(
               changes,
               named,
-              SelectedResources.network(call, false),
+              SelectedResources.network(call),
               wanted -> {
                 try (ClusterManager manager = call.manager()) {
                   return manager.connection().observer().observe(wanted);
@@ -187,8 +187,7 @@ public final class EditFlow {
     Actors.needPerson(call, "edit and apply in one command");
     try (var draft = new DraftedEdit(call.workspace());
         ClusterManager manager = call.manager()) {
-      Request.Reconcile request =
-          draft.edit(changes, named, SelectedResources.network(call, false));
+      Request.Reconcile request = draft.edit(changes, named, SelectedResources.network(call));
       if (request == null) {
         draft.declare();
         call.printProgress(

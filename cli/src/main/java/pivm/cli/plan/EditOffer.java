@@ -50,8 +50,7 @@ public record EditOffer(CommandCall call, Request.Reconcile request) {
       return null;
     }
     try (var draft = new DraftedEdit(call.workspace().silent())) {
-      Request.Reconcile request =
-          draft.edit(changes, named, SelectedResources.network(call, false));
+      Request.Reconcile request = draft.edit(changes, named, SelectedResources.network(call));
       return request == null
               || isOnlyPlanned(call, request)
               || !ClusterConnection.isConfigured(call.workspace())

@@ -95,7 +95,7 @@ public final class SelectedResources {
     } else if (resources.isEmpty()) {
       resources.addAll(otherwise);
     }
-    return new Request.Reconcile(resources, declared(manager, guests), network(call, false));
+    return new Request.Reconcile(resources, declared(manager, guests), network(call));
   }
 
   /** Returns the kinds or the object that a word selects; none if it means guests. */
@@ -148,15 +148,11 @@ public final class SelectedResources {
   }
 
   public static Request.Reconcile of(CommandCall call, Collection<ResourceKind<?>> resources) {
-    return new Request.Reconcile(new TreeSet<>(resources), new TreeSet<>(), network(call, false));
+    return new Request.Reconcile(new TreeSet<>(resources), new TreeSet<>(), network(call));
   }
 
-  /**
-   * Returns the options for applying networks.
-   *
-   * @param stageOnly true if interfaces are only written as pending
-   */
-  public static NetworkOptions network(CommandCall call, boolean stageOnly) {
+  /** Returns the options for applying networks. */
+  public static NetworkOptions network(CommandCall call) {
     String given = call.parsed().given("--seconds");
     if (given != null && (!given.matches("\\d{1,4}") || Integer.parseInt(given) < 10)) {
       throw call.parsed().usage("--seconds is " + given + "; it must be 10 to 9999");
@@ -167,8 +163,7 @@ public final class SelectedResources {
             : Integer.parseInt(given);
     return new NetworkOptions(
         Math.max(seconds, pivm.engine.kinds.network.NetworkRollback.LEAST_SECONDS),
-        call.parsed().has("--confirm-when-reachable"),
-        stageOnly);
+        call.parsed().has("--confirm-when-reachable"));
   }
 
   private SelectedResources() {}

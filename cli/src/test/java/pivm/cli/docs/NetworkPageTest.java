@@ -72,12 +72,9 @@ class NetworkPageTest {
     assertThat(pivm("network", "plan", "--detailed-exitcode").exit())
         .isEqualTo(ExitCode.NOT_PERMITTED);
     assertThat(pivm("plan", "network", "--json").out()).contains("\"kind\":\"network\"");
-    InProcess.Result staged = pivm("network", "apply", "--yes");
-    assertThat(staged.exit()).isEqualTo(ExitCode.NOT_PERMITTED);
-    assertThat(pending()).contains("vmbr0.30");
-    assertThat(pivm("history").out()).contains("vmbr0.30 created").doesNotContain("name servers");
-    // PIVM's own pending changes are not an obstacle, and apply only changes networks if they are
-    // named
+    assertThat(pivm("network", "apply", "--yes").exit()).isEqualTo(ExitCode.NOT_PERMITTED);
+    assertThat(pending()).isEmpty();
+    // apply only changes networks if they are named
     assertThat(pivm("network", "plan").out()).contains("vmbr0.30");
     assertThat(pivm("apply", "--yes").exit()).isEqualTo(ExitCode.PARTLY_DONE);
     assertThat(pivm("network", "rollback", "pve-2").exit()).isEqualTo(ExitCode.NOT_PERMITTED);

@@ -71,7 +71,7 @@ class NetworkScriptIT {
   }
 
   @Test
-  void withoutARootShellItIsShownAndOnlyWrittenAsPending() throws Exception {
+  void withoutARootShellItIsShownAndNothingIsWritten() throws Exception {
     Launched.Ended dry = elsewhere.run(line("--dry-run")).ends(ExitCode.NOT_PERMITTED);
     assertThat(dry.out())
         .contains(
@@ -81,8 +81,8 @@ class NetworkScriptIT {
     assertThat(pending()).isEqualTo("null");
 
     assertThat(elsewhere.run(line()).ends(ExitCode.NOT_PERMITTED).said())
-        .contains("Nothing is active yet", "pvesh delete /nodes/pve-2/network");
-    assertThat(pending()).contains("vmbr5");
+        .contains("needs a root shell");
+    assertThat(pending()).isEqualTo("null");
     for (String verb : new String[] {"confirm", "rollback"}) {
       Launched.Ended refused = elsewhere.run(pivm("network", verb, NODE));
       assertThat(refused.ends(ExitCode.NOT_PERMITTED).err()).contains("pivm network " + verb);

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,7 @@ import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimResponse;
 
 /** The status summary apart from the guests: pending work and the next events. */
 class StatusTest {
@@ -97,9 +99,20 @@ class StatusTest {
     SafeFile.write(
         folder.resolve(ResourceKinds.NETWORK.path()),
         "{\"nodes\": {\"pve-1\": [{\"iface\": \"vmbr5\", \"type\": \"bridge\"}]}}");
-    assertThat(elsewhere.run("network", "apply", "--yes").exit()).isEqualTo(ExitCode.NOT_PERMITTED);
-    assertThat(lines(elsewhere, "Open"))
-        .containsExactly(
+    var reads = new AtomicInteger();
+    // The run is cut off once it has read what it wrote.
+    simulation
+        .cluster()
+        .intercept((call, answer) ->
+            call.path().endsWith("/network")
+                    && (call.isWrite() || reads.get() > 0)
+                    && reads.incrementAndGet() > 2
+                ? SimResponse.empty(401, "cut off")
+                : answer.apply(call));
+    node.confirmed("network", "apply", "--yes");
+    simulation.cluster().intercept((call, answer) -> answer.apply(call));
+    assertThat(lines(node, "Open"))
+        .contains(
             "network of pve-1: PIVM's pending changes have not been applied yet, but a restart would"
                 + " activate them; run pivm network apply");
   }

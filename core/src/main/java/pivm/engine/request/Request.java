@@ -31,9 +31,7 @@ public sealed interface Request {
    * one-off action is not repeated.
    */
   default boolean isRepeatable() {
-    return this instanceof Reconcile reconcile
-        ? !reconcile.network().stageOnly()
-        : this instanceof ChangeOnce || this instanceof Undo;
+    return this instanceof Reconcile || this instanceof ChangeOnce || this instanceof Undo;
   }
 
   /**

@@ -8,17 +8,16 @@ import pivm.engine.model.settings.Settings;
  *
  * @param seconds time limit for the confirmation
  * @param keep true to confirm automatically once the node responds over a new connection
- * @param stageOnly true to only write the interfaces as pending changes
  */
-public record NetworkOptions(int seconds, boolean keep, boolean stageOnly) {
+public record NetworkOptions(int seconds, boolean keep) {
   public static final NetworkOptions DEFAULT =
-      new NetworkOptions(NetworkRollback.DEFAULT_SECONDS, false, false);
+      new NetworkOptions(NetworkRollback.DEFAULT_SECONDS, false);
 
   /**
    * Confirms a change automatically if the node accepts a new connection, and reverts it otherwise.
    */
   public static NetworkOptions unattended(Settings settings) {
-    return new NetworkOptions(settings.integer(SettingKeys.NETWORK_SECONDS), true, false);
+    return new NetworkOptions(settings.integer(SettingKeys.NETWORK_SECONDS), true);
   }
 
   /** Says who confirms the change, and when the node goes back. */
@@ -33,7 +32,7 @@ public record NetworkOptions(int seconds, boolean keep, boolean stageOnly) {
   /** If HA services are active, the node must be reachable again before HA fences it. */
   public NetworkOptions with(boolean activeHa) {
     return activeHa
-        ? new NetworkOptions(Math.min(seconds, NetworkRollback.MOST_WITH_HA), keep, stageOnly)
+        ? new NetworkOptions(Math.min(seconds, NetworkRollback.MOST_WITH_HA), keep)
         : this;
   }
 }

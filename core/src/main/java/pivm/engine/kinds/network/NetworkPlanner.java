@@ -266,10 +266,7 @@ public final class NetworkPlanner implements KindPlanner {
       compared.addAll(found.all());
       NodePlan plan = NodePlan.of(node, requested.entry(found.rest(), network.network()), network);
       List<Change> planned =
-          Stream.concat(
-                  plan.changes().stream(),
-                  apply.stageOnly() ? Stream.of() : plan.otherChanges().stream())
-              .toList();
+          Stream.concat(plan.changes().stream(), plan.otherChanges().stream()).toList();
       requested
           .withManualChanges(node, found.rest(), network, planned, found)
           .forEach(change -> changes.add(withNotes(change, !plan.interfaces().isEmpty(), network)));
@@ -285,11 +282,11 @@ public final class NetworkPlanner implements KindPlanner {
       } else if (network.ours() != null && plan.obstacles().isEmpty()) {
         takeBack(node, network);
       }
-      var others = apply.stageOnly() ? new TreeMap<String, ApiCall>() : plan.others();
-      others.forEach((resource, call) -> {
-        var write = new NetworkOperation.Write(node, resource, call);
-        steps.add(step(node + "/" + resource, write, new TreeSet<>()));
-      });
+      plan.others()
+          .forEach((resource, call) -> {
+            var write = new NetworkOperation.Write(node, resource, call);
+            steps.add(step(node + "/" + resource, write, new TreeSet<>()));
+          });
       if (!plan.changes().isEmpty()) {
         declared.add(canonical(node, of));
       }
@@ -332,9 +329,6 @@ public final class NetworkPlanner implements KindPlanner {
       }
       Step staged = step(node + "/stage", stage, before);
       steps.add(staged);
-      if (apply.stageOnly()) {
-        return;
-      }
       var take = new NetworkOperation.Apply(node, apply.seconds(), apply.keep());
       Step applied = step(node + "/apply", take, new TreeSet<>(List.of(staged.id())));
       steps.add(applied);

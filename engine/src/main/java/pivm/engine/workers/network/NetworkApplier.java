@@ -109,12 +109,12 @@ final class NetworkApplier {
   }
 
   /**
-   * A refused reload leaves the changes pending, and a reboot would activate them without the
-   * automatic revert.
+   * A refused reload or a stopped run leaves the changes pending, and a reboot would activate them
+   * without the automatic revert.
    *
    * @return the end of a message; empty if nothing was pending
    */
-  private String discardPending(String node) throws InterruptedException {
+  String discardPending(String node) throws InterruptedException {
     String remedy =
         ", and a reboot would activate them without the automatic revert; check with: pivm plan network";
     try {
@@ -352,7 +352,8 @@ final class NetworkApplier {
     if (status.state() == NetworkRollback.State.ARMED && id.equals(status.id())) {
       back.back(node);
     }
-    return new CallSettlement.NotDone("the network of " + node + " had not been applied");
+    return new CallSettlement.NotDone(
+        "the network of " + node + " had not been applied" + discardPending(node));
   }
 
   /** Returns null while the change is still waiting for confirmation. */

@@ -1,7 +1,6 @@
 package pivm.engine.workers.network;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.NetworkOperation;
 
 /** Shows planned or pending changes to a node's interfaces file. */
@@ -26,11 +25,5 @@ public final class NetworkPreview {
   public static List<String> of(NetworkWorker worker, NetworkOperation.Stage stage)
       throws UnavailableException, InterruptedException {
     return worker.staging().preview(stage);
-  }
-
-  /** Proxmox's diff of the pending changes on a node; null if nothing is pending. */
-  public static @Nullable String pending(NetworkWorker worker, String node)
-      throws InterruptedException {
-    return worker.staging().pending(node);
   }
 }

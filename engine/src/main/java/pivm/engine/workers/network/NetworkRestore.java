@@ -1,6 +1,5 @@
 package pivm.engine.workers.network;
 
-import java.util.List;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.kinds.network.NetworkPlanner;
 import pivm.engine.kinds.network.NodeNetwork;
@@ -68,11 +67,6 @@ public final class NetworkRestore {
 
   CallSettlement settle(NetworkOperation.Restage restage) throws InterruptedException {
     String node = restage.node();
-    String pending = networks.read(node).pending();
-    StagedStore.Staged ours = store.of(node);
-    if (ours != null && ours.is(pending)) {
-      return new CallSettlement.Done("all changes are pending on " + node, List.of());
-    }
     try {
       back.unstage(node);
     } catch (NodeRollback.CommandFailedException away) {

@@ -74,10 +74,6 @@ final class NetworkStaging {
     return "the network of " + node + " has changed since the plan was made; plan again";
   }
 
-  @Nullable String pending(String node) throws InterruptedException {
-    return networks.read(node).pending();
-  }
-
   /**
    * Reverts any pending changes that PIVM made earlier, and returns the network configuration
    * without them.
@@ -183,7 +179,7 @@ final class NetworkStaging {
     return null;
   }
 
-  /** After an interruption, checks whether everything was written, and reverts a partial write. */
+  /** After an interruption, reverts what was written, since a reboot would activate it. */
   CallSettlement settle(NetworkOperation.Stage stage) throws InterruptedException {
     String node = stage.node();
     NodeNetwork now = networks.read(node);
@@ -195,10 +191,6 @@ final class NetworkStaging {
     }
     if (ours == null) {
       return new CallSettlement.NotDone("PIVM has not changed anything on " + node);
-    }
-    if (ours.is(pending)) {
-      return new CallSettlement.Done(
-          "all changes are pending on " + node, PendingDiff.lines(pending));
     }
     for (int done = 0; done <= all(stage); done++) {
       if (now.sameAs(StagedState.after(ours.before(), stage.calls(), done))) {

@@ -2,6 +2,7 @@ package pivm.engine.workers.network;
 
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
@@ -42,8 +43,10 @@ public final class NetworkWorker implements OperationWorker {
   public WorkEnd work(Step step, WorkContext context) {
     try {
       return switch (step.operation()) {
-        case NetworkOperation.Stage stage -> staging.work(stage, context);
-        case NetworkOperation.Restage restage -> returning.work(restage, context);
+        case NetworkOperation.Stage stage ->
+            unlessStopped(staging.work(stage, context), step, context);
+        case NetworkOperation.Restage restage ->
+            unlessStopped(returning.work(restage, context), step, context);
         case NetworkOperation.Apply apply -> applying.work(apply, context);
         case NetworkOperation.Write write -> write(write, context);
         default -> throw new IllegalArgumentException("not about a network: " + step.id());
@@ -52,6 +55,14 @@ public final class NetworkWorker implements OperationWorker {
       Thread.currentThread().interrupt();
       return WorkEnd.unsettled("interrupted; pivm resume checks the result");
     }
+  }
+
+  /** A run that is stopping doesn't begin the step that activates the pending changes. */
+  private WorkEnd unlessStopped(WorkEnd staged, Step step, WorkContext context)
+      throws InterruptedException {
+    return context.stopping() && staged.status() == StepStatus.DONE
+        ? WorkEnd.skipped("the run was stopped" + applying.discardPending(step.node()))
+        : staged;
   }
 
   private static WorkEnd write(NetworkOperation.Write write, WorkContext context) {

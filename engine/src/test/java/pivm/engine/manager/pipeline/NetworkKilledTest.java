@@ -87,7 +87,7 @@ class NetworkKilledTest extends NetworkScene {
       for (boolean heard : List.of(false, true)) {
         reset();
         var dying = new Dying(last, heard);
-        var options = new NetworkOptions(90, true, false);
+        var options = new NetworkOptions(90, true);
         done |= runsToItsEnd(new Person("[" + interfaces + "]", options, dying, dying));
         Person next = keeping(interfaces);
         try (PlanApplier applier = PlanApplier.begin(next.context, "test")) {
@@ -96,6 +96,7 @@ class NetworkKilledTest extends NetworkScene {
               .allSatisfy(report -> assertThat(report.settled()).isTrue());
         }
         assertThat(back().state()).isNotEqualTo(NetworkRollbackTimer.State.ARMED);
+        assertThat(pending()).as("killed at %d, heard %s", last, heard).isEmpty();
         PlanningResult planned = next.plan();
         if (!planned.plan().isEmpty()) {
           assertThat(Manager.run(next.pipeline, next.context, planned).succeeded())

@@ -1,6 +1,7 @@
 package pivm.engine.manager.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,7 +152,7 @@ class NetworkRunTest extends NetworkScene {
   @Test
   void aWordKeepsNothingWhileTheNodeIsSilent() throws Exception {
     attendant = saying(NetworkConfirmation.Decision.KEEP);
-    var options = new NetworkOptions(90, false, false);
+    var options = new NetworkOptions(90, false);
     RunResult result = person(DEAD_CARD, options).apply();
     assertThat(last(result).status()).isEqualTo(StepStatus.FAILED);
     assertThat(file()).isEqualTo(before);
@@ -176,7 +177,7 @@ class NetworkRunTest extends NetworkScene {
   }
 
   @Test
-  void withoutAShellItIsNotPermittedButCanBeStaged() throws Exception {
+  void withoutAShellItIsNotPermitted() throws Exception {
     Proxmox proxmox = new Manager(cluster, state).proxmox;
     var person = new Person("[" + BRIDGE + "]", NetworkOptions.DEFAULT, proxmox, NodeShell.none());
     PlanningResult planned = person.plan();
@@ -185,21 +186,30 @@ class NetworkRunTest extends NetworkScene {
         .filteredOn(Verdict::isBlocked)
         .singleElement()
         .satisfies(one -> assertThat(one.message()).contains("root shell on pve-02"));
-    var staging =
-        new Person(
-            "[" + BRIDGE + "]", new NetworkOptions(90, false, true), proxmox, NodeShell.none());
-    assertThat(staging.apply().succeeded()).isTrue();
+  }
+
+  private void killedWhilePending() {
+    shells.fault((_, task) -> {
+      if (task.command().contains("arm")) {
+        throw new IllegalStateException("killed");
+      }
+      return null;
+    });
+    assertThatThrownBy(keeping(BRIDGE)::apply).hasStackTraceContaining("killed");
+    shells.fault((_, _) -> null);
     assertThat(pending()).contains("vmbr5");
-    assertThat(file()).isEqualTo(before);
-    // PIVM's own pending changes are not an obstacle
+  }
+
+  @Test
+  void itsOwnPendingChangesAreNoObstacle() throws Exception {
+    killedWhilePending();
     RunResult result = keeping(BRIDGE).apply();
     assertThat(result.succeeded()).as(result.toString()).isTrue();
   }
 
   @Test
   void whatIsNoLongerWantedIsTakenBack() throws Exception {
-    Proxmox proxmox = new Manager(cluster, state).proxmox;
-    new Person("[" + BRIDGE + "]", new NetworkOptions(90, false, true), proxmox, shells).apply();
+    killedWhilePending();
     RunResult result = keeping("{\"iface\": \"vmbr0\", \"type\": \"bridge\"}").apply();
     assertThat(result.steps())
         .extracting(StepResult::step)
@@ -293,9 +303,7 @@ class NetworkRunTest extends NetworkScene {
 
   @Test
   void aDiffLeavesWhatPivmHasWrittenAsPending() throws Exception {
-    Proxmox proxmox = new Manager(cluster, state).proxmox;
-    var staging = new NetworkOptions(90, false, true);
-    new Person("[" + BRIDGE + "]", staging, proxmox, NodeShell.none()).apply();
+    killedWhilePending();
     String pending = pending();
     assertThat(diff(keeping(BRIDGE))).contains("+auto vmbr5");
     assertThat(pending()).isEqualTo(pending).contains("vmbr5");

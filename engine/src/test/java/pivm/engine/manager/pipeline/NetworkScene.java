@@ -134,7 +134,7 @@ abstract class NetworkScene {
 
     /** Restores the network from before the last confirmed change. */
     RunResult goBack(boolean keep) throws InterruptedException {
-      var options = new NetworkOptions(90, keep, false);
+      var options = new NetworkOptions(90, keep);
       PlanningResult planned =
           pipeline.planDirectly(
               Manager.read("[]"),
@@ -174,7 +174,7 @@ abstract class NetworkScene {
   }
 
   Person keeping(String interfaces) {
-    return person(interfaces, new NetworkOptions(90, true, false));
+    return person(interfaces, new NetworkOptions(90, true));
   }
 
   static StepResult last(RunResult result) {

@@ -22,7 +22,7 @@ import pivm.proxmox.json.JsonText;
 
 class RequestFormTest {
   private static final TreeSet<Integer> GUESTS = new TreeSet<>(List.of(210, 1000));
-  private static final NetworkOptions NETWORK = new NetworkOptions(45, true, false);
+  private static final NetworkOptions NETWORK = new NetworkOptions(45, true);
   private static final List<Request> REQUESTS =
       List.of(
           new Request.Reconcile(
