@@ -111,7 +111,7 @@ class MonthOfChoresTest {
   void proxmoxsOwnLinesWorkWithAtMostOneQuestion(@TempDir Path folder) throws IOException {
     live(Shape.HOMELAB, IN_PROXMOX_WORDS, folder);
     assertThat(screen).doesNotContain("The edit stays");
-    assertThat(screen.toString().lines()).filteredOn(line -> line.matches(QUESTION)).hasSize(11);
+    assertThat(screen.toString().lines()).filteredOn(line -> line.matches(QUESTION)).hasSize(12);
     assertThat(screen.toString().split("\\$ pivm"))
         .allMatch(chore -> chore.lines().filter(line -> line.matches(QUESTION)).count() <= 1);
   }
@@ -126,7 +126,9 @@ class MonthOfChoresTest {
               "PIVM_SIMULATOR",
               String.valueOf(simulation.offerRoot(folder.resolve("bin"))),
               "PIVM_SETUP_STATE_DIR",
-              folder.resolve("state").toString());
+              folder.resolve("state").toString(),
+              "PIVM_FOLDER_AUTO_COMMIT",
+              "false");
       var quiet = new PrintStream(OutputStream.nullOutputStream(), true, UTF_8);
       Path shipped = Path.of("..").toAbsolutePath().normalize();
       new CommandLineInterface(
