@@ -18,6 +18,7 @@ import pivm.engine.install.InstallParts;
 import pivm.engine.install.PartRemover;
 import pivm.engine.install.SetupRecord;
 import pivm.engine.install.TimerPart;
+import pivm.engine.manager.books.AppliedRecord;
 import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.report.TextTable;
@@ -137,7 +138,7 @@ public final class UninstallCommand implements Command {
     }
     node.pools().keySet().stream()
         .filter(pool ->
-            List.of(Cluster.SECRETS_POOL, Cluster.SOURCE_POOL).contains(pool)
+            List.of(Cluster.SECRETS_POOL, Cluster.SOURCE_POOL, AppliedRecord.POOL).contains(pool)
                 || pool.startsWith(Cluster.HOLD_POOLS)
                 || pool.startsWith(Cluster.REFUSAL_POOLS))
         .forEach(pool -> commands.add("pvesh delete /pools --poolid " + pool));

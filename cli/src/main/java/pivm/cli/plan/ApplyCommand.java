@@ -11,6 +11,7 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
+import pivm.cli.terminal.Schedulers;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -58,7 +59,9 @@ public final class ApplyCommand implements Command {
         request = request.askingRestarts();
       }
       request = KeepFlow.chosen(call, request);
-      if (manager.context().actor() instanceof Actor.Timer) {
+      if (!KeepFlow.keeps(call)
+          && (manager.context().actor() instanceof Actor.Timer
+              || Schedulers.started(call.shell()))) {
         request = request.byTimer();
       }
       // A saved plan doesn't cover changes to the manifests.
@@ -85,7 +88,7 @@ public final class ApplyCommand implements Command {
               : keep != null
                   ? keep.apply(!skipped.isEmpty())
                   : flow.partial(!skipped.isEmpty()).apply();
-      if (!dry && request.choice().unattended() != null && !KeepFlow.keeps(call)) {
+      if (!dry && request.choice().unattended() != null) {
         spareRuns(call, manager, flow.outcome().prepared().planned());
       }
       if (skipped.isEmpty()) {

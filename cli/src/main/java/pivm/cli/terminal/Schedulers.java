@@ -4,14 +4,14 @@ import java.util.Map;
 import pivm.engine.workspace.ParentProcesses;
 
 /** Tells whether cron or a systemd timer has started a command that doesn't say who runs it. */
-final class Schedulers {
+public final class Schedulers {
   /** 1 or 0 to say whether cron is above this process, instead of looking. */
   private static final String CRON = "PIVM_UNDER_CRON";
 
   private Schedulers() {}
 
   /** systemd names the timer in TRIGGER_UNIT since version 251 (systemd.exec). */
-  static boolean started(CommandEnvironment shell) {
+  public static boolean started(CommandEnvironment shell) {
     Map<String, String> environment = shell.environment();
     return !shell.terminal().in()
         && !environment.containsKey("PIVM_ACTOR")

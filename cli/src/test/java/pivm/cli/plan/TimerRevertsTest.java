@@ -119,6 +119,12 @@ class TimerRevertsTest {
     inProxmox("PUT", CONTAINER + "/config", Map.of("net0", card));
     inProxmox("POST", CONTAINER + "/status/stop", Map.of());
     assertThat(timer().exit()).isEqualTo(ExitCode.UNCONFIRMED);
+    var cron = new HashMap<>(node.environment());
+    cron.remove("PIVM_ACTOR");
+    cron.put("PIVM_UNDER_CRON", "1");
+    assertThat(
+            new InProcess(node.directory(), cron, Terminal.none(), "").run("apply", "--yes").exit())
+        .isEqualTo(ExitCode.UNCONFIRMED);
     assertThat(status()).contains("stopped");
 
     done(node, "config set manual_changes revert");
