@@ -1,5 +1,9 @@
 package pivm.cli.recovery;
 
+import java.time.Duration;
+
+import java.time.Instant;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -251,6 +255,10 @@ class UndoTextsTest extends CollectionsFixture {
       write(GUESTS.replace("0.5G", memory));
       done("plan");
     }
+    Files.setLastModifiedTime(
+        folder.resolve("state/manifest-versions"),
+        FileTime.from(Instant.now().minus(Duration.ofDays(2))));
+    done("plan");
     assertThat(versions()).hasSize(4).doesNotContainAnyElementsOf(versions);
   }
 

@@ -38,7 +38,7 @@ public record LastStart(List<TaskEntry> tasks, Duration clockOffset) {
    * @return newest first
    */
   List<FieldChange> changedSince(int vmid, Run failed, Iterable<Run> history) {
-    Instant since = before(began(failed));
+    Instant since = before(began(failed), OwedStart.of(failed).containsKey(vmid));
     List<FieldChange> changed = new ArrayList<>();
     boolean earlier = false;
     for (Run run : since == null ? List.<Run>of() : history) {
@@ -55,12 +55,12 @@ public record LastStart(List<TaskEntry> tasks, Duration clockOffset) {
   }
 
   /**
-   * A node forgets old tasks, so a guest without a start last started before the oldest that is
-   * left.
+   * A node forgets old tasks, so a guest that ran without a start among them last started before
+   * the oldest that is left.
    *
-   * @return null if it is unknown, or the guest has never run
+   * @return null if it is unknown
    */
-  private @Nullable Instant before(Instant failure) {
+  private @Nullable Instant before(Instant failure, boolean ran) {
     List<TaskEntry> earlier =
         tasks.stream()
             .filter(task -> !task.upid().startTime().isAfter(failure))
@@ -70,10 +70,7 @@ public record LastStart(List<TaskEntry> tasks, Duration clockOffset) {
         .filter(task -> STARTS.contains(task.upid().type()))
         .filter(task -> String.valueOf(task.status()).matches("OK|WARNINGS.*"))
         .findFirst()
-        .or(() ->
-            earlier.stream()
-                .findFirst()
-                .filter(task -> !task.upid().type().matches(".*(create|restore)")))
+        .or(() -> earlier.stream().findFirst().filter(_ -> ran))
         .map(task -> task.upid().startTime())
         .orElse(null);
   }
