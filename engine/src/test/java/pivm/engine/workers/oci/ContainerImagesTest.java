@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,8 +47,9 @@ class ContainerImagesTest extends ImageFixture {
   }
 
   @Test
-  void onlyOnePreviousRootDiskStays() throws InterruptedException {
+  void onlyOnePreviousRootDiskStaysOnceTheSnapshotsHaveServed() throws InterruptedException {
     for (String version : List.of("2", "3", "4")) {
+      world.proxmox.sleep(Duration.ofDays(8));
       world.push(version, "/run", "");
       world.apply();
     }
@@ -207,7 +209,7 @@ class ContainerImagesTest extends ImageFixture {
 
     world.fields += "\"snapshot\": \"unavailable-accepted\",";
     assertThat(world.plan().reviewed().verdicts().toString())
-        .contains("is backed up to", "doesn't contain mp0 and mp1");
+        .contains("is backed up to", "doesn't contain mp1");
     assertThat(world.apply().toString()).contains("210/backup");
     assertThat(world.config()).containsEntry("entrypoint", "/two");
   }

@@ -63,9 +63,12 @@ class ImageUpdateSafetyTest extends ImageFixture {
   @Test
   void aRootDiskThatASnapshotNeedsIsDeletedLater() throws InterruptedException {
     snapshot();
-    update("2", "3");
+    update("2");
+    world.proxmox.sleep(Duration.ofDays(8));
+    update("3");
     assertThat(world.volumes()).hasSize(4);
     world.byHand(ApiCall.delete(ImageWorld.PATH + "/snapshot/mine"));
+    world.proxmox.sleep(Duration.ofDays(8));
     update("4");
     assertThat(world.volumes()).hasSize(3);
   }
