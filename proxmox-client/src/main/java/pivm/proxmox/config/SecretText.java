@@ -46,7 +46,7 @@ public final class SecretText {
 
   /** A word, or the value of an option. In QEMU's options, a double comma is a comma. */
   private static final String WORD =
-      "(?:[^,\\s\\x00\"\\\\]|,,|,(?![\\w-]{1,40}=|\\s|$)|\\\\(?!n|u0000)[^\"]|\"(?=\\w))++";
+      "(?:[^,\\s\\x00\"\\\\]|,,|,(?![\\w-]{1,40}=|\\s|$)|\\\\(?!n|u0000)[^\"]|\\\\?\"(?=\\w))++";
 
   private static final String UUID = "\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}";
 
@@ -65,6 +65,8 @@ public final class SecretText {
               + "[*`\\h]*+\\|\\h*+)"
               + IS_VALUE
               + "[^|\\s]++(?=\\h*+\\|)",
+          // "password=two words", as a whole string in JSON
+          "((?<!\\\\)\"[\\w.-]{0,60}" + NAME + "=)" + IS_VALUE + "(?:[^\"\\\\\\n]|\\\\(?!n|u0000).)++(?=[\"\\\\])",
           // DB_PASS=x
           "(" + NAME + "[\"']?=)" + IS_VALUE + "(?:" + QUOTED + "|" + WORD + ")",
           // Root password: x, **Token**: x, password for admin: x, "password": "x", PrivateKey = x

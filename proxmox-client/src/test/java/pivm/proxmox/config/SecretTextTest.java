@@ -25,6 +25,8 @@ class SecretTextTest {
         "{\"description\": \"Wiki\\npassword: a s3cret\", \"cores\": 2}",
         "{\"password\": \"a \\\" s3cret\"}",
         "PASS=a,s3cret",
+        "[\"password=two s3cret words\"]",
+        "\"db --env PASS=a\\\"s3cret\"",
         "postgres://me:s3cret@db/wiki",
         "https://chat.example.org/in/s3cret0123456789abcdefghijkl",
         "https://discord.com/api/webhooks/1/s3cret",
