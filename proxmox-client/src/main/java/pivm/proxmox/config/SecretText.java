@@ -66,7 +66,11 @@ public final class SecretText {
               + IS_VALUE
               + "[^|\\s]++(?=\\h*+\\|)",
           // "password=two words", as a whole string in JSON
-          "((?<!\\\\)\"[\\w.-]{0,60}" + NAME + "=)" + IS_VALUE + "(?:[^\"\\\\\\n]|\\\\(?!n|u0000).)++(?=[\"\\\\])",
+          "((?<!\\\\)\"[\\w.-]{0,60}"
+              + NAME
+              + "=)"
+              + IS_VALUE
+              + "(?:[^\"\\\\\\n]|\\\\(?!n|u0000).)++(?=[\"\\\\])",
           // DB_PASS=x
           "(" + NAME + "[\"']?=)" + IS_VALUE + "(?:" + QUOTED + "|" + WORD + ")",
           // Root password: x, **Token**: x, password for admin: x, "password": "x", PrivateKey = x
