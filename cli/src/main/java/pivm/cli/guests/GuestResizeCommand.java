@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import pivm.cli.plan.EditFlow;
 import pivm.cli.plan.FollowedCluster;
+import pivm.cli.plan.RunOptionFlags;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -19,6 +20,7 @@ record GuestResizeCommand(FollowedCluster followed) implements Command {
         3,
         3,
         "the guest; a disk such as rootfs or scsi0; its new size such as 32G, or +10G");
+    RunOptionFlags.declareGrowth(options);
     EditFlow.declare(options);
   }
 

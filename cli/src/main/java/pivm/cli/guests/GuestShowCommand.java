@@ -124,7 +124,17 @@ public final class GuestShowCommand implements Command {
       }
       remarks.forEach(line -> call.output().line(PrintableText.line(line) + "\n"));
       fields(call.output(), guest, planned);
-      load(call.output(), guest, declared, new LoadReader(connection.proxmox()).guest(guest));
+      boolean byPivm =
+          declared
+              && followed.repository(call) == null
+              && followed.proposals(call) == null
+              && seen.rights().has("/vms/" + vmid, "VM.GuestAgent.Unrestricted");
+      load(
+          call.output(),
+          guest,
+          declared,
+          byPivm,
+          new LoadReader(connection.proxmox()).guest(guest));
       printRestorePoints(
           call.output(), Objects.requireNonNullElse(detailed.guest(vmid), guest), detailed);
       if (planned != null && changes(planned, vmid).findAny().isPresent()) {
@@ -234,9 +244,13 @@ public final class GuestShowCommand implements Command {
     return rows.computeIfAbsent(key, _ -> new String[] {"", "", ""});
   }
 
-  /** Shows the guest's load, any full file systems and, if the guest is slow, the cause. */
+  /**
+   * Shows the guest's load, any full file systems and, if the guest is slow, the cause.
+   *
+   * @param byPivm true if a command may enlarge its file systems
+   */
   private static void load(
-      CommandOutput output, ObservedGuest guest, boolean declared, GuestLoad load) {
+      CommandOutput output, ObservedGuest guest, boolean declared, boolean byPivm, GuestLoad load) {
     if (guest.running()) {
       output.line("");
       var text = new LoadText(output.dates());
@@ -249,15 +263,28 @@ public final class GuestShowCommand implements Command {
       if (unchecked != null) {
         output.line("          " + PrintableText.line(unchecked));
       }
-      String set = "pivm guest set " + (declared ? "" : "--direct ") + guest.vmid();
-      DiskGrowth.all(guest, load, set).forEach(line -> output.line("          " + line));
-      if (declared && load.full().stream().anyMatch(one -> DiskGrowth.of(guest, one).byAgent())) {
-        output.line(
-            "          Or let PIVM enlarge the file system along with the disk: pivm apply"
-                + " --grow-filesystems "
-                + guest.vmid());
-      }
+      load.full().stream()
+          .map(full -> growth(DiskGrowth.of(guest, full), load, declared, byPivm))
+          .distinct()
+          .forEach(line -> output.line("          " + line));
     }
+  }
+
+  private static String growth(
+      DiskGrowth growth, GuestLoad load, boolean declared, boolean byPivm) {
+    int vmid = growth.guest().vmid();
+    if (growth.hasRoom(load.fileSystems())) {
+      return "Its disk is larger than that. "
+          + (byPivm
+              ? "To enlarge the file system: pivm apply " + vmid + " --grow-filesystems"
+              : "To enlarge the file system, run this in the VM: " + growth.full().growCommands());
+    }
+    if (byPivm && growth.byAgent() && !growth.field().isEmpty()) {
+      String disk = growth.disks().getFirst().key();
+      return "To grow %s and its file system: pivm guest resize %d %s %s --grow-filesystems --apply"
+          .formatted(disk, vmid, disk, growth.size());
+    }
+    return growth.text("pivm guest set " + (declared ? "" : "--direct ") + vmid);
   }
 
   /** Shows the snapshots and backups from which the guest can be restored. */

@@ -142,7 +142,7 @@ public final class UpdateGuestsCommand implements Command {
     var table = TextTable.of(ContainerPatching.heading(type), "Node", "Age", "Result");
     for (Json.Obj one : last.objects()) {
       table.row(
-          one.text("subject", ""),
+          ContainerPatching.subject(one),
           one.text("node", ""),
           DisplayUnits.time(java.time.Duration.ofSeconds(one.integer("age", 0))),
           one.text("summary", ""));

@@ -168,7 +168,7 @@ public final class EditFlow {
         return ExitCode.DONE;
       }
       try (ClusterManager manager = ClusterManager.open(draft.workspace(), call.caller())) {
-        PlanningResult planned = manager.plan(request).planned();
+        PlanningResult planned = manager.plan(request.in(RunOptionFlags.of(call))).planned();
         if (call.output().json()) {
           PlanPrinter.show(call, planned);
         } else {
@@ -199,7 +199,7 @@ public final class EditFlow {
       if (EditOffer.isOnlyPlanned(call, request)) {
         throw call.parsed().usage("the setting DRY_RUN only allows plans here; leave out " + APPLY);
       }
-      ApplyFlow flow = new ApplyFlow(call, manager, request).speltOut();
+      ApplyFlow flow = new ApplyFlow(call, manager, request.in(RunOptionFlags.of(call))).speltOut();
       if (new Prompt(call).present()) {
         try (ClusterManager drafted = ClusterManager.open(draft.workspace(), call.caller())) {
           if (!flow.agreesTo(drafted)) {

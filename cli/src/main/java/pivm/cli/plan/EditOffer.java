@@ -75,7 +75,7 @@ public record EditOffer(CommandCall call, Request.Reconcile request) {
   ExitCode make(FileEdits written, String next) throws InterruptedException {
     ApplyFlow flow = null;
     try (ClusterManager manager = call.manager()) {
-      flow = new ApplyFlow(call, manager, request).offered();
+      flow = new ApplyFlow(call, manager, request.in(RunOptionFlags.of(call))).offered();
       ExitCode exit = flow.apply();
       if (PlanPrinter.report(flow.outcome().prepared().planned()).isEmpty()) {
         return ExitCode.DONE;

@@ -215,6 +215,10 @@ public final class PlanPrinter {
           + apply
           + "     with PIVM_TOKEN set to the read-write token; the current token is read-only";
     }
+    if (isApplyNext(reviewed) && reviewed.blocked() && !planned.plan().coverage().compares()) {
+      // No manifest asks for this, so an apply wouldn't do it.
+      return "Next: repeat the command without what is blocked";
+    }
     if (isApplyNext(reviewed)) {
       if (!selected
           && planned.plan().steps().stream()
@@ -250,7 +254,11 @@ public final class PlanPrinter {
         return (later
                 ? "The first apply in the maintenance window restarts it. Or now: "
                 : "Next: ")
-            + restart(change.vmid(), planned.inventory());
+            + report(planned).waiting().stream()
+                .flatMap(one -> Stream.ofNullable(one.vmid()))
+                .distinct()
+                .map(vmid -> restart(vmid, planned.inventory()))
+                .collect(Collectors.joining("\n      "));
       }
       if (change.node() != null && change.waits()) {
         return reboots(report(planned).waiting());

@@ -18,6 +18,10 @@ public final class RunOptionFlags {
   /** Declares the options for applying manifests. */
   static void declareAll(CommandOptions options) {
     declare(options);
+    declareGrowth(options);
+  }
+
+  public static void declareGrowth(CommandOptions options) {
     options.flag(
         GROW, "after a VM's disk has grown, enlarge its file system through the guest agent");
   }

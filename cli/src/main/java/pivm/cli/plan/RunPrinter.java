@@ -1,5 +1,6 @@
 package pivm.cli.plan;
 
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
@@ -138,12 +139,13 @@ final class RunPrinter {
         print("What can't be undone is listed above.");
       }
       if (!delayed.restarts().isEmpty()) {
-        int vmid = delayed.restarts().first();
         call.printProgress(
-            "Next: "
-                + (PendingRestart.isReboot(vmid, now.inventory())
-                    ? PlanPrinter.restart(vmid, now.inventory())
-                    : "pivm guest reboot " + vmid));
+            delayed.restarts().stream()
+                .map(vmid ->
+                    PendingRestart.isReboot(vmid, now.inventory())
+                        ? PlanPrinter.restart(vmid, now.inventory())
+                        : "pivm guest reboot " + vmid)
+                .collect(Collectors.joining("\n      ", "Next: ", "")));
       }
       return ExitCode.DONE;
     }

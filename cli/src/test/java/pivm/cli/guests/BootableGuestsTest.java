@@ -126,8 +126,8 @@ class BootableGuestsTest extends GuestFilesScene {
   void aSizeAloneGoesToTheStorageThatPivmChooses(String words, String disk) {
     run(ADD + "--image debian-13 " + words);
     assertThat(value(disk)).startsWith("ceph:").contains("size=20G");
-    for (String size : List.of("ceph:ten", "ceph:")) {
-      assertThat(said("guest", "set", "new", "storage=" + size)).contains("use a number of GiB");
+    for (String field : List.of("storage=ceph:ten", "storage=ceph:", "scsi1=ceph:ten")) {
+      assertThat(said("guest", "set", "new", field)).contains("use a number of GiB");
     }
   }
 

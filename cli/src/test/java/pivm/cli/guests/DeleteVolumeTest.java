@@ -198,6 +198,15 @@ class DeleteVolumeTest extends StorageScene {
   }
 
   @Test
+  void aPartlyBlockedDeletionDoesNotAdviseAnApply() {
+    allocate("pve-2", "local-lvm", 900, "vm-900-disk-0");
+    String used = config(101, "scsi0").replaceFirst(",.*", "");
+    assertThat(pivm.run("volume", "delete", ORPHAN, used, "--yes").toString())
+        .contains("without what is blocked")
+        .doesNotContain("pivm apply");
+  }
+
+  @Test
   void whatPivmCannotKnowIsBlocked() throws Exception {
     allocate("pve-1", "files", 900, "vm-900-disk-0.raw");
     assertThat(refusal("volume", "delete", "files:900/vm-900-disk-0.raw"))

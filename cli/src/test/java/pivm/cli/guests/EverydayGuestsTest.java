@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
 import pivm.engine.workspace.GuestManifests;
@@ -154,6 +156,25 @@ class EverydayGuestsTest {
     assertThat(value(103, "scsi0")).contains("size=40G");
     long unused = of(103, Guest::unusedDisk);
     assertThat(unused).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theAdviceForAFullVmMakesRoomAndKeepsItInSync(boolean hasGrown) {
+    withAgent(103);
+    change(103, guest -> guest.config().put("scsi0", guest.config().get("scsi0") + ",discard=on"));
+    change(103, guest -> guest.full(true));
+    done("import");
+    if (hasGrown) {
+      done("guest", "set", "103", "storage=40", "--apply", "--yes");
+    }
+    String shown = pivm.run("guest", "show", "103").out();
+
+    done((shown.replaceAll("(?s).*file system: pivm ([^\\n]*).*", "$1") + " --yes").split(" "));
+
+    assertThat(value(103, "scsi0")).contains("size=40G", "discard=on");
+    assertThat(pivm.run("guest", "show", "103").out()).doesNotContain("To grow", "To enlarge");
+    done("drift", "--detailed-exitcode");
   }
 
   @Test

@@ -43,6 +43,16 @@ class MoveDiskTest extends StorageScene {
   }
 
   @Test
+  void eachContainerThatWaitsForItsMoveGetsANextStep() throws Exception {
+    String entry = "{'type': 'lxc', 'vmid': %d, 'template': 'EXISTING', 'storage': 'files:64'}";
+    declare(entry.formatted(100) + ", " + entry.formatted(104));
+    pivm.run("apply", "--yes");
+
+    assertThat(pivm.run("plan").toString())
+        .contains("apply 100 --ask-restarts", "apply 104 --ask-restarts");
+  }
+
+  @Test
   void aContainerIsOnlyStoppedWithApproval() throws Exception {
     declare(
         "{'type': 'lxc', 'vmid': 100, 'template': 'EXISTING', 'storage': 'local-lvm:64,mountoptions=noatime'}");

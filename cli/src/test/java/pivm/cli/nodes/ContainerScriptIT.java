@@ -100,7 +100,7 @@ class ContainerScriptIT {
     Launched.Ended patched = run("100", "104", "--output", "markdown");
     assertThat(patched.code()).as(patched.toString()).isEqualTo(ExitCode.FAILED.code());
     assertThat(patched.out())
-        .contains("| Container | Node | System | Packages | Changed |", "| lxc 100 | pve-1 |")
+        .contains("| Container | Node | System | Packages | Changed |", "| lxc 100 ct100 | pve-1 |")
         .contains("| names can't be resolved in it |");
     assertThat(log())
         .contains("lxc 100 on pve-1", "* openssl ", "-> 2 packages changed; 1 security fix")

@@ -64,8 +64,9 @@ class UpdateContainersTest {
     assertThat(result.exit()).as(result.toString()).isEqualTo(ExitCode.DONE);
     assertThat(result.out())
         .contains(
-            "| Container | Node | System |", "| lxc 100 | pve-1 | Debian GNU/Linux 13 (trixie) |");
-    assertThat(result.out()).contains("| lxc 104 | pve-2 |").doesNotContain("lxc 102 |");
+            "| Container | Node | System |",
+            "| lxc 100 ct100 | pve-1 | Debian GNU/Linux 13 (trixie) |");
+    assertThat(result.out()).contains("| lxc 104 ct104 | pve-2 |").doesNotContain("| lxc 102");
     assertThat(result.err()).contains("lxc 102 is left out: it is stopped");
     try (var logs = Files.list(folder.resolve("infra/update-logs"))) {
       List<Path> all = logs.toList();
@@ -74,6 +75,7 @@ class UpdateContainersTest {
       assertThat(Files.readString(all.getFirst())).contains("lxc 104 on pve-2");
     }
     assertThat(onNode().run("update", "containers", "--last").out())
+        .contains("lxc 104 ct104")
         .contains("lxc 104", "2 packages changed");
     assertThat(onNode().run("history").out()).contains("ct100");
     assertThat(onNode().run("status").out()).contains("\n  Patching      2 results, the latest ");

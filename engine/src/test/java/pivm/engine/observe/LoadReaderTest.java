@@ -142,8 +142,8 @@ final class LoadReaderTest {
     GuestLoad load = new LoadReader(proxmox).guest(vm);
     assertThat(text.summary(load)).isEqualTo("/srv is 98 % full (98 of 100 GiB).");
     assertThat(text.figures(load)).endsWith("/ 20 % full");
-    assertThat(DiskGrowth.all(vm, load, "pivm guest set 103"))
-        .containsExactly(
+    assertThat(DiskGrowth.of(vm, load.full().getFirst()).text("pivm guest set 103"))
+        .isEqualTo(
             "To grow the disk that holds it: pivm guest set 103 storage=40"
                 + " (scsi0) or options.virtio1=125 (virtio1). Then enlarge the file system"
                 + " in the VM: growpart /dev/vda 1 && resize2fs /dev/vda1");

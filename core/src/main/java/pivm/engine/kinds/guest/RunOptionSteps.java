@@ -18,8 +18,10 @@ import pivm.engine.model.operation.FileSystemGrowth;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.RunOptions;
@@ -38,6 +40,42 @@ public record RunOptionSteps(RunOptions runOptions, DesiredState declared, Inven
     return runOptions.oneByOne() ? oneByOne(grown) : grown;
   }
 
+  /** Adds the enlargement of a file system whose disk has grown earlier, in an unchanged VM. */
+  public static Plan withFileSystem(Plan plan, ObservedGuest vm, String disk) {
+    int vmid = vm.vmid();
+    if (!of(plan, vmid).stream().allMatch(one -> one.operation() instanceof FileSystemGrowth)) {
+      return plan;
+    }
+    List<Step> steps = new ArrayList<>(plan.steps());
+    steps.add(
+        new Step(
+            vmid + "/file-system-" + disk,
+            new TreeSet<>(),
+            new FileSystemGrowth(vmid, disk),
+            vm.node(),
+            ChangeEffect.NONE,
+            0,
+            new TreeSet<>()));
+    List<FieldChange> fields = new ArrayList<>(List.of(enlarged(disk)));
+    List<Change> changes = new ArrayList<>(plan.changes());
+    changes.stream().filter(one -> concerns(one, vmid)).forEach(one -> fields.addAll(one.fields()));
+    changes.removeIf(one -> concerns(one, vmid));
+    changes.add(
+        new Change(
+            ObjectKind.GUESTS,
+            vm.asSubject(),
+            vm.node(),
+            ChangeAction.CHANGE,
+            "declared",
+            fields,
+            List.of()));
+    return Planner.revised(plan, changes, steps);
+  }
+
+  private static FieldChange enlarged(String disk) {
+    return new FieldChange(disk + ".file_system", null, "enlarged", ChangeEffect.LIVE, "");
+  }
+
   private Plan withFileSystems(Plan plan) {
     List<Step> steps = new ArrayList<>();
     List<Change> changes = new ArrayList<>(plan.changes());
@@ -53,8 +91,7 @@ public record RunOptionSteps(RunOptions runOptions, DesiredState declared, Inven
           guest.running() && of(plan, vmid).stream().noneMatch(RunOptionSteps::interrupts);
       if (staysUp && hasAgent(guest)) {
         steps.add(following(step, "file-system-" + disk, new FileSystemGrowth(vmid, disk)));
-        var field = new FieldChange(disk + ".file_system", null, "enlarged", ChangeEffect.LIVE, "");
-        changes.replaceAll(one -> concerns(one, vmid) ? one.with(field) : one);
+        changes.replaceAll(one -> concerns(one, vmid) ? one.with(enlarged(disk)) : one);
       }
     }
     return changes.equals(plan.changes()) ? plan : Planner.revised(plan, changes, steps);

@@ -264,6 +264,9 @@ public sealed interface DiskSetting {
         : Collections.unmodifiableSequencedMap(new LinkedHashMap<>(options));
   }
 
+  /** Follows a disk that has a word, or nothing, in place of its size. */
+  String NO_NUMBER = " has no valid size; use a number of GiB";
+
   /** Follows the key of a new disk that lacks its size. */
   String NO_SIZE = " has no size; write STORAGE:SIZE, with SIZE in GiB";
 

@@ -164,9 +164,7 @@ public final class DiskText {
               : "is not a valid disk; write STORAGE:SIZE, STORAGE:VOLUME or an absolute path");
     }
     if (!Size.isSize(named.name)) {
-      // The names of volumes contain a VMID or another number.
-      if (Size.looksLikeSize(named.name)
-          || (!key.startsWith("unused") && named.name.chars().allMatch(Character::isLetter))) {
+      if (Size.looksLikeSize(named.name)) {
         throw wrong("has an invalid size; use a number of GiB (12), or add a unit (2252M)");
       }
       return new DiskSetting.Attach(file, bytes, options);

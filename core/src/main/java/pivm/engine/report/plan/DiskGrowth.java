@@ -6,7 +6,6 @@ import java.util.stream.Collectors;
 import pivm.engine.model.inventory.FileSystemUse;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.load.GuestLoad;
 import pivm.proxmox.GuestType;
 
 /**
@@ -39,13 +38,30 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
     return new DiskGrowth(guest, full, known.isEmpty() ? all : known);
   }
 
+  /** Returns the keys of the disks that {@linkplain #hasRoom have room} for their file systems. */
+  public static List<String> withRoom(ObservedGuest guest, List<FileSystemUse> all) {
+    return all.stream()
+        .map(one -> of(guest, one))
+        .filter(one -> one.hasRoom(all))
+        .map(one -> one.disks.getFirst().key())
+        .distinct()
+        .toList();
+  }
+
   /**
-   * For each full file system, returns a request to enlarge its disk.
+   * True if the disk is much larger than its file systems, as after it has grown without them. Less
+   * than a seventh may be their overhead, or swap.
    *
-   * @param request the command or tool to which the field is appended
+   * @param all the guest's file systems
    */
-  public static List<String> all(ObservedGuest guest, GuestLoad load, String request) {
-    return load.full().stream().map(one -> of(guest, one).text(request)).distinct().toList();
+  public boolean hasRoom(List<FileSystemUse> all) {
+    Long size = byAgent() ? disks.getFirst().size() : null;
+    return size != null
+        && all.stream()
+                .filter(one -> of(guest, one).isOn(disks.getFirst().key()))
+                .mapToLong(FileSystemUse::total)
+                .sum()
+            < size - size / 7;
   }
 
   /**
@@ -77,6 +93,11 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
             .collect(Collectors.joining(" or "))
         + ". "
         + inside();
+  }
+
+  /** Returns the disk's next size in GiB. */
+  public String size() {
+    return larger(disks.getFirst());
   }
 
   /** Returns instructions for enlarging the file system after its disk has grown. */

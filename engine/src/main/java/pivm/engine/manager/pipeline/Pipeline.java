@@ -298,17 +298,18 @@ public final class Pipeline {
     Planner planner = planner(scope, others);
     Planner.Draft draft = planner.draft(desired, observed.inventory(), options);
     GuestMatches checked = identities.checked(matches, all, draft.plan());
+    GrownDisks grown = GrownDisks.read(context.proxmox(), scope, observed.inventory());
     return planAndReview(
         all,
         observed,
-        draft.needs(),
+        grown.and(draft.needs()),
         inventory -> {
           Plan plan =
               draft.needs().isEmpty() && checked.entries().equals(matches.entries())
                   ? draft.plan()
                   : planner.plan(desired, inventory, options.with(checked));
           return new RunOptionSteps(scope.runOptions(), all, inventory)
-              .in(scope.guests().isEmpty() ? plan : plan.ofSome())
+              .in(scope.guests().isEmpty() ? plan : grown.in(plan.ofSome()))
               .with(checked);
         },
         input);

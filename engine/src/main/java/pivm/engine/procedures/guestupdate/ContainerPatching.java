@@ -294,7 +294,7 @@ public final class ContainerPatching {
     for (Json.Obj entry : results.objects()) {
       Json.Obj result = entry.get("result").asObject();
       table.row(
-          entry.text("subject", ""),
+          subject(entry),
           entry.text("node", ""),
           result.text("system", ""),
           Stream.of(number(result, "before"), number(result, "after"))
@@ -316,5 +316,10 @@ public final class ContainerPatching {
 
   private static String number(Json.Obj result, String name) {
     return result.has(name) ? Long.toString(result.integer(name, 0)) : "?";
+  }
+
+  /** Returns the guest of a result: {@code lxc 210 proxy-01}. An older result has no name. */
+  public static String subject(Json.Obj result) {
+    return (result.text("subject", "") + " " + result.text("name", "")).strip();
   }
 }

@@ -53,7 +53,13 @@ final class PatchRecords {
    * @param at time of completion
    */
   record Entry(
-      GuestType type, int vmid, String node, Instant at, Duration took, PatchResult result) {
+      GuestType type,
+      int vmid,
+      String name,
+      String node,
+      Instant at,
+      Duration took,
+      PatchResult result) {
     String subject() {
       return type.manifestName() + " " + vmid;
     }
@@ -67,13 +73,14 @@ final class PatchRecords {
   private record Stored(
       Instant at,
       String subject,
+      String name,
       String node,
       long seconds,
       boolean good,
       String summary,
       Json.Obj result) {
     static final Stored DEFAULTS =
-        new Stored(Instant.EPOCH, "", "", 0, false, "", Json.object().build());
+        new Stored(Instant.EPOCH, "", "", "", 0, false, "", Json.object().build());
 
     static Stored of(Json.Obj form) {
       return RecordCodec.COMMON.read(DEFAULTS, form);
@@ -132,6 +139,7 @@ final class PatchRecords {
             new Stored(
                 entry.at(),
                 entry.subject(),
+                entry.name(),
                 entry.node(),
                 entry.took().toSeconds(),
                 result.good(),

@@ -13,6 +13,7 @@ import pivm.engine.run.work.WorkEnd;
 import pivm.engine.workers.script.GuestScript;
 import pivm.engine.workers.script.GuestSession;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 
 /** The state shared by all steps of a run. Thread-safe. */
@@ -24,6 +25,7 @@ final class PatchRun {
   /** The results of this run, by VMID. */
   private final Map<Integer, PatchResult> results = new ConcurrentHashMap<>();
 
+  private final Map<Integer, String> names = new ConcurrentHashMap<>();
   private final Map<Integer, Instant> begins = new ConcurrentHashMap<>();
 
   /**
@@ -68,9 +70,23 @@ final class PatchRun {
     Instant now = context.now();
     Duration took = Duration.between(begins.computeIfAbsent(vmid, _ -> since), now);
     String failed =
-        records.add(new Entry(guest.type(), vmid, guest.node(), now, took, result), guest.log());
+        records.add(
+            new Entry(guest.type(), vmid, name(vmid, context), guest.node(), now, took, result),
+            guest.log());
     if (failed != null) {
       context.remark(failed);
+    }
+  }
+
+  /** A result is kept even if the guest's name can't be read. */
+  private String name(int vmid, WorkContext context) {
+    try {
+      if (!names.containsKey(vmid)) {
+        context.observer().listed().forEach(guest -> names.put(guest.vmid(), guest.name()));
+      }
+      return names.getOrDefault(vmid, "");
+    } catch (ProxmoxException unread) {
+      return "";
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.guest.adopt.GuestImport;
 import pivm.engine.kinds.guest.adopt.GuestImport.Form;
@@ -146,7 +147,7 @@ final class WholeKeysPropertyTest {
     boolean named =
         plan.changes().stream()
             .flatMap(change -> change.fields().stream())
-            .anyMatch(field -> field.to() == null && field.path().startsWith(part.name()));
+            .anyMatch(field -> isGone(part, field.to()) && field.path().startsWith(part.name()));
     assertThat(plan.obstacles()).isEmpty();
     if (plan.steps().isEmpty()
         && OmittedParts.isShort(read.value().guests().getFirst(), part.name())) {
@@ -166,11 +167,15 @@ final class WholeKeysPropertyTest {
     }
     Inventory after = observe(proxmox);
     String now = Objects.requireNonNull(guest(after, found).config()).value(part.name());
-    assertThat(PropertyString.parseLeniently(part.key(), String.valueOf(now)).get(part.part()))
-        .as("%s", now)
-        .isNull();
+    String left = PropertyString.parseLeniently(part.key(), String.valueOf(now)).get(part.part());
+    assertThat(isGone(part, left)).as("%s", now).isTrue();
     assertThat(plan(read, after, found).changes()).isEmpty();
     return true;
+  }
+
+  /** The import of a volume that isn't backed up spells that out. */
+  private static boolean isGone(Part part, @Nullable String value) {
+    return value == null || (part.toString().matches("mp\\d+\\.backup") && value.equals("0"));
   }
 
   private static Plan plan(

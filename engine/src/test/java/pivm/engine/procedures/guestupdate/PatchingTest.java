@@ -70,7 +70,7 @@ class PatchingTest {
     assertThat(
             ContainerPatching.table(GuestType.LXC, world.patching().last(null, world.proxmox.now()))
                 .markdown())
-        .contains("| lxc 209 | pve-01 | Alpine Linux v3.22 | 4 | 2 | 1 |");
+        .contains("| lxc 209 ct209 | pve-01 | Alpine Linux v3.22 | 4 | 2 | 1 |");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package pivm.engine.kinds.guest.compare;
 
+import java.util.LinkedHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DiskSetting;
@@ -37,7 +38,12 @@ public final class ImportedDisk {
     if (storage == null || (bytes == null && !fixedSize)) {
       return disk;
     }
-    return new DiskSetting.Allocate(storage, fixedSize ? null : bytes, options);
+    var declared = new LinkedHashMap<>(options);
+    if (key.startsWith("mp")) {
+      // Without this, the entry would describe a volume that is created with backups.
+      declared.putIfAbsent("backup", "0");
+    }
+    return new DiskSetting.Allocate(storage, fixedSize ? null : bytes, declared);
   }
 
   /**

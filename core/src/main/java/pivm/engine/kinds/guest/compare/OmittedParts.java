@@ -2,7 +2,9 @@ package pivm.engine.kinds.guest.compare;
 
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Base;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
@@ -44,7 +46,7 @@ public final class OmittedParts {
         || before.named(desired.vmid(), name + "." + ValueComparer.normalName(part))) {
       return Handling.TAKEN_AWAY;
     }
-    if (key.base().equals("mp") && part.equals("backup")) {
+    if (key.base().equals("mp") && part.equals("backup") && makesVolume(name)) {
       // A new volume gets it without being declared.
       return Handling.LEFT_ALONE;
     }
@@ -54,6 +56,11 @@ public final class OmittedParts {
     // If a part isn't in the key table, it may be one that Proxmox writes itself.
     boolean known = key.parts().containsKey(part);
     return known && isFullyManaged() ? Handling.TAKEN_AWAY : Handling.REPORTED;
+  }
+
+  private boolean makesVolume(String name) {
+    return desired.settings().get(name) instanceof Setting.Value(String text)
+        && DiskSetting.parse(desired.type(), name, text).makesVolume();
   }
 
   private boolean isFullyManaged() {

@@ -26,7 +26,8 @@ final class FieldPart {
           "(storage|options\\.(?:scsi|virtio|sata|ide|mp)\\d+)=([\\d.]+ ?[KMGTiB]*)",
           Pattern.CASE_INSENSITIVE);
   private static final Pattern NO_SIZE =
-      Pattern.compile("(storage|options\\.\\w+)=([\\w.-]+:)\\s*(?:,.*)?");
+      Pattern.compile(
+          "(storage|options\\.(?:rootfs|(?:scsi|virtio|sata|ide|mp)\\d+))=([\\w.-]+:)(?!cloudinit)([A-Za-z ]*)(?!.*,size=)(?:,.*)?");
 
   private static final Pattern CLOUD_INIT =
       Pattern.compile(
@@ -120,16 +121,22 @@ final class FieldPart {
     return name + "=" + changed.print();
   }
 
-  /** An emptied size would only stop being compared. Another storage takes the disk as it is. */
+  /**
+   * A word would be taken for a volume's name, and an emptied size would only stop being compared.
+   * Without a size, another storage takes the disk as it is.
+   */
   private static void requireSize(String text, int vmid, String typed) {
     Matcher disk = NO_SIZE.matcher(typed);
-    DesiredGuest guest = disk.matches() ? ManifestReader.read("", text).value().guest(vmid) : null;
-    String declared =
-        guest == null
-            ? null
-            : DeclaredField.declaredValue(guest, List.of(disk.group(1).split("\\.")));
-    if (declared != null && declared.matches(Pattern.quote(disk.group(2)) + "\\d.*")) {
-      throw new IllegalArgumentException(typed + " has no size; use a number of GiB");
+    if (!disk.matches()) {
+      return;
+    }
+    DesiredGuest guest = ManifestReader.read("", text).value().guest(vmid);
+    List<String> path = List.of(disk.group(1).split("\\."));
+    String declared = guest == null ? "" : String.valueOf(DeclaredField.declaredValue(guest, path));
+    if (disk.group(3).isBlank()
+        ? declared.matches(Pattern.quote(disk.group(2)) + "\\d.*")
+        : !declared.startsWith(disk.group(2) + disk.group(3))) {
+      throw new IllegalArgumentException(typed + DiskSetting.NO_NUMBER);
     }
   }
 

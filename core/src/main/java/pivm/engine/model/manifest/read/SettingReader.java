@@ -200,6 +200,13 @@ public final class SettingReader {
   private @Nullable Setting disk(String key, String shown, JsonTree value, String text) {
     try {
       DiskSetting disk = DiskSetting.parse(type, key, text);
+      if (shown.equals("storage")
+          && disk instanceof DiskSetting.Attach
+          && disk.bytes() == null
+          && disk.volume().matches(".+:[A-Za-z]+")) {
+        findings.error(value.start(), "storage '" + text + "'" + DiskSetting.NO_NUMBER);
+        return null;
+      }
       GuestKey known = keys.find(type, key);
       String problem = known == null ? null : ValueCheck.problem(known, checkable(disk));
       return problem == null || unknownKeys.keep(key, value.start(), shown + " " + problem)
