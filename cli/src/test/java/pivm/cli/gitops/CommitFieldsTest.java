@@ -116,6 +116,21 @@ class CommitFieldsTest extends FollowedScene {
   }
 
   @Test
+  void declinedChangesStayWhenALaterCommitMakesThemFew() throws Exception {
+    String[] more = {memory(100, 640), memory(102, 640), memory(104, 640), vm("'memory': 2048")};
+    begin(memory(100, 512), memory(102, 512), memory(104, 512), more[3]);
+    commit("Many", more[0], more[1], more[2], vm("'options': {'description': 'new'}"));
+    person("", "approve", "--decline", ids(look(ExitCode.UNCONFIRMED)).getFirst());
+
+    commit("Fewer", more[0], memory(102, 512), memory(104, 768), more[3]);
+
+    assertThat(look(ExitCode.PARTLY_DONE).out()).contains("except for 1 declined change");
+    assertThat(value(100, "memory")).isEqualTo("512");
+    assertThat(value(104, "memory")).isEqualTo("768");
+    assertThat(person("", "approve")).doesNotContain("ct102", "ct104");
+  }
+
+  @Test
   void aJobKeepsTheMembersAndFieldsThatWereChangedByHand() throws Exception {
     String jobs =
         "{'backup_jobs': [{'id': 'nightly', 'schedule': '%s', 'storage': 'local', 'comment': 'a',"

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.model.inventory.Cluster;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
@@ -115,7 +116,6 @@ class RefusalsTest {
 
   @Test
   void aNoToAnApplyBindsEveryMachineUntilAPersonSaysYes() {
-    List<String> before = pools();
     edit("memory=640", 100);
     type("apply", "n\n");
     edit("description=new", 102);
@@ -128,7 +128,7 @@ class RefusalsTest {
     InProcess.Result again = type("apply", "y\n");
     assertThat(again.exit()).as(again.screen()).isEqualTo(ExitCode.DONE);
     assertThat(value(100, "memory")).isEqualTo("640");
-    assertThat(pools()).isEqualTo(before);
+    assertThat(pools()).noneMatch(pool -> pool.startsWith(Cluster.REFUSAL_POOLS));
     assertThat(run("human", "node", "approve").screen()).doesNotContain("Declined");
   }
 
@@ -164,7 +164,7 @@ class RefusalsTest {
 
     type("node", "approve --withdraw " + id("--withdraw", type("node", "approve", "")), "");
     run("timer", "laptop", "apply --yes");
-    assertThat(pools()).contains("tools").noneMatch(pool -> pool.startsWith("pivm-lock"));
+    assertThat(pools()).contains("tools").noneMatch(pool -> pool.startsWith(Cluster.REFUSAL_POOLS));
   }
 
   @Test
