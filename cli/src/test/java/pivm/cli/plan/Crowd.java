@@ -588,7 +588,12 @@ final class Crowd {
           shown.says(plan.getKey() + ": done") ? made : shown.says("needs: "),
           "plan " + plan.getKey() + " is neither done nor reported as not done");
     }
-    run(git == null ? PERSON : AGENT, git == null ? "apply guests --yes" : "gitops run --once");
+    if (git == null) {
+      // An assistant's edit, and what was declined, only run at a person's terminal.
+      run(PERSON, "apply guests --yes", Kill.NEVER, YES);
+    } else {
+      run(AGENT, "gitops run --once");
+    }
     memory.forEach((vmid, size) ->
         referee.require(
             Integer.parseInt(machine.guest(vmid).config().get("memory", "")) >= size,
