@@ -320,6 +320,15 @@ class OciContainerTest extends GuestsFixture {
   }
 
   @Test
+  void theDataFromBeforeANewImageOutlastsItsUndo() {
+    registry.push(simulation.cluster(), "1", "2", "/two", "");
+    done("apply", "--yes");
+    done("undo", "--yes");
+    assertThat(done("snapshot", "list", "210").out())
+        .contains("pre_automation_backup ", "pre_automation_backup_2");
+  }
+
+  @Test
   void aPlanNamesAChangedPassword() throws IOException {
     forgetImage(value(210, "env") + "\0DB_PASSWORD=sesame");
     declare(Files.readString(manifest()).replace("CET", "CET\\u0000DB_PASSWORD=millet"));

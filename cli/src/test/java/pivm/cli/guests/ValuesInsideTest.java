@@ -147,6 +147,24 @@ class ValuesInsideTest {
   }
 
   @Test
+  void aCardWithoutAnEntryToWaitInAsksForTheRestart() {
+    scene.run("guest forget 201");
+
+    assertThat(scene.approved("guest set 201 net0.tag=20 --direct")).endsWith("exit DONE");
+
+    assertThat(scene.config(LEASED)).contains("tag=20");
+    assertThat(inside(LEASED).connected()).isTrue();
+  }
+
+  @Test
+  void aNameWaitsInItsEntryForTheWindow() {
+    scene.run("config set rails.maintenanceWindow 2099-01-01");
+    waitsForARestart(FIXED, "restart=window hostname=new");
+
+    assertThat(scene.run("plan")).contains("waits for a restart", "hostname");
+  }
+
+  @Test
   void oneStaticAddressReplacesAnotherAtOnce() {
     assertThat(scene.run("guest set 200 net0.ip=10.213.8.210/24 --apply --yes"))
         .contains("live", "Verified");

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.RunOptionSteps;
+import pivm.engine.kinds.guest.compare.WithheldValues;
 import pivm.engine.kinds.keep.KeepRules;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.model.dependency.Dependencies;
@@ -375,7 +376,7 @@ public final class Pipeline {
               .plan(
                   singleGuest,
                   inventory,
-                  options
+                  WithheldValues.asking(singleGuest.guests(), inventory, options)
                       .with(files(inventory).of(singleGuest.guests()))
                       .with(GuestMatches.own(singleGuest.guests())))
               .asked();

@@ -1,7 +1,9 @@
 package pivm.engine.kinds.guest.compare;
 
 import java.util.List;
+import java.util.TreeSet;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.GuestFileOperation;
@@ -9,6 +11,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.EffectTable;
+import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.config.GuestConfig;
 
@@ -38,6 +41,20 @@ public final class WithheldValues {
       DesiredGuest entry, GuestConfig config, Inventory inventory, Base before) {
     return new GuestDiff(entry.compared(), config, inventory, before, true)
         .differences().stream().filter(one -> isCard(one, config)).toList();
+  }
+
+  /** Plans the restart for entries that aren't kept, so that a card can't wait in them. */
+  public static PlanOptions asking(
+      List<DesiredGuest> entries, Inventory inventory, PlanOptions options) {
+    var vmids = new TreeSet<>(options.asked());
+    for (DesiredGuest entry : entries) {
+      ObservedGuest guest = inventory.guest(entry.vmid());
+      GuestConfig config = guest == null ? null : guest.config();
+      if (config != null && !cards(entry, config, inventory, options.before()).isEmpty()) {
+        vmids.add(entry.vmid());
+      }
+    }
+    return options.asking(vmids);
   }
 
   public static boolean needsStop(KeyDifference difference, GuestConfig config) {

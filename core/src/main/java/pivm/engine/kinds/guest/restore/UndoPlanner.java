@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.GuestPlanner;
@@ -134,11 +133,13 @@ public final class UndoPlanner {
               .plan(
                   new DesiredState(wanted),
                   inventory,
-                  options
-                      .with(new ImageOffers("", images))
-                      .with(GuestMatches.own(wanted))
-                      .asking(needingStop())
-                      .with(options.before().withParts(addedParts)))
+                  WithheldValues.asking(
+                      wanted,
+                      inventory,
+                      options
+                          .with(new ImageOffers("", images))
+                          .with(GuestMatches.own(wanted))
+                          .with(options.before().withParts(addedParts))))
               .asked());
     }
     if (!obstacles.isEmpty() || plans.isEmpty()) {
@@ -161,20 +162,6 @@ public final class UndoPlanner {
         steps.equals(plan.steps()) ? plan : Planner.revised(plan, plan.changes(), steps),
         remains,
         edits);
-  }
-
-  /** The undo's entries aren't kept, so a card can't wait in them for a restart. */
-  private SortedSet<Integer> needingStop() {
-    var vmids = new TreeSet<>(options.asked());
-    for (DesiredGuest entry : wanted) {
-      GuestConfig config = Objects.requireNonNull(inventory.guest(entry.vmid())).config();
-      if (config != null
-          && !WithheldValues.cards(entry, config, inventory, options.before().withParts(addedParts))
-              .isEmpty()) {
-        vmids.add(entry.vmid());
-      }
-    }
-    return vmids;
   }
 
   private Step withFurtherHa(Step step) {
