@@ -165,6 +165,14 @@ class ValuesInsideTest {
   }
 
   @Test
+  void trunksThatWouldKeepAContainerFromStartingAreRefused() {
+    assertThat(scene.run("guest set 200 net0.trunks=20;30 restart=allowed --apply --yes"))
+        .contains("isn't VLAN-aware");
+
+    assertThat(scene.config(FIXED)).doesNotContain("trunks");
+  }
+
+  @Test
   void oneStaticAddressReplacesAnotherAtOnce() {
     assertThat(scene.run("guest set 200 net0.ip=10.213.8.210/24 --apply --yes"))
         .contains("live", "Verified");

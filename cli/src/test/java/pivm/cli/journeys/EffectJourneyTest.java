@@ -25,7 +25,7 @@ class EffectJourneyTest extends Journey {
     waits(web, "searchdomain=shop.example", late);
     waits(web, "net1=name=eth1,bridge=vmbr0,ip=192.0.2.2/24,gw=192.0.2.1", late);
     assertThat(type("pivm guest set journey-shop password.secret=env:HOME --no-apply"))
-        .contains("the old one still works");
+        .contains("only set in a new container");
     type("pivm guest reboot journey-shop");
 
     assertThat(inside(web, late)).contains("journey-shop\n", "shop.example", "192.0.2.2/24");
@@ -77,7 +77,7 @@ class EffectJourneyTest extends Journey {
   private void waits(Guest guest, String fields, String script) throws Exception {
     String before = inside(guest, script);
     assertThat(laptop.attempt("pivm guest set " + guest.vmid() + " " + fields + " --apply").out())
-        .contains("restart")
+        .containsPattern("restart|reboot")
         .doesNotContain("Verified");
     assertThat(inside(guest, script)).isEqualTo(before);
   }

@@ -39,7 +39,7 @@ import pivm.proxmox.schema.SubKey;
 
 /**
  * Looks up what a guest's new values name, if the inventory doesn't have it: a CPU model, a machine
- * version, an image to import, a bridge's MTU. Only such values cause calls.
+ * version, an image to import, a bridge's MTU and VLANs. Only such values cause calls.
  */
 public final class RefusedValues {
 
@@ -75,6 +75,12 @@ public final class RefusedValues {
     values.forEach((key, value) -> {
       if (GuestCopy.isCard(key) && value.contains("mtu=")) {
         mtu(step, type, key, GuestCopy.card(type, key, value));
+      }
+      if (type == GuestType.LXC
+          && step.operation() instanceof Operation.Configure
+          && GuestCopy.isCard(key)
+          && value.contains("trunks=")) {
+        trunks(step, key, GuestCopy.card(type, key, value));
       }
     });
   }
@@ -161,7 +167,7 @@ public final class RefusedValues {
         || !wanted.matches("\\d{1,5}")
         || Integer.parseInt(wanted) <= NodeInterfaces.USUAL_MTU
         || (type == GuestType.QEMU && !"virtio".equals(card.get("model")))
-        || runsWith(step, key, card)
+        || runsWith(step, key, card, "mtu")
         || plans(one -> one.operation() instanceof NetworkOperation)
         // A VM may only start with this card on its next node.
         || (type == GuestType.QEMU
@@ -182,13 +188,35 @@ public final class RefusedValues {
     }
   }
 
-  /** A running guest has shown that its card's MTU fits the bridge. */
-  private boolean runsWith(Step step, String key, PropertyString card) {
+  /**
+   * Proxmox stores such a card even for a running container, which then doesn't start again
+   * (pve-common, src/PVE/Network.pm {@code tap_plug}).
+   */
+  private void trunks(Step step, String key, PropertyString card) {
+    String name = String.valueOf(card.get("bridge"));
+    if (runsWith(step, key, card, "trunks")
+        || plans(one ->
+            one.operation() instanceof NetworkOperation
+                || one.operation() instanceof Operation.Migrate)) {
+      return;
+    }
+    List<Json.Obj> all = read(step, key, onNode(step, "/network"));
+    if (all != null && new NodeInterfaces(all).refusesTrunks(name)) {
+      block(
+          step,
+          key,
+          "it has trunks, but %s on %s isn't VLAN-aware".formatted(name, step.node()),
+          "remove them, or make the bridge VLAN-aware first");
+    }
+  }
+
+  /** A running guest has shown that this part of its card fits the bridge. */
+  private boolean runsWith(Step step, String key, PropertyString card, String fitting) {
     ObservedGuest guest = inventory.guest(step.vmid());
     String now = guest != null && guest.running() ? guest.value(key) : null;
     return guest != null
         && now != null
-        && Stream.of("mtu", "bridge")
+        && Stream.of(fitting, "bridge")
             .allMatch(part ->
                 Objects.equals(card.get(part), GuestCopy.card(guest.type(), key, now).get(part)));
   }

@@ -63,6 +63,11 @@ public record NodeInterfaces(List<Json.Obj> listed) {
     return plain && has(bridge) ? Long.valueOf(USUAL_MTU) : get(bridge).integer("mtu");
   }
 
+  /** False for Open vSwitch, and for a bridge that isn't listed. */
+  public boolean refusesTrunks(String bridge) {
+    return "bridge".equals(get(bridge).text("type")) && !isVlanAware(bridge);
+  }
+
   public boolean isVlanAware(String bridge) {
     return get(bridge).flag("bridge_vlan_aware");
   }
