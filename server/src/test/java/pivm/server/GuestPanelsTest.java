@@ -16,7 +16,7 @@ class GuestPanelsTest {
   private static final String ENTRY =
       """
       {"type": "lxc", "vmid": 100, "template": "EXISTING", "memory": 640, "state": "running",
-       "options": {"mp0": "local-lvm:2,mp=/photos"}}
+       "options": {"mp0": "local-lvm:2,mp=/photos,backup=0"}}
       """;
 
   @TempDir Path folder;
