@@ -251,8 +251,13 @@ class ChangesTest {
     assertThat(observed(""))
         .containsExactly(
             "storages/local bwlimit default=8 default=9", "storages/local bwlimit null default=8");
-    new ObservedStore(FileStores.all(folder.resolve("state")).getFirst())
-        .put(List.of(), testbed.now().plus(Duration.ofDays(400)));
+    var store = FileStores.all(folder.resolve("state")).getFirst();
+    Instant later = testbed.now().plus(Duration.ofDays(400));
+    // The file that a change of that day would begin.
+    Files.createFile(store.folder().resolve("observed/changes/" + later.toEpochMilli() + ".log"));
+    new ObservedStore(store).put(List.of(), later);
+    assertThat(observed("")).as("the clock may be wrong").hasSize(2);
+    new ObservedStore(store).put(List.of(), later.plus(Duration.ofDays(2)));
     assertThat(observed("")).isEmpty();
   }
 
