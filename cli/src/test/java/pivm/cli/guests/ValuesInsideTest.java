@@ -248,6 +248,7 @@ class ValuesInsideTest {
 
     assertThat(scene.run("network apply --yes"))
         .contains("the first boot of vm 202 app (", "--confirm");
+    assertThat(scene.approved("network apply --yes")).endsWith("exit DONE");
   }
 
   @Test

@@ -59,6 +59,7 @@ final class RepeatedFirstBoot {
                 + ")"));
   }
 
+  /** The plan's review has read the VMs' configurations; the check before the step hasn't. */
   private static List<DestructiveAction> ofNode(String node, ProjectedCluster before) {
     List<String> fields =
         before.plan().changes().stream()
@@ -69,8 +70,8 @@ final class RepeatedFirstBoot {
     List<String> vms =
         CloudInitInstance.vmsOn(node, before.inventory()).stream()
             .filter(vm ->
-                vm.config() == null
-                    || CloudInitInstance.followsNode(
+                vm.config() != null
+                    && CloudInitInstance.followsNode(
                         vm.config(), fields.contains("dns.servers"), fields.contains("dns.search")))
             .map(ObservedGuest::subject)
             .toList();
