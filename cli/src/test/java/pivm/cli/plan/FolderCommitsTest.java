@@ -185,11 +185,11 @@ class FolderCommitsTest {
     done("cluster accept --yes");
     git.write("recipients.txt", "# none yet\n");
     done("config set setup.REPO_URL=https://anna:hunter2@git.invalid/lab");
-    assertThat(done("apply --yes")).contains("variables.json wasn't committed");
+    assertThat(done("apply --yes")).contains("variables.json is not committed");
     assertThat(git.run("status", "--porcelain").strip()).isEqualTo("M variables.json");
     assertThat(git.run("ls-files")).contains("cluster/identity.json");
     assertThat(done("guest set wiki description=password:hunter2 --apply --yes"))
-        .contains("101 wasn't committed");
+        .contains("101 is not committed");
     assertThat(git.run("log", "-p")).doesNotContain("hunter2");
   }
 
@@ -204,7 +204,7 @@ class FolderCommitsTest {
     done("guest set wiki env=TS_AUTHKEY=hunter2 restart=allowed --apply --yes");
     git.write("cluster/pools.json", "// root password: hunter2\n{\"pools\": []}\n");
     assertThat(done("apply --yes"))
-        .contains("variables.json wasn't", "101 wasn't", "chat wasn't", "pools.json wasn't");
+        .contains("variables.json is not", "101 is not", "chat is not", "pools.json is not");
     assertThat(git.run("log", "-p")).doesNotContain("hunter2");
   }
 

@@ -244,7 +244,9 @@ public final class GitProposals implements Proposals {
     proposed.putAll(changed);
     List<String> parts =
         HiddenPasswords.gained(committed, proposed, Set.of()).stream()
-            .map(part -> PrintableText.line(part.words()) + " seems to hold a password.")
+            .map(part ->
+                PrintableText.line(part.words())
+                    + " seems to hold a password, or is a private file.")
             .toList();
     if (!parts.isEmpty()) {
       throw new PivmException(

@@ -211,7 +211,7 @@ public final class FolderCommits {
           workspace.remark(
               "warning: "
                   + file
-                  + " wasn't committed, because a URL in it seems to hold a secret. Set that in the environment, or commit the file yourself.");
+                  + " is not committed, because a URL in it seems to hold a secret. Set that in the environment, or commit the file yourself.");
         } else {
           texts.put(file, text);
           files.add(file);
@@ -271,7 +271,7 @@ public final class FolderCommits {
             workspace.remark(
                 "warning: "
                     + PrintableText.line(part.words())
-                    + " wasn't committed, because it seems to hold a password. Take that out or use a secret, or commit it yourself."));
+                    + " is not committed, because it seems to hold a password, or is a private file. Take that out or use a secret, or commit it yourself."));
     FieldSet left = judge.between(result.texts(), now);
     if (result.withPasswords().isEmpty() && left != null && left.any(verified::covers)) {
       workspace.remark(
