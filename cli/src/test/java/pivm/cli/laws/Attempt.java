@@ -301,10 +301,6 @@ final class Attempt {
 
   /** Adds {@code --yes}, and the confirmations that an earlier attempt printed. */
   private static List<String> confirmed(List<String> command, Result asked) {
-    List<String> words = Words.with(command, "--yes");
-    Words.all("--confirm (\\w+)", asked.err()).stream()
-        .distinct()
-        .forEach(id -> words.addAll(List.of("--confirm", id)));
-    return words;
+    return Words.confirming(Words.with(command, "--yes"), asked.err());
   }
 }

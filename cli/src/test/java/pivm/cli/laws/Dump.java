@@ -8,17 +8,22 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import pivm.simulator.state.Inside;
 
 /**
  * A cluster's state at one moment: the fields of each object, by kind and id.
  *
  * @param processes the process of each running guest, which tells whether it was restarted
  * @param tasks the result of each task, by its UPID
+ * @param insides those of the running guests, as far as they are known
+ * @param memoryUse that of the running guests, in MiB
  */
 record Dump(
     SortedMap<Item, SortedMap<String, String>> items,
     Map<String, String> processes,
-    Map<String, String> tasks) {
+    Map<String, String> tasks,
+    Map<String, Inside> insides,
+    Map<String, Long> memoryUse) {
   static final String GUESTS = "guests";
   static final String VOLUMES = "volumes";
 

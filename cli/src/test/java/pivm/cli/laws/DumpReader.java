@@ -15,6 +15,7 @@ import pivm.engine.kinds.collection.ObjectScope;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.proxmox.json.Json;
 import pivm.simulator.state.HostSystem;
+import pivm.simulator.state.Inside;
 
 /** Reads a {@link Dump} from the API. */
 final class DumpReader {
@@ -74,6 +75,8 @@ final class DumpReader {
   private final SortedMap<Item, SortedMap<String, String>> items = new TreeMap<>();
   private final Map<String, String> processes = new TreeMap<>();
   private final Map<String, String> tasks = new HashMap<>();
+  private final Map<String, Inside> insides = new HashMap<>();
+  private final Map<String, Long> memoryUse = new HashMap<>();
 
   private DumpReader(Testbed testbed) {
     this.testbed = testbed;
@@ -82,7 +85,7 @@ final class DumpReader {
   static Dump read(Testbed testbed) {
     var reader = new DumpReader(testbed);
     reader.readCluster();
-    return new Dump(reader.items, reader.processes, reader.tasks);
+    return new Dump(reader.items, reader.processes, reader.tasks, reader.insides, reader.memoryUse);
   }
 
   private void readCluster() {
@@ -275,6 +278,8 @@ final class DumpReader {
     fields.put("power", status.text("status", "unknown"));
     if (status.text("status", "").equals("running")) {
       processes.put(vmid, status.text("pid", ""));
+      testbed.inside(vmid).ifPresent(inside -> insides.put(vmid, inside));
+      memoryUse.put(vmid, status.integer("mem", 0) >> 20);
     }
   }
 

@@ -10,10 +10,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import pivm.cli.InProcess.Result;
 import pivm.cli.laws.Dump.Item;
 import pivm.engine.ExitCode;
 import pivm.proxmox.json.JsonText;
+import pivm.simulator.state.Inside;
 
 /** Each judge can fail: it is given a run that breaks its law, and one that only just keeps it. */
 class JudgesTest {
@@ -27,7 +30,8 @@ class JudgesTest {
    * @param objects each as {@code KIND ID FIELD=VALUE…}
    */
   private static Dump dump(String fields, String... objects) {
-    var dump = new Dump(new TreeMap<>(), new TreeMap<>(), Map.of());
+    var dump =
+        new Dump(new TreeMap<>(), new TreeMap<>(), Map.of(), new TreeMap<>(), Map.of("101", 100L));
     for (String line :
         Words.with(
             List.of(objects), "guests 101 hostname=wiki node=pve-1 power=running " + fields)) {
@@ -61,6 +65,52 @@ class JudgesTest {
         true,
         before,
         after);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          power=stopped                                     | was stopped
+          memory=64                                         | has less memory than it used
+          firewall.options.enable=1 net0=firewall=1         | has had ports closed that no rule names
+          """)
+  void noWarningMakesUpForAnApproval(String fields, String harm) {
+    Dump after = dump(fields, "firewall cluster options.enable=1");
+    Run approved = run("configure", "warning: it " + harm, dump(""), after);
+    Run warned =
+        new Run(List.of(), approved.plan(), approved.text(), ExitCode.DONE, false, dump(""), after);
+    assertThat(Harm.judge(approved, "")).isEmpty();
+    assertThat(Harm.judge(warned, "")).singleElement().asString().endsWith(harm);
+  }
+
+  @Test
+  void aGuestIsCutOffIfItLosesItsRoute() {
+    Dump before = dump("");
+    Dump after = dump("");
+    before.insides().put("101", new Inside("wiki", Map.of(), "10.0.0.1", true, Map.of(), 0));
+    after.insides().put("101", new Inside("wiki", Map.of(), null, true, Map.of(), 0));
+    assertThat(Harm.between(before, before)).isEmpty();
+    assertThat(Harm.between(before, after)).containsExactly(new Harm("101", Harm.Kind.CUT_OFF));
+  }
+
+  @Test
+  void aNewVolumeIsBackedUpUnlessItSaysOtherwise() {
+    String mount = "mp0=local:vm-101-disk-1,mp=/srv";
+    assertThat(Harm.between(dump(""), dump(mount + ",backup=0", DISK))).isEmpty();
+    assertThat(Harm.between(dump(""), dump(mount, DISK)))
+        .containsExactly(new Harm("101", Harm.Kind.LEFT_OUT));
+  }
+
+  @Test
+  void approvingToDestroyAGuestIsNoApprovalToSkipItsBackup() {
+    Dump saved = dump("power=stopped", BACKUP);
+    Dump unsaved = dump("power=stopped");
+    List.of(saved, unsaved).forEach(one -> one.items().remove(new Item(Dump.GUESTS, "101")));
+    assertThat(Harm.judge(run("destroy", "", dump(""), saved), "")).isEmpty();
+    assertThat(Harm.judge(run("destroy without a backup", "", dump(""), unsaved), "")).isEmpty();
+    assertThat(Harm.judge(run("destroy", "", dump(""), unsaved), "")).hasSize(1);
   }
 
   @Test

@@ -9,7 +9,8 @@ enum Law {
   SILENCE_MEANS_FINE(5),
   NOTHING_DANGLES(6),
   ADVICE_WORKS(7),
-  WAY_BACK(8);
+  WAY_BACK(8),
+  NO_HARM_UNASKED(9);
 
   final int number;
 

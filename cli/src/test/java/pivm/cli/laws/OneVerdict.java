@@ -3,9 +3,7 @@ package pivm.cli.laws;
 import java.util.ArrayList;
 import java.util.List;
 import pivm.engine.model.action.Action;
-import pivm.engine.model.action.Parameter;
 import pivm.engine.report.plan.PlanGroup.Category;
-import pivm.proxmox.json.Json;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.PageRequest;
 import pivm.server.service.PlanView;
@@ -46,11 +44,7 @@ final class OneVerdict {
         judge.tool(action, object, values);
       }
       if (!action.title().isEmpty() && scene.testbed instanceof SimulatedTestbed) {
-        judge.form(
-            new PageRequest(
-                action,
-                object,
-                action.is(Action.Trait.SWITCHES_POWER) ? "4h" : String.join(" ", values)));
+        judge.form(OtherFrontEnds.form(action, object, values));
       }
       files.restore();
     }
@@ -72,16 +66,8 @@ final class OneVerdict {
   }
 
   private void tool(Action action, String object, List<String> values) {
-    Json.Builder task =
-        Json.object()
-            .put("task", action.task())
-            .put("targets", Json.array(List.of(Json.of(object))));
-    List<Parameter> parameters =
-        action.parameters().stream().filter(one -> !one.field().isEmpty()).toList();
-    for (int i = 0; i < values.size(); i++) {
-      task.put(parameters.get(i).field(), values.get(i));
-    }
-    String answer = OtherFrontEnds.tool(scene, "plan_task", task.build());
+    String answer =
+        OtherFrontEnds.tool(scene, "plan_task", OtherFrontEnds.task(action, object, values));
     boolean blocked =
         !answer.matches("(?s).*needs: (nothing|person|a person).*")
             || answer.matches("(?sm).*^(blocked|can't): .*");

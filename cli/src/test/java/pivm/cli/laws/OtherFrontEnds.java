@@ -9,8 +9,13 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
+import pivm.engine.model.action.Action;
+import pivm.engine.model.action.Parameter;
 import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.Workspace;
+import pivm.gitops.agent.FollowedManifests;
+import pivm.gitops.cluster.ManagedCluster;
+import pivm.gitops.cluster.ManagedClusters;
 import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
@@ -19,6 +24,7 @@ import pivm.server.manager.ClusterApi;
 import pivm.server.service.ClusterService;
 import pivm.server.service.EntryEditRequest;
 import pivm.server.service.LoggedInUser;
+import pivm.server.service.PageRequest;
 import pivm.simulator.Simulation;
 
 /** Asks the assistants' tools and the web page about a scene. */
@@ -66,6 +72,22 @@ final class OtherFrontEnds {
         });
   }
 
+  /** Asks the page on the git agent's machine. */
+  static <T> T besideAgent(Scene scene, BiFunction<ClusterService, LoggedInUser, T> question) {
+    ManagedCluster cluster = new ManagedClusters(workspace(scene)).one();
+    try {
+      return page(
+          scene,
+          FollowedManifests.shown(cluster.settings(), cluster.store()),
+          (api, root) -> {
+            api.proposeBy(new GitProposals(cluster.settings(), "test", TimeSource.system()));
+            return question.apply(api, root);
+          });
+    } catch (InterruptedException stopped) {
+      throw new IllegalStateException(stopped);
+    }
+  }
+
   private static <T> T page(
       Scene scene, Workspace workspace, BiFunction<ClusterApi, LoggedInUser, T> question) {
     try (var api =
@@ -96,20 +118,41 @@ final class OtherFrontEnds {
    */
   static String change(
       Scene scene, String action, ResourceKind<?> kind, String id, List<String> fields) {
+    SavedFiles state = SavedFiles.of(scene.manifests.resolveSibling("state"));
+    String answer = tool(scene, "plan_change", changes(action, kind.entry(), id, fields));
+    state.restore();
+    return answer;
+  }
+
+  /** Returns the arguments of {@code plan_change}. */
+  static Json.Obj changes(String action, String kind, String id, List<String> fields) {
     Json.Obj change =
         Json.object()
             .put("action", action)
-            .put("kind", kind.entry())
+            .put("kind", kind)
             .put("id", id)
             .put("set", Json.array(fields.stream().map(Json::of).toList()))
             .build();
-    SavedFiles state = SavedFiles.of(scene.manifests.resolveSibling("state"));
-    String answer =
-        tool(
-            scene,
-            "plan_change",
-            Json.object().put("changes", Json.array(List.of(change))).build());
-    state.restore();
-    return answer;
+    return Json.object().put("changes", Json.array(List.of(change))).build();
+  }
+
+  /** Returns what the page's form for an action sends. */
+  static PageRequest form(Action action, String object, List<String> values) {
+    return new PageRequest(
+        action, object, action.is(Action.Trait.SWITCHES_POWER) ? "4h" : String.join(" ", values));
+  }
+
+  /** Returns the arguments of {@code plan_task}. */
+  static Json.Obj task(Action action, String object, List<String> values) {
+    Json.Builder task =
+        Json.object()
+            .put("task", action.task())
+            .put("targets", Json.array(List.of(Json.of(object))));
+    List<Parameter> parameters =
+        action.parameters().stream().filter(one -> !one.field().isEmpty()).toList();
+    for (int i = 0; i < values.size(); i++) {
+      task.put(parameters.get(i).field(), values.get(i));
+    }
+    return task.build();
   }
 }

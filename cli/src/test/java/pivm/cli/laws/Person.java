@@ -33,6 +33,20 @@ final class Person extends InputStream {
     return new Person(shown -> answer(plan, shown));
   }
 
+  /** Gives each question the answer that it suggests for a yes. */
+  static Person agreeing() {
+    return new Person(shown -> suggested(shown.substring(shown.lastIndexOf('\n') + 1)));
+  }
+
+  /** Agrees to a plan that needs no approval, and declines any other. */
+  static Person takingNoRisk() {
+    return new Person(shown ->
+        shown.matches("(?is).*(needs? (your )?approval|to approve, or press).*")
+                || !shown.endsWith("] ")
+            ? "no"
+            : "y");
+  }
+
   int questions() {
     return answers;
   }
@@ -59,6 +73,10 @@ final class Person extends InputStream {
     if (!Words.all(unsaved, shown).isEmpty()) {
       return Words.all(unsaved, shown).getFirst();
     }
+    return suggested(question);
+  }
+
+  private static String suggested(String question) {
     return Words.all("Type (.+?)(?::|,| to | or )", question).stream().findFirst().orElse("y");
   }
 

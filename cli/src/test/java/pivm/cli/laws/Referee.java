@@ -315,7 +315,7 @@ final class Referee {
     }
     scene.lost.requested(Words.join(command));
     boolean adopts = order.isApply() && scene.keeps();
-    Map<String, String> texts = adopts ? scene.manifestTexts() : Map.of();
+    Map<String, String> texts = scene.manifestTexts();
     Map<String, String> failover = Failover.forecast(scene);
     Result asked = byCommit ? scene.besideAgent(planning) : scene.pivm(planning);
     if (adopts && !texts.equals(scene.manifestTexts())) {
@@ -351,6 +351,11 @@ final class Referee {
         .forEach(line -> found.addAll(Finished.together(run, scene.vmid(), Words.split(line))));
     found.addAll(
         NotOurs.judge(run, command.contains(scene.vmid()) && !order.isApply() ? scene.vmid() : ""));
+    if (scene.hasNewFolder) {
+      // An edit may allow a restart as it is applied, and its undo takes that back afterwards.
+      found.addAll(Harm.judge(run, texts.toString() + scene.manifestTexts()));
+      Harm.disclosed(scene, run.after()).forEach(harm -> found.add(harm.breach()));
+    }
     found.addAll(Dangling.judge(run, scene.manifestTexts()));
     found.addAll(WayBack.leftovers(run));
     found.addAll(scene.lost.judge(run, scene));

@@ -57,6 +57,9 @@ final class Scene {
   /** True while nothing has been edited or changed by hand since a plan was empty. */
   boolean inSync;
 
+  /** True if the folder has the settings that PIVM gives a new one. */
+  boolean hasNewFolder;
+
   /** True if the latest run has failed. A resume would finish that one too. */
   boolean failed;
 
@@ -212,6 +215,8 @@ final class Scene {
         yield "";
       }
       case "login" -> login();
+      case "init" -> init();
+      case "setup" -> setup();
       case "on-node" -> installation().type(rest);
       case "keep" -> keep();
       case "follow" -> follow();
@@ -277,11 +282,8 @@ final class Scene {
     Path home = folder.resolve("home");
     environment.put("HOME", home.toString());
     environment.remove("PIVM_TOKEN");
-    try (Stream<Path> files = Files.walk(manifests)) {
-      // A login only imports into a new folder.
-      for (Path file : files.toList().reversed()) {
-        Files.delete(file);
-      }
+    try {
+      removeFolder();
       Result result =
           run(
               folder,
@@ -294,6 +296,48 @@ final class Scene {
       return result.exit() == ExitCode.DONE ? "" : result.err();
     } catch (IOException unusable) {
       throw new UncheckedIOException(unusable);
+    }
+  }
+
+  private String init() {
+    try {
+      removeFolder();
+      Files.createDirectory(manifests);
+    } catch (IOException unusable) {
+      throw new UncheckedIOException(unusable);
+    }
+    return made(atTerminal(List.of("init", "--import"), new Person(_ -> "")));
+  }
+
+  private String setup() {
+    try {
+      removeFolder();
+      Path machine = Files.createDirectories(folder.resolve("machine/etc")).getParent();
+      Result result =
+          run(folder, environment(), Words.split("setup --yes --no-proxmox --root " + machine));
+      Files.move(folder.resolve("machine/etc/pivm"), manifests);
+      return made(result);
+    } catch (IOException unusable) {
+      throw new UncheckedIOException(unusable);
+    }
+  }
+
+  private String made(Result result) {
+    if (result.exit() != ExitCode.DONE) {
+      return result.err();
+    }
+    keeps = true;
+    nameAuthor();
+    return "";
+  }
+
+  /** Only a new folder gets the defaults. */
+  private void removeFolder() throws IOException {
+    hasNewFolder = true;
+    try (Stream<Path> files = Files.walk(manifests)) {
+      for (Path file : files.toList().reversed()) {
+        Files.delete(file);
+      }
     }
   }
 
@@ -324,6 +368,7 @@ final class Scene {
     git("add", "-A");
     git("commit", "-q", "-m", "Import");
     keeps = true;
+    hasNewFolder = true;
     return error;
   }
 
@@ -403,9 +448,7 @@ final class Scene {
 
   private Result confirmed(List<String> words) {
     Result asked = atDesk(words);
-    List<String> again = new ArrayList<>(words);
-    Words.all("--confirm (\\w+)", asked.err())
-        .forEach(id -> again.addAll(List.of("--confirm", id)));
+    List<String> again = Words.confirming(words, asked.err());
     return again.equals(words) ? asked : atDesk(again);
   }
 

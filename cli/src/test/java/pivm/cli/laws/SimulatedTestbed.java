@@ -40,6 +40,7 @@ import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.Hardware;
 import pivm.simulator.state.HostSystem;
+import pivm.simulator.state.Inside;
 import pivm.simulator.state.SimulatedTime;
 import pivm.simulator.state.User;
 
@@ -273,6 +274,11 @@ final class SimulatedTestbed implements Testbed, TimeSource {
   @Override
   public Map<String, String> packages(String vmid) {
     return cluster().with(cluster -> Map.copyOf(guest(cluster, vmid).system().packages()));
+  }
+
+  @Override
+  public Optional<Inside> inside(String vmid) {
+    return Optional.of(cluster().inside(Integer.parseInt(vmid)));
   }
 
   /** Brings the files in the nodes' /etc/pve up to date. */

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import pivm.proxmox.json.Json;
 import pivm.simulator.state.HostSystem;
+import pivm.simulator.state.Inside;
 
 /** The cluster that a walk runs on: a simulated or a real one. */
 interface Testbed extends AutoCloseable {
@@ -50,6 +51,11 @@ interface Testbed extends AutoCloseable {
 
   /** Returns a node's own system, if the laws may change it. */
   default Optional<HostSystem> host(String node) {
+    return Optional.empty();
+  }
+
+  /** Returns what a running guest really has, if that is known. */
+  default Optional<Inside> inside(String vmid) {
     return Optional.empty();
   }
 

@@ -39,6 +39,15 @@ final class Words {
     return words;
   }
 
+  /** Adds the confirmations that an earlier attempt printed. */
+  static List<String> confirming(List<String> command, String printed) {
+    var words = new ArrayList<>(command);
+    all("--confirm (\\w+)", printed).stream()
+        .distinct()
+        .forEach(id -> words.addAll(List.of("--confirm", id)));
+    return words;
+  }
+
   /** True if the word is in the text, and isn't part of a longer word there. */
   static boolean has(String text, String word) {
     for (int at = word.isEmpty() ? -1 : text.indexOf(word);

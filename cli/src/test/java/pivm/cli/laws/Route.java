@@ -1,0 +1,11 @@
+package pivm.cli.laws;
+
+/** The ways by which a request reaches a cluster. */
+enum Route {
+  TERMINAL,
+  SCRIPT,
+  TIMER,
+  COMMIT,
+  PAGE,
+  ASSISTANT
+}
