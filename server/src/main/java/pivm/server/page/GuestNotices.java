@@ -95,7 +95,7 @@ final class GuestNotices {
     if (differ.stream().anyMatch(one -> one.name().equals("state") && one.git().equals("absent"))
         && guest.state() != GuestState.SCHEDULED
         && (requested == null || requested.declined() == null)) {
-      return destroy(notes);
+      return destroy(differ, notes);
     }
     if (requested != null) {
       Map<Boolean, List<Field>> parts =
@@ -121,11 +121,11 @@ final class GuestNotices {
   }
 
   /** Applying this difference reverts nothing, so it gets other words than the rest. */
-  private Html destroy(List<Html> notes) {
+  private Html destroy(List<Field> fields, List<Html> notes) {
     String failed = seen.failedDestroy();
     return notice(
         failed == null ? "It is to be destroyed" : "The destroy failed",
-        List.of(),
+        failed == null ? fields : List.of(),
         failed == null
             ? notes
             : List.of(
