@@ -157,11 +157,11 @@ class PlanLifecycleTest extends AssistantScene {
   void anEditThatAnAssistantHasTakenBackBlocksNoTimer() {
     shell("guest set 100 memory=600");
     shell("guest set 100 memory=512");
-    manually(100, config -> config.put("cores", "4"));
+    manually(100, config -> config.put("memory", "256"));
 
     timer();
 
-    assertThat(config(100, "cores")).isEqualTo("1");
+    assertThat(config(100, "memory")).isEqualTo("512");
   }
 
   @Test
