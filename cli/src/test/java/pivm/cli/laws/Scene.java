@@ -366,7 +366,7 @@ final class Scene {
     nameAuthor();
     String error = type("pivm config set folder.manual_changes keep");
     git("add", "-A");
-    git("commit", "-q", "-m", "Import");
+    git("commit", "-q", "--allow-empty", "-m", "Import");
     keeps = true;
     hasNewFolder = true;
     return error;
