@@ -118,11 +118,17 @@ final class VmidHistory {
                 operation instanceof Operation.Destroy destroy
                         && !destroy.stillWanted()
                         && !restoring
-                    ? at
+                    ? byEitherClock(at, step)
                     : null);
       }
     }
     return last;
+  }
+
+  /** The backup from just before a destruction must not look newer if the node's clock is ahead. */
+  private static Instant byEitherClock(Instant here, Run.StepRecord step) {
+    Instant there = taskStart(step);
+    return there != null && there.isAfter(here) ? there : here;
   }
 
   /** A restore may come without the safety backup that would tell of it. */
