@@ -213,7 +213,8 @@ public final class MoveChecker {
       if (refused.contains(one.key())) {
         continue;
       }
-      if (one.answer() == StartCheck.Answer.NO) {
+      if (one.answer() == StartCheck.Answer.NO
+          && (running || !isTooLargeHereToo(guest, needs, one))) {
         found.obstacle(one.key(), one.reason(), one.remedy());
       } else if (one.cause() == Cause.DEVICE && running && !one.key().equals(GuestConfig.RAW)) {
         // Proxmox doesn't check a container's devices, so it would stop here and not start there.
@@ -223,6 +224,14 @@ public final class MoveChecker {
         found.doubt(one.reason());
       }
     }
+  }
+
+  /** A move takes nothing from a stopped guest that its own node has too few CPUs for. */
+  private boolean isTooLargeHereToo(
+      ObservedGuest guest, StartNeeds needs, StartCheck.Finding there) {
+    return there.cause() == Cause.CPUS
+        && StartCheck.arriving(inventory, guest, needs, guest.node()).findings().stream()
+            .anyMatch(here -> here.answer() == there.answer() && here.key().equals(there.key()));
   }
 
   /** The container would start, but without the device or folder that it works with now. */
