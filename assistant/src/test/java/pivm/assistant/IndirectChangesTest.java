@@ -173,7 +173,7 @@ class IndirectChangesTest {
     assertThat(plan("'action': 'create', 'set': ['service=a', 'storage=20G']").text())
         .contains("ceph:20");
     assertThat(
-            plan("'action': 'create', 'set': ['type=vm', 'image=ubuntu-24.04', 'storage=20']")
+            plan("'action': 'create', 'set': ['type=vm', 'image=ubuntu-24.04', 'storage=20', 'ssh_keys=ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl anna']")
                 .text())
         .contains("ceph:20", "\"user\": \"ubuntu\"");
   }
