@@ -161,6 +161,9 @@ class ReplacedByHandTest extends GuestsFixture {
     declare(
         "[{\"type\": \"lxc\", \"vmid\": 100, \"hostname\": \"ct100\", \"template\": \"EXISTING\"}]");
     api("PUT", "lxc/100/config", "hostname=renamed", "net0=name=eth0,bridge=vmbr0");
+    assertThat(said("apply --yes"))
+        .contains("may be another guest: its name and MAC address differ");
+    done("guest", "identify", "100", "--same");
     done("apply", "--yes");
     assertThat(value(100, "hostname")).isEqualTo("ct100");
 

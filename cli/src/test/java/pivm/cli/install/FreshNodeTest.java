@@ -27,6 +27,7 @@ import pivm.simulator.state.SimulatedTime;
 
 /** A login and one apply bring up a whole folder. */
 class FreshNodeTest extends LoginFixture {
+  private static final String VERIFIED = "Verified, and committed as \\w+: no differences";
   private static final Typist.Line GRANTS = new Typist.Line("to the role PIVM", "y");
   private static final Typist.Line APPROVES = new Typist.Line("Type yes", "yes");
   private static final Typist.Line KEEPS_NETWORK = new Typist.Line("type pve-1 here", "pve-1");
@@ -144,7 +145,7 @@ class FreshNodeTest extends LoginFixture {
     declareLab();
 
     assertThat(apply(ExitCode.DONE, GRANTS, APPROVES, KEEPS_NETWORK))
-        .contains("Verified: no differences")
+        .containsPattern(VERIFIED)
         .containsSubsequence("✓ network/pve-1/apply", "✓ 100/start", "✓ node-system/pve-1/apply")
         .doesNotContain("pveum", "--via");
     assertThat(running()).containsExactly("nas", "web", "photos", "files");
@@ -241,7 +242,8 @@ class FreshNodeTest extends LoginFixture {
             new Fault.ErrorResponse(500, "storage 'share' is not online"));
 
     assertThat(apply(ExitCode.DONE, GRANTS, APPROVES))
-        .contains("Verified: no differences", "waits: for its server")
+        .containsPattern(VERIFIED)
+        .contains("waits: for its server")
         .containsSubsequence("✓ 100/start", "✓ storages/share/create", "✓ storages/inner/create");
   }
 

@@ -56,13 +56,18 @@ record Harm(String vmid, Kind kind) {
             ? run.plan().questions(vmid) + run.plan().questions(run.before().guest(vmid, "node"))
             : "";
     return switch (kind) {
-      case STOPPED -> !questions.isEmpty() || (run.after().runs(vmid) && mayRestart(manifests));
+      case STOPPED -> !questions.isEmpty() || (isRestarted(run) && mayRestart(manifests));
       case DESTROYED, STARVED, CUT_OFF -> !questions.isEmpty();
       // The question may be about the cluster's switch.
       case FILTERED -> run.approved() && run.plan().asks();
       case UNSAVED -> Words.says(questions, "without (a )?backup");
       case LEFT_OUT, COMMITTED, TOLD -> false;
     };
+  }
+
+  /** Laws 2 and 8 judge a restart that fails. */
+  private boolean isRestarted(Run run) {
+    return run.after().runs(vmid) || run.plan().hasStep(vmid, "reboot|start");
   }
 
   /** A person can approve restarts in advance, in the guest's entry or for updates. */
