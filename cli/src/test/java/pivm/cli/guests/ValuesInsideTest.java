@@ -191,11 +191,26 @@ class ValuesInsideTest {
   }
 
   @Test
+  void aGatewayMovesToAnotherCardAtTheRestart() {
+    scene.run("guest set 200 net1=name=eth1,bridge=vmbr0,ip=10.213.9.5/24 --apply --yes");
+
+    waitsForARestart(FIXED, "net0.gw= net1.gw=10.213.9.1");
+    reboot(FIXED);
+    assertThat(inside(FIXED).gateway()).isEqualTo("10.213.9.1");
+
+    waitsForARestart(FIXED, "net0.gw=10.213.8.1 net1.gw=");
+    reboot(FIXED);
+    assertThat(inside(FIXED).gateway()).isEqualTo("10.213.8.1");
+  }
+
+  @Test
   void cuttingARunningGuestOffNeedsApproval() {
     for (String change :
         List.of(
             "200 net0.link_down=1",
             "200 net0.ip=manual",
+            "200 net0.gw=",
+            "202 net0.gw=",
             "200 net0.ip=10.9.9.9/24 net0.gw=",
             "201 net0=null",
             "202 net0.link_down=1")) {

@@ -76,6 +76,29 @@ class EffectTableTest {
     assertThat(when(GuestConfig.of(GuestType.QEMU, values), key, from, to)).isEqualTo(with);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ip=dhcp | ,gw=10.1.0.1 | '' | WITHHELD
+          ip=dhcp | '' | ,gw=10.1.0.1 | WITHHELD
+          ip=10.0.0.5/24,gw=10.0.0.1 | ,gw=10.1.0.1 | ,gw=10.1.0.2 | WITHHELD
+          ip=dhcp | ,gw=10.1.0.1 | ,gw=10.1.0.1,name=b | WITHHELD
+          ip6=auto | '' | ,gw6=fe80::1 | WITHHELD
+          ip=10.0.0.5/24 | ,gw=10.1.0.1 | '' | WITHHELD
+          ip=10.0.0.5/24 | ,gw=10.1.0.1 | ,gw=10.1.0.2 | AT_ONCE
+          ip=dhcp | '' | ,gw6=fe80::1 | AT_ONCE
+          ip=dhcp | ,gw=10.1.0.1 | ,gw=10.1.0.1,firewall=1 | AT_ONCE
+          """)
+  void aGatewayBesideAnotherCard(String other, String from, String to, When when) {
+    String card = "ip=10.1.0.5/24";
+    var values = new TreeMap<>(Map.of("net0", other, "net1", card + from));
+
+    assertThat(when(GuestConfig.of(GuestType.LXC, values), "net1", card + from, card + to))
+        .isEqualTo(when);
+  }
+
   private static When when(
       GuestConfig config, String key, @Nullable String from, @Nullable String to) {
     return Objects.requireNonNull(EffectTable.row(config, key, from, to)).when();

@@ -64,10 +64,31 @@ public record ResultingGuest(
         || (guest.type() == GuestType.LXC && !hasAddress() && was.hasAddress());
   }
 
-  private boolean hasAddress() {
+  /** True if its last gateway is gone, and no lease takes its place. */
+  public boolean hasLostGatewayOf(ResultingGuest was) {
+    List<String> before = was.gateways();
+    return !before.isEmpty()
+        && gateways().isEmpty()
+        && before.stream().noneMatch(gateway -> leases(gateway.contains(":") ? "ip6" : "ip"));
+  }
+
+  private List<String> gateways() {
+    return connectedCards().stream().flatMap(card -> card.gateways().stream()).toList();
+  }
+
+  /** A VM's card without a declared address is up to its system, which normally asks for one. */
+  private boolean leases(String part) {
     return connectedCards().stream()
         .anyMatch(card ->
-            !card.networks().isEmpty() || value(card.key()).matches(".*\\bip6?=(dhcp|auto).*"));
+            guest.type() == GuestType.QEMU
+                ? card.automatic().contains(part)
+                : value(card.key()).matches(".*\\b" + part + "=(dhcp|auto).*"));
+  }
+
+  private boolean hasAddress() {
+    return leases("ip")
+        || leases("ip6")
+        || connectedCards().stream().anyMatch(card -> !card.networks().isEmpty());
   }
 
   /** Returns null if it has no such file. */

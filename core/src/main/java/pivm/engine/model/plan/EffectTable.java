@@ -79,10 +79,10 @@ public final class EffectTable {
               one -> one.setsCard() && one.missesRoute()),
           new Rule(
               LXC,
-              "a further card with a gateway of its own",
+              "setting a gateway while another card has one or a lease; removing a gateway if there are several cards",
               When.WITHHELD,
-              "the new card would take over its default route",
-              one -> one.setsCard() && one.takesRoute()),
+              "its cards share one default route",
+              one -> one.setsCard() && one.disturbsRoute()),
           new Rule(
               LXC,
               "a card's `mtu` or `trunks` alone",

@@ -58,17 +58,24 @@ record SettingChange(
                 && isStatic(to, "ip" + family));
   }
 
-  /** True if a new card has a gateway, although another card provides the default route. */
-  boolean takesRoute() {
-    return from == null
-        && Stream.of("", "6")
-            .filter(family -> part(to, "gw" + family) != null)
-            .anyMatch(family ->
-                NetworkCard.of(config).stream()
-                    .map(card -> config.value(card.key()))
-                    .anyMatch(card ->
-                        part(card, "gw" + family) != null
-                            || isAutomatic(part(card, "ip" + family))));
+  /**
+   * True if the default route may belong to another card: Proxmox replaces or deletes it, whichever
+   * card has it. A gateway that is removed may be on its way to another card, where it has to wait.
+   */
+  boolean disturbsRoute() {
+    List<String> others =
+        NetworkCard.of(config).stream()
+            .filter(card -> !card.key().equals(name))
+            .map(card -> config.value(card.key()))
+            .toList();
+    return Stream.of("", "6")
+        .filter(family -> needs("gw" + family))
+        .anyMatch(family ->
+            others.stream()
+                .anyMatch(card ->
+                    part(to, "gw" + family) == null
+                        || part(card, "gw" + family) != null
+                        || isAutomatic(part(card, "ip" + family))));
   }
 
   boolean changesOnly(String... parts) {

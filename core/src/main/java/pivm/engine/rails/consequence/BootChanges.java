@@ -69,8 +69,12 @@ public final class BootChanges {
                         will,
                         one,
                         keepsRunning(was, will) && check.strands(will, one) ? CUT_OFF : null)));
-        if (was != null && keepsRunning(was, will) && will.hasLostNetworkOf(was)) {
-          found.add(warning(will, "it has no network any more", CUT_OFF));
+        if (was != null && keepsRunning(was, will)) {
+          if (will.hasLostNetworkOf(was)) {
+            found.add(warning(will, "it has no network any more", CUT_OFF));
+          } else if (will.hasLostGatewayOf(was)) {
+            found.add(warning(will, "it loses its default route", CUT_OFF));
+          }
         }
       }
       if (created.contains(vmid)) {
