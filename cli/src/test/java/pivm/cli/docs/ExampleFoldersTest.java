@@ -12,6 +12,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,12 +21,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.CommandLineInterface;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.Typist;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.memory.HiddenPasswords;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.Simulation;
@@ -46,6 +51,20 @@ class ExampleFoldersTest {
   private static final Instant START = Instant.parse("2026-11-24T10:00:00Z");
 
   @TempDir Path folder;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"home-lab", "small-company"})
+  void nothingIsTakenForASecret(String name) throws IOException {
+    Path example = ROOT.resolve("examples").resolve(name);
+    var texts = new TreeMap<String, String>();
+    try (Stream<Path> files = Files.walk(example)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        texts.put(example.relativize(file).toString(), Files.readString(file));
+      }
+    }
+
+    assertThat(HiddenPasswords.gained(Map.of(), texts, Set.of())).isEmpty();
+  }
 
   @Test
   void theHomeLabIsBuiltOnOneNode() throws IOException {

@@ -46,6 +46,9 @@ public final class HiddenPasswords {
 
   private static final Pattern FREE_TEXT = Pattern.compile("description|comments?");
 
+  /** The ids of files that are private by convention, not for a secret. */
+  private static final Pattern SUDOERS = Pattern.compile("[^/]*/etc/sudoers(?:\\.d/[^/]+)?");
+
   private final boolean forOthers;
 
   /** The hidden values of the present manifests, by what stands for them. */
@@ -122,7 +125,9 @@ public final class HiddenPasswords {
 
   private static boolean isPrivate(JsonTree.Obj entry) {
     String mode = text(entry, "mode");
-    return mode.matches("\\d+") && DeclaredContent.isPrivate(mode);
+    return mode.matches("\\d+")
+        && DeclaredContent.isPrivate(mode)
+        && !SUDOERS.matcher(text(entry, "id")).matches();
   }
 
   /** Returns an empty text if there is no such member. */

@@ -215,4 +215,14 @@ class AppliedTextsTest {
         .extracting(ManifestParts.Part::words)
         .isEqualTo(left == null ? List.of() : List.of(left));
   }
+
+  @Test
+  void aSudoersFileIsCommittedDespiteItsMode() {
+    String nodes =
+        """
+        {"files": [{"id": "*/etc/sudoers.d/anna", "text": "anna ALL=(ALL) ALL", "mode": "0440"}]}
+        """;
+    assertThat(HiddenPasswords.gained(Map.of(), Map.of("cluster/nodes.json", nodes), Set.of()))
+        .isEmpty();
+  }
 }

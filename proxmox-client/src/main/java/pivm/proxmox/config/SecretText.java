@@ -24,9 +24,16 @@ public final class SecretText {
           + TOKEN_NAME
           + "|key|auth|sig)=";
 
+  /** After "pass": the directives of nginx, nsswitch.conf and PAM, which announce no secret. */
+  private static final String DIRECTIVE =
+      "(?<=(?:proxy|cgi|uwsgi|grpc|memcached)_pass)\\h++[^=:]|wd:\\h++(?:files|compat)(?!\\S)"
+          + "|word\\h++(?:\\[\\w++=|(?:required|requisite|sufficient|optional|include|substack)\\h)";
+
   /** The end of a name that announces a secret. */
   private static final String NAME =
-      "(?:(?<!by|com|\\bno)pass(?:wor[dt]|wd|phrase|code)?|(?<![a-z])(?:pwd?|psk)|kennwort|secret|token|credentials?"
+      "(?:(?<!by|com|\\bno)pass(?!"
+          + DIRECTIVE
+          + ")(?:wor[dt]|wd|phrase|code)?|(?<![a-z])(?:pwd?|psk)|kennwort|secret|token|credentials?"
           + "|(?:api|auth|access|private|preshared|secret|licen[cs]e)[ _-]?key|(?:master|shared|app|signing|encryption)key|(?<=\\w)(?<!ssh|pub|public|host|dedup)_key|keyring)"
           + "(?:[_-](?:base|hash|\\d{1,2}))?";
 
@@ -53,6 +60,9 @@ public final class SecretText {
   /** A long word with letters and digits. */
   private static final String RANDOM =
       "(?<![a-z\\d])(?=[a-z]{0,40}\\d)(?=\\d{0,40}[a-z])[a-z\\d]{20}";
+
+  private static final String TAG_OR_PORT =
+      "(?:v?\\d{1,5}(?:\\.\\d++){0,3}|latest|stable|lts|alpine|slim|main|release|host-gateway)(?:-[a-z][a-z\\d.]*+){0,3}";
 
   /** The first group of each stays, and the rest is the secret. */
   private static final List<Pattern> SECRETS =
@@ -83,7 +93,7 @@ public final class SecretText {
               + "|"
               + REST
               + ")",
-          "(password is:? ++)(?!(?:an?|the|in|on|not?|only|also|still|wrong|set|unset|empty|sent|kept|too|then|hidden|for|\\w+ed|\\w+ing)\\b)"
+          "(password is:? ++)(?!(?:an?|the|in|on|not?|only|also|still|really|bad|wrong|set|unset|empty|sent|kept|too|then|hidden|for|\\w+ed|\\w+ing)\\b)"
               + IS_VALUE
               + REST,
           // password hunter2
@@ -145,17 +155,22 @@ public final class SecretText {
               + "|"
               + UUID
               + ")",
-          // USER:PASSWORD, as chpasswd and cloud-init take it
-          "^[\\h\"'-]*+[a-z_][\\w.-]*+:(?!//)" + IS_VALUE + "\\S++\\h*+$",
+          // USER:PASSWORD, as chpasswd and cloud-init take it, but neither an image's tag, a port,
+          // nor a line of subuid, passwd or group
+          "^[\\h\"'-]*+(?:root:|admin:|[a-z_][\\w.-]*+:(?!"
+              + TAG_OR_PORT
+              + "[\"',\\h]*+$))(?!//|(?:x|\\d++):\\d++(?::|$))"
+              + IS_VALUE
+              + "\\S++\\h*+$",
           "^MONITOR |sshpass|(?-i:\\bKEY)="
               + IS_VALUE
               + "\\S|/ping/\\S|identified by|htpasswd\\h+-\\w*b",
           "^(?!.*\\$).*\\|\\h*+(?:sudo )?\\w*passwd\\b",
-          "\\h-p(?![a-z]{1,8}\\b)"
+          "\\h-p(?![a-z]{1,8}\\b|rint0)"
               + IS_VALUE
-              + "\\S|(?:mysql|mariadb).*\\h(?-i:-p)"
+              + "\\S|^(?>.*?(?:mysql|mariadb)).*\\h(?-i:-p)"
               + IS_VALUE
-              + "\\S|upscmd.*\\h-p\\h",
+              + "\\S|^(?>.*?upscmd).*\\h-p\\h",
           "^(?!.*\\b(?:ip6?tables|grep|df|cp|cd|rsync|scp|xargs|wget)\\b).*\\h(?-i:-P)\\h++"
               + IS_VALUE);
 
@@ -163,7 +178,8 @@ public final class SecretText {
   private static final Pattern COMMENT = Pattern.compile("\\s*[#;][^=:]*");
   private static final Pattern LABEL = Pattern.compile("\\s*(?:[\\w.-]{1,20} ?[=:] ?(?=[^=\\s]))?");
   private static final Pattern PUBLIC =
-      Pattern.compile("(?s)-----BEGIN (?:CERTIFICATE|[A-Z ]*PUBLIC KEY[A-Z ]*)-----.*?-----END ");
+      Pattern.compile(
+          "-----BEGIN (?:CERTIFICATE|[A-Z ]{0,20}PUBLIC KEY[A-Z ]{0,20})-----(?:[^-]++|-(?!----))*+-----END ");
 
   private SecretText() {}
 

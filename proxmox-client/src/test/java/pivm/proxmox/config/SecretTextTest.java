@@ -2,6 +2,7 @@ package pivm.proxmox.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -87,10 +88,38 @@ class SecretTextTest {
           root:sesame                                                 ; true
           MONITOR ups@localhost 1 mon sesame primary                  ; true
           s3cretlXXJte14tji3zlMNq0hd2rYUIgJBgB3fBmk=                  ; true
+          proxy_pass http://192.0.2.1:8080                            ; false
+          fastcgi_pass unix:/run/php/php8.4-fpm.sock                  ; false
+          uwsgi_pass 127.0.0.1:3031                                   ; false
+          grpc_pass grpc://backend                                    ; false
+          PROXY_PASS=sesame                                           ; true
+          proxy_pass = sesame                                         ; true
+          - redis:7                                                   ; false
+          - postgres:16.4-alpine                                      ; false
+          - nginx:latest                                              ; false
+          - "localhost:9090"                                          ; false
+          root:100000:65536                                           ; false
+          sudo:x:27:anna                                              ; false
+          - root:1234                                                 ; true
+          - anna:7sesame                                              ; true
+          passwd: files systemd                                       ; false
+          password [success=1] pam_unix.so                            ; false
+          password required pam_permit.so                             ; false
+          find /srv -print0                                           ; false
+          upscmd -u admin -p sesame ups beeper.off                    ; true
           packages: [git]                                             ; false
           """)
   void aFilesSecretsNeedNoName(String line, boolean secret) {
     assertThat(SecretText.isInFile(line)).isEqualTo(secret);
     assertThat(SecretText.maskedFile(line).equals(line)).isNotEqualTo(secret);
+  }
+
+  @Test
+  void anUnclosedCertificateEndsAtTheNextOne() {
+    String begin = "-----BEGIN CERTIFICATE-----\n";
+    String whole = begin + "Ab1".repeat(21) + "\n-----END CERTIFICATE-----\n";
+
+    assertThat(SecretText.isInFile(whole)).isFalse();
+    assertThat(SecretText.isInFile(begin + "password=sesame\n" + whole)).isTrue();
   }
 }
