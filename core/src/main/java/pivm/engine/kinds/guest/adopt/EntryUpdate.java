@@ -339,6 +339,10 @@ public final class EntryUpdate {
       String others = entry.files().rest(key, named);
       value = others == null ? null : Json.of(others);
     }
+    if (isCloudInitDrive(key, field.to()) && !hasCloudInitDrive()) {
+      // Without its name, the entry would ask for another drive.
+      rest = ManifestEditor.set(rest, guest.vmid(), ENABLE, Json.of(false));
+    }
     if (value != null
         && isCloudInitDrive(key, value.asText())
         && entry.surplusDrive() != DesiredGuest.SurplusDrive.KEEP) {
