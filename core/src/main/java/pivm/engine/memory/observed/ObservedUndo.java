@@ -23,6 +23,7 @@ import pivm.engine.model.inventory.Address;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.UndoRemainder;
+import pivm.proxmox.Upid;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -72,6 +73,12 @@ public record ObservedUndo(ObservedChange change, boolean isPossible, List<UndoR
       }
     }
     boolean possible = whole || !back.isEmpty();
+    Upid task = change.author() == null ? null : Upid.parse(change.author().task());
+    if (task != null && task.type().endsWith("restore")) {
+      stays.accept("it was restored, so its earlier data and snapshots don't come back", "");
+    } else if (task != null && task.type().endsWith("rollback")) {
+      stays.accept("it was rolled back, so its earlier data doesn't come back", "");
+    }
     if (!possible && remains.isEmpty()) {
       stays.accept("none of its settings has changed", "");
     }
