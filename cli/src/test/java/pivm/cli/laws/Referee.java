@@ -207,12 +207,13 @@ final class Referee {
     // A plain undo passes over a run that only concerns snapshots or backups.
     boolean plain =
         manner.kills() && !Words.join(run.command()).matches("(snapshot|guest backup) .*");
+    Map<String, Dump> started = Map.copyOf(scene.started);
     Run undo =
         judged(
             Order.of(plain ? "undo" : "undo " + scene.lastRun),
             manner == Manner.UNDO_KILLED ? Manner.KILLED : Manner.PLAIN,
             random);
-    add(WayBack.judge(run, undo), run.text() + undo.text());
+    add(WayBack.judge(run, undo, started), run.text() + undo.text());
     return undo;
   }
 

@@ -38,6 +38,9 @@ final class Scene {
   /** The lines that clear up the manual changes, once a request has met them. */
   final List<String> cleanUp = new ArrayList<>();
 
+  /** The first dump after each guest's last start. */
+  final Map<String, Dump> started = new HashMap<>();
+
   private final Path folder;
   private final Map<String, String> environment;
   private final List<String> transcript = new ArrayList<>();
@@ -550,7 +553,14 @@ final class Scene {
   }
 
   Dump dump() {
-    return DumpReader.read(testbed);
+    Dump now = DumpReader.read(testbed);
+    now.processes()
+        .forEach((vmid, process) ->
+            started.merge(
+                vmid,
+                now,
+                (known, _) -> process.equals(known.processes().get(vmid)) ? known : now));
+    return now;
   }
 
   /** What PIVM printed last, and earlier warnings that a repeated edit doesn't repeat. */

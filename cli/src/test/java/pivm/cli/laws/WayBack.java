@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.cli.laws.Dump.Difference;
 import pivm.engine.ExitCode;
 import pivm.simulator.config.Sizes;
@@ -26,6 +27,15 @@ final class WayBack {
 
   /** Compares the cluster before a run with the cluster after its undo. */
   static List<Breach> judge(Run run, Run undo) {
+    return judge(run, undo, Map.of());
+  }
+
+  /**
+   * Variant for a run after which a guest may not have started. That guest goes further back.
+   *
+   * @param started the cluster just after each guest's last start before the run
+   */
+  static List<Breach> judge(Run run, Run undo, Map<String, Dump> started) {
     if (undo.plan().isBlocked()) {
       // A rail's refusal is counted like any other. An undo that can't be planned is a breach.
       return undo.plan().blocks().stream()
@@ -41,6 +51,7 @@ final class WayBack {
     List<Breach> breaches = new ArrayList<>(untrueLosses(run, undo, listed));
     remains(run, undo)
         .filter(left -> !isListed(run, undo, left, listed))
+        .filter(left -> !isAsLastStarted(run, left, started.get(left.item().id())))
         .map(left ->
             Law.WAY_BACK.broken(
                 "undo leaves, and doesn't list: "
@@ -48,6 +59,15 @@ final class WayBack {
                     + left))
         .forEach(breaches::add);
     return breaches;
+  }
+
+  private static boolean isAsLastStarted(Run run, Difference left, @Nullable Dump started) {
+    return started != null
+        && left.item().isGuest()
+        && !left.isWhole()
+        && run.exit() != ExitCode.DONE
+        && !run.after().runs(left.item().id())
+        && isSame(left.to(), started.value(left.item(), left.field()));
   }
 
   /** Returns the lines in which an undo says what it leaves. */

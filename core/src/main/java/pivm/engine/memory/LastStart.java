@@ -20,7 +20,7 @@ import pivm.proxmox.Upid;
  * once that only its next start tries out, such as a hookscript. The node's tasks tell when that
  * was, because guests are also started without PIVM.
  *
- * @param tasks the guest's tasks on its node
+ * @param tasks the guest's tasks on all nodes, since it may have moved
  * @param clockOffset how far the node's clock is ahead of this machine's
  */
 public record LastStart(List<TaskEntry> tasks, Duration clockOffset) {
@@ -30,7 +30,7 @@ public record LastStart(List<TaskEntry> tasks, Duration clockOffset) {
 
   /** No start fails because of these. */
   private static final Set<String> HARMLESS =
-      Set.of("description", "tags", "protection", "onboot", "startup");
+      Set.of("description", "tags", "protection", "onboot", "startup", "hostname", "name");
 
   /**
    * @param failed the first run of those that couldn't start the guest

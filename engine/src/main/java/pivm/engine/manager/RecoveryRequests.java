@@ -417,15 +417,13 @@ record RecoveryRequests(
   }
 
   private LastStart lastStart(int vmid) {
-    ObservedGuest guest = parts.context().observer().guest(vmid);
-    if (guest == null) {
-      return LastStart.UNKNOWN;
-    }
-    ApiCall list =
-        ApiCall.get("/nodes/" + guest.node() + "/tasks").with("vmid", vmid).with("limit", 500);
     Proxmox proxmox = parts.context().proxmox();
     return new LastStart(
-        proxmox.call(list).objects().stream()
+        proxmox.call(ApiCall.get("/nodes")).objects().stream()
+            .filter(node -> "online".equals(node.text("status")))
+            .map(node -> ApiCall.get("/nodes/" + node.text("node") + "/tasks"))
+            .flatMap(
+                list -> proxmox.call(list.with("vmid", vmid).with("limit", 500)).objects().stream())
             .flatMap(row -> Stream.ofNullable(ProxmoxTasks.listed(row)))
             .toList(),
         NodeClock.offset(proxmox, parts.context().time().now()));
