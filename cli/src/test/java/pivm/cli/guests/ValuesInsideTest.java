@@ -20,6 +20,7 @@ class ValuesInsideTest {
   private static final int FIXED = 200;
   private static final int LEASED = 201;
   private static final int VM = 202;
+  private static final String OLD_LOGIN = "the old login still works";
 
   @TempDir Path folder;
   private RestoreScene scene;
@@ -270,6 +271,31 @@ class ValuesInsideTest {
   void aContainersNewPasswordIsSaidToLeaveTheOldOneWorking() {
     assertThat(scene.run("guest set 200 password.secret=env:NEW --apply --yes"))
         .contains("the old one still works");
+  }
+
+  @Test
+  void aVmsOldLoginIsSaidToKeepWorking() {
+    String key =
+        "ssh-ed25519%20AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl%20anna";
+    scene.set(VM, "sshkeys", key);
+    scene.set(VM, "ciuser", "anna");
+    scene.run("import 202");
+
+    saysTwice("202 cloud_init.user=ops", OLD_LOGIN);
+    saysTwice("202 restart=allowed cloud_init.user=ben", OLD_LOGIN);
+    assertThat(scene.approved("guest stop 202")).endsWith("exit DONE");
+    saysTwice("202 cloud_init.user=cleo", OLD_LOGIN);
+    saysTwice("202 cloud_init.sshkeys=null", OLD_LOGIN);
+  }
+
+  /** Expects the words in the plan, and again in the result, which it returns. */
+  private String saysTwice(String change, String words) {
+    assertThat(scene.run("guest set " + change + " --dry-run")).contains(words);
+    String said = scene.approved("guest set " + change + " --apply --yes");
+    assertThat(said).contains("Saved in Proxmox").doesNotContain("Verified");
+    String result = said.substring(said.indexOf("Saved in Proxmox"));
+    assertThat(result).contains(words);
+    return result;
   }
 
   @Test

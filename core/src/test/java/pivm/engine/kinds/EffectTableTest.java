@@ -99,6 +99,26 @@ class EffectTableTest {
         .isEqualTo(when);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          sshkeys | ssh-rsa%20AAAAb%2Fc%20anna | | true
+          sshkeys | ssh-rsa%20AAAAb%2Fc%20anna | ssh-rsa%20AAAAb%2Fd%20anna | true
+          sshkeys | ssh-rsa%20AAAAb%2Fc%20anna | ssh-rsa%20AAAAd%0Assh-rsa%20AAAAb%2Fc%20ann | false
+          ciuser | anna | ben | true
+          ciuser | | ben | false
+          cipassword | a | | true
+          cipassword | a | b | false
+          """)
+  void aVmKeepsAnOldLogin(String key, @Nullable String from, @Nullable String to, boolean keeps) {
+    var values = new TreeMap<>(Map.of("ide2", "local-lvm:vm-100-cloudinit,media=cdrom"));
+    var row = EffectTable.row(GuestConfig.of(GuestType.QEMU, values), key, from, to);
+
+    assertThat(Objects.requireNonNull(row).why().contains("still works")).isEqualTo(keeps);
+  }
+
   private static When when(
       GuestConfig config, String key, @Nullable String from, @Nullable String to) {
     return Objects.requireNonNull(EffectTable.row(config, key, from, to)).when();
@@ -117,7 +137,8 @@ class EffectTableTest {
             case WITHHELD -> "after a restart; waits in the entry";
             case AT_CREATION -> "only at its creation";
           };
-      table.append("| %s | %s | %s |\n".formatted(guest, row.change(), when));
+      String rest = row.lasts() ? ": " + row.why() : "";
+      table.append("| %s | %s | %s |\n".formatted(guest, row.change(), when + rest));
     }
     String page = Files.readString(Path.of("..", PAGE));
     assertThat(page).contains(HEAD);

@@ -2,10 +2,12 @@ package pivm.engine.manager;
 
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -35,11 +37,19 @@ public record DelayedEffects(List<String> sentences, SortedSet<Integer> restarts
   public static DelayedEffects of(ApplyOutcome outcome) {
     PlanningResult left = outcome.left();
     Set<String> sentences = new LinkedHashSet<>();
+    Set<String> lasting = new LinkedHashSet<>();
     var restarts = new TreeSet<Integer>();
     for (Operation operation : outcome.done().toList()) {
       ObservedGuest guest = left == null ? null : left.inventory().guest(operation.vmid());
       if (left == null || guest == null) {
         continue;
+      }
+      if (operation instanceof Operation.Configure change) {
+        lasting(change, outcome)
+            .forEach((key, row) ->
+                lasting.add(
+                    "Despite the change to %s of %s, %s."
+                        .formatted(key, guest.subject(), row.why())));
       }
       if (operation instanceof Operation.Configure change && guest.running()) {
         for (String key : sent(EffectTable.When.AT_CREATION, change, outcome)) {
@@ -70,7 +80,22 @@ public record DelayedEffects(List<String> sentences, SortedSet<Integer> restarts
                 .formatted(guest.subject(), guest.vmid()));
       }
     }
-    return new DelayedEffects(List.copyOf(sentences), restarts);
+    // Only the first few are shown.
+    return new DelayedEffects(
+        Stream.concat(lasting.stream(), sentences.stream()).toList(), restarts);
+  }
+
+  /** Returns the rows of a call that no restart completes, by their keys. */
+  private static Map<String, EffectTable.Row> lasting(
+      Operation.Configure change, ApplyOutcome outcome) {
+    ObservedGuest was = outcome.prepared().planned().inventory().guest(change.vmid());
+    GuestConfig config = was == null ? null : was.config();
+    if (config == null) {
+      return Map.of();
+    }
+    Map<String, EffectTable.Row> rows = EffectTable.rows(change, config);
+    rows.values().removeIf(row -> !row.lasts());
+    return rows;
   }
 
   /** The task only warns of that (pve-container, src/PVE/API2/LXC.pm). */

@@ -5,6 +5,8 @@ import static pivm.proxmox.GuestType.QEMU;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +47,14 @@ public final class EffectTable {
    * @param type null for both types
    * @param change what changes, as the manual says it
    * @param why the reason, or the remedy, as plans and results say it; may be empty
+   * @param lasts true if no restart mends what {@code why} says, so that it holds for a stopped
+   *     guest too
    */
-  public record Row(@Nullable GuestType type, String change, When when, String why) {}
+  public record Row(@Nullable GuestType type, String change, When when, String why, boolean lasts) {
+    Row(@Nullable GuestType type, String change, When when, String why) {
+      this(type, change, when, why, false);
+    }
+  }
 
   private record Rule(Row row, Predicate<SettingChange> fits) {
     Rule(GuestType type, String change, When when, String why, Predicate<SettingChange> fits) {
@@ -125,6 +133,14 @@ public final class EffectTable {
               When.AT_CREATION,
               "cloud-init runs most of it at a first boot only",
               SettingChange::changesOnlyVendorData),
+          new Rule(
+              new Row(
+                  QEMU,
+                  "replacing or removing cloud-init's user or a key; removing its password",
+                  When.STORED,
+                  "the old login still works, even after a restart, until a person removes it inside",
+                  true),
+              SettingChange::leavesLogin),
           new Rule(
               QEMU,
               "cloud-init's other files and its settings, and `hostname` if it has cloud-init",
@@ -217,21 +233,39 @@ public final class EffectTable {
 
   /** True if a running guest gets a key's new value at this time. */
   public static boolean is(When when, GuestConfig config, String name, Setting value) {
+    Row row = row(config, name, value);
+    return row != null && row.when() == when;
+  }
+
+  private static @Nullable Row row(GuestConfig config, String name, Setting value) {
     String to =
         switch (value) {
           case Setting.Value(String text) -> text;
           case Setting.Secret _ -> "";
           case Setting.Unset _ -> null;
         };
-    Row row = row(config, name, config.value(name), to);
-    return row != null && row.when() == when;
+    return row(config, name, config.value(name), to);
+  }
+
+  /** Returns the rows for what a call changes, by their keys. */
+  public static SortedMap<String, Row> rows(Operation.Configure call, GuestConfig before) {
+    var values = new TreeMap<String, Setting>(call.set());
+    call.delete().forEach(key -> values.putIfAbsent(key, new Setting.Unset()));
+    var rows = new TreeMap<String, Row>();
+    values.forEach((key, value) -> {
+      Row row = row(before, key, value);
+      if (row != null) {
+        rows.put(key, row);
+      }
+    });
+    return rows;
   }
 
   /** Returns the keys of a call that a running guest gets at this time. */
   public static List<String> keys(When when, Operation.Configure call, GuestConfig before) {
-    return Stream.concat(call.set().keySet().stream(), call.delete().stream())
-        .filter(key -> is(when, before, key, call.set().getOrDefault(key, new Setting.Unset())))
-        .toList();
+    SortedMap<String, Row> rows = rows(call, before);
+    rows.values().removeIf(row -> row.when() != when);
+    return List.copyOf(rows.keySet());
   }
 
   private EffectTable() {}

@@ -2,13 +2,17 @@ package pivm.engine.model.plan;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.boot.CloudInitInstance;
 import pivm.engine.model.manifest.FileRole;
 import pivm.engine.model.manifest.NetworkCard;
+import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PendingRules;
+import pivm.proxmox.config.PercentEscapes;
 import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKey;
 
@@ -23,6 +27,7 @@ import pivm.proxmox.schema.GuestKey;
  */
 record SettingChange(
     GuestKey key, String name, @Nullable String from, @Nullable String to, GuestConfig config) {
+  private static final Pattern SSH_KEY = Pattern.compile("AAAA[A-Za-z0-9+/]+");
 
   boolean isPending() {
     return PendingRules.isPending(key, name, from, to, config);
@@ -97,6 +102,25 @@ record SettingChange(
         && differs("macaddr")
         && config.value(name.replace("net", "ipconfig")) != null
         && hasCloudInit();
+  }
+
+  /** Cloud-init adds users and keys, and sets passwords, but never takes any away. */
+  boolean leavesLogin() {
+    boolean drops =
+        switch (name) {
+          case "ciuser" ->
+              from != null || config.value("sshkeys") != null || config.value("cipassword") != null;
+          case "cipassword" -> to == null;
+          case "sshkeys" -> !sshKeys(to).containsAll(sshKeys(from));
+          default -> false;
+        };
+    return drops && hasCloudInit() && !BooleanText.isOn(config.value("template"));
+  }
+
+  /** Returns the keys without their comments. */
+  private static List<String> sshKeys(@Nullable String text) {
+    String plain = PercentEscapes.decode(Objects.toString(text, ""));
+    return SSH_KEY.matcher(plain).results().map(MatchResult::group).toList();
   }
 
   boolean changesOnlyVendorData() {

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.boot.BootCheck;
 import pivm.engine.model.boot.ResultingGuest;
@@ -16,6 +17,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.SnippetTexts;
+import pivm.engine.model.plan.EffectTable;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.config.GuestConfig;
 
@@ -77,6 +79,9 @@ public final class BootChanges {
           }
         }
       }
+      if (was != null) {
+        unreached(was, will).forEach(one -> found.add(warning(will, one, null)));
+      }
       if (created.contains(vmid)) {
         var approval = Consequence.Approval.of("create {} without a login").about("user");
         BootCheck.impossibleUser(will, origin(vmid))
@@ -87,6 +92,19 @@ public final class BootChanges {
           .ifPresent(found::add);
     }
     return found;
+  }
+
+  /** Returns what stays as it is in a guest, although its setting changes. */
+  private static List<String> unreached(ResultingGuest was, ResultingGuest will) {
+    GuestConfig config = GuestConfig.of(was.guest().type(), was.values());
+    return Stream.concat(was.values().keySet().stream(), will.values().keySet().stream())
+        .flatMap(key ->
+            Stream.ofNullable(
+                EffectTable.row(config, key, was.values().get(key), will.values().get(key))))
+        .filter(EffectTable.Row::lasts)
+        .map(EffectTable.Row::why)
+        .distinct()
+        .toList();
   }
 
   private static boolean keepsRunning(@Nullable ResultingGuest was, ResultingGuest will) {
