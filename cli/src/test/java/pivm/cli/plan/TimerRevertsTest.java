@@ -13,6 +13,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.InProcess;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
@@ -142,6 +144,27 @@ class TimerRevertsTest {
 
     assertThat(timer().screen()).containsIgnoringWhitespaces("is still starting its guests");
     assertThat(status()).contains("stopped");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theTimerAlsoWaitsForTheNodesDelayAfterABoot(boolean startsAll) {
+    done(node, "config set manual_changes revert");
+    inProxmox("PUT", "/nodes/pve-1/config", Map.of("startall-onboot-delay", "300"));
+    inProxmox("POST", CONTAINER + "/status/stop", Map.of());
+    inProxmox("POST", "/nodes/pve-1/startall", Map.of("vms", "999"));
+    simulation.cluster().advance(Duration.ofMinutes(1));
+    simulation.cluster().change(all -> all.node("pve-1").booted(all.time().millis()));
+
+    assertThat(timer().screen()).containsIgnoringWhitespaces("is still starting its guests");
+    assertThat(status()).contains("stopped");
+
+    if (startsAll) {
+      inProxmox("POST", "/nodes/pve-1/startall", Map.of("vms", "999"));
+    }
+    simulation.cluster().advance(Duration.ofMinutes(startsAll ? 1 : 10));
+    assertThat(timer().exit()).isEqualTo(ExitCode.DONE);
+    assertThat(status()).contains("running");
   }
 
   @Test

@@ -9,10 +9,10 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
+import pivm.engine.procedures.node.StartAll;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 
@@ -51,14 +51,7 @@ final class BootStarts {
 
   private static boolean startsAll(String node, Proxmox proxmox) {
     try {
-      return proxmox
-          .call(
-              ApiCall.get("/nodes/" + node + "/tasks")
-                  .with("source", "active")
-                  .with("typefilter", "startall"))
-          .objects()
-          .stream()
-          .anyMatch(task -> !task.has("endtime"));
+      return StartAll.isUnfinished(proxmox, node);
     } catch (ProxmoxException unread) {
       // Such a node wouldn't start the guest either.
       return false;

@@ -240,7 +240,10 @@ public record NodeRestart(NodeSession node, List<String> healthChecks, int minut
     context()
         .awaitDespiteErrors(
             wait.unlessStopped(),
-            () -> node.runsTask("startall") ? node.name() + " starts its guests" : null);
+            () ->
+                StartAll.isUnfinished(context().proxmox(), node.name())
+                    ? node.name() + " starts its guests"
+                    : null);
     // A guest that isn't back yet may serve one of the storages, so this is no reason to fail.
     String inactive =
         context()

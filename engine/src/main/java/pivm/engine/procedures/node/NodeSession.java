@@ -162,7 +162,7 @@ public final class NodeSession {
         .toList();
   }
 
-  /** True while the node runs a task of a type, such as {@code startall}. */
+  /** True while the node runs a task of a type, such as {@code stopall}. */
   boolean runsTask(String type) {
     ApiCall active =
         ApiCall.get("/nodes/" + node + "/tasks").with("source", "active").with("typefilter", type);

@@ -14,6 +14,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunResult;
+import pivm.proxmox.ApiCall;
 import pivm.simulator.state.ContainerSystem;
 import pivm.simulator.state.HaResource;
 
@@ -109,6 +110,17 @@ class HostUpdateTest extends HostUpdateScene {
         .doesNotContain("usb0");
     assertThat(plan("{\"reboot\": \"if-required\", \"drain\": \"shutdown\"}", null, "pve-01"))
         .satisfies(planned -> assertThat(planned.reviewed().blocked()).isFalse());
+  }
+
+  @Test
+  void aNodeIsOnlyBackAfterItsDelayForGuests() throws InterruptedException {
+    proxmox.call(ApiCall.put("/nodes/pve-02/config").with("startall-onboot-delay", 300));
+
+    RunResult result = run(AGREED, null, "pve-02");
+
+    assertThat(result.succeeded()).as(result.toString()).isTrue();
+    cluster.change(state ->
+        assertThat(state.node("pve-02").uptime(state.time().millis())).isBetween(300L, 900L));
   }
 
   @Test
