@@ -122,6 +122,30 @@ class LeftStoppedTest {
   }
 
   @Test
+  void aRebootFromInsideCountsAsAStart() throws IOException {
+    scene.api("PUT", "/storage/spare", "content=rootdir,snippets");
+    var cluster = scene.simulation.cluster();
+    cluster.putSnippet("pve-1", "spare:snippets/nas.sh", "#!/bin/sh\nexit 32\n");
+    done("import 201");
+    shell("pct stop 201");
+    shell("pct start 201");
+    cluster.advance(Duration.ofMinutes(5));
+    done("guest set 201 cpuunits=77 --apply --yes");
+    cluster.advance(Duration.ofMinutes(5));
+    cluster.change(all -> all.startProcess(Objects.requireNonNull(all.findGuest(201))));
+    cluster.advance(Duration.ofMinutes(1));
+    scene.becomeRoot();
+    done("guest set 201 hookscript=spare:snippets/nas.sh --apply --yes");
+    assertThat(scene.run(confirmed("guest reboot 201 --yes"))).contains("exit code 32");
+
+    done("undo 201 --yes");
+
+    assertThat(scene.api("GET", "/nodes/pve-1/lxc/201/config"))
+        .doesNotContain("hookscript")
+        .contains("\"cpuunits\":77");
+  }
+
+  @Test
   void oneResumeFinishesTwoRuns() throws IOException {
     kill(MOVE, 201);
     kill(MOVE.replace("201", "202"), 202);

@@ -1,5 +1,6 @@
 package pivm.engine.memory;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -183,6 +184,7 @@ public sealed interface JournalRecord {
    * @param manifests the id of the {@link ManifestVersion} at which the request began; null if
    *     there is none
    * @param guests the identities of its guests by VMID, unless the run changes them
+   * @param uptimes by VMID, how long the guests that it may stop have been running
    */
   record Requested(
       Instant at,
@@ -192,7 +194,8 @@ public sealed interface JournalRecord {
       Map<String, String> offSince,
       Map<String, List<FieldChange>> pending,
       @Nullable String manifests,
-      Map<String, String> guests)
+      Map<String, String> guests,
+      Map<String, Duration> uptimes)
       implements JournalRecord {
     public Requested withManifests(String version) {
       return new Requested(
@@ -203,11 +206,13 @@ public sealed interface JournalRecord {
           offSince,
           pending,
           version.isEmpty() ? null : version,
-          guests);
+          guests,
+          uptimes);
     }
 
-    public Requested withGuests(Map<String, String> identities) {
-      return new Requested(at, first, undoes, bringsBack, offSince, pending, manifests, identities);
+    public Requested withGuests(Map<String, String> identities, Map<String, Duration> running) {
+      return new Requested(
+          at, first, undoes, bringsBack, offSince, pending, manifests, identities, running);
     }
 
     /**
@@ -229,6 +234,7 @@ public sealed interface JournalRecord {
           offSince,
           pending,
           null,
+          Map.of(),
           Map.of());
     }
   }

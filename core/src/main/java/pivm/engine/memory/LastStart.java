@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +18,8 @@ import pivm.proxmox.Upid;
 
 /**
  * Finds the settings that runs have changed since a guest last started. Proxmox accepts some at
- * once that only its next start tries out, such as a hookscript. The node's tasks tell when that
- * was, because guests are also started without PIVM.
+ * once that only its next start tries out, such as a hookscript. The node's tasks and the guest's
+ * uptime tell when that was, because guests are also started without PIVM.
  *
  * @param tasks the guest's tasks on all nodes, since it may have moved
  * @param clockOffset how far the node's clock is ahead of this machine's
@@ -27,6 +28,9 @@ public record LastStart(List<TaskEntry> tasks, Duration clockOffset) {
   public static final LastStart UNKNOWN = new LastStart(List.of(), Duration.ZERO);
 
   private static final Set<String> STARTS = Set.of("qmstart", "vzstart", "vzreboot");
+
+  /** An uptime is a little old when a run begins. */
+  private static final Duration UPTIME_AGE = Duration.ofSeconds(30);
 
   /** No start fails because of these. */
   private static final Set<String> HARMLESS =
@@ -38,7 +42,13 @@ public record LastStart(List<TaskEntry> tasks, Duration clockOffset) {
    * @return newest first
    */
   List<FieldChange> changedSince(int vmid, Run failed, Iterable<Run> history) {
-    Instant since = before(began(failed), OwedStart.of(failed).containsKey(vmid));
+    Instant since =
+        Stream.of(
+                before(began(failed), OwedStart.of(failed).containsKey(vmid)),
+                byUptime(vmid, failed))
+            .filter(Objects::nonNull)
+            .max(Comparator.naturalOrder())
+            .orElse(null);
     List<FieldChange> changed = new ArrayList<>();
     boolean earlier = false;
     for (Run run : since == null ? List.<Run>of() : history) {
@@ -73,6 +83,17 @@ public record LastStart(List<TaskEntry> tasks, Duration clockOffset) {
         .or(() -> earlier.stream().findFirst().filter(_ -> ran))
         .map(task -> task.upid().startTime())
         .orElse(null);
+  }
+
+  /**
+   * A reboot inside a container and a backup that stops its guest leave no start among the tasks.
+   *
+   * @return null if the run has recorded no uptime
+   */
+  private @Nullable Instant byUptime(int vmid, Run failed) {
+    JournalRecord.Requested line = failed.requested();
+    Duration uptime = line == null ? null : line.uptimes().get(Integer.toString(vmid));
+    return uptime == null ? null : began(failed).minus(uptime).minus(UPTIME_AGE);
   }
 
   /** Goes by the node's clock. A run that used the node's commands has recorded no tasks. */

@@ -93,7 +93,11 @@ public record NewRun(
                       : theirs.offSince().getOrDefault(vmid, other.run().first())));
     }
     var pending = new TreeMap<String, List<FieldChange>>();
+    var uptimes = new TreeMap<String, Duration>();
     for (ObservedGuest guest : interrupted()) {
+      if (guest.uptime() > 0) {
+        uptimes.put(Integer.toString(guest.vmid()), Duration.ofSeconds(guest.uptime()));
+      }
       GuestConfig config = guest.config();
       if (config != null && !config.pending().isEmpty() && restarts(guest)) {
         pending.put(
@@ -105,7 +109,7 @@ public record NewRun(
       }
     }
     return JournalRecord.Requested.of(now, first, request, offSince, pending)
-        .withGuests(identities(steps, seen));
+        .withGuests(identities(steps, seen), uptimes);
   }
 
   /**
