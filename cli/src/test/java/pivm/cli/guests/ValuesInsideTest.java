@@ -288,6 +288,43 @@ class ValuesInsideTest {
     saysTwice("202 cloud_init.sshkeys=null", OLD_LOGIN);
   }
 
+  @Test
+  void whatNeverArrivesIsNotPromisedForARestart() {
+    scene.set(VM, "ipconfig0", "ip=dhcp");
+    scene.run("import 202");
+    scene.run("guest set 200 timezone=Europe/Berlin restart=allowed --apply --yes");
+
+    assertThat(saysTwice("202 cloud_init.nameserver=10.0.0.1", "the DNS settings of its lease"))
+        .doesNotContain("when it restarts", "guest reboot");
+    assertThat(scene.run("guest set 200 timezone=null --apply --yes"))
+        .containsSubsequence("keeps its time zone", "Despite the change", "keeps its time zone")
+        .doesNotContain("when it restarts", "Verified");
+  }
+
+  @Test
+  void aDisksSerialNumberWaitsForARestart() {
+    waitsForARestart(VM, "scsi0.serial=data");
+  }
+
+  @Test
+  void theFormatOfTheDriveDecidesWhatRepeatsTheFirstBoot() {
+    String first = "the first boot";
+    assertThat(scene.run("guest set 202 citype=nocloud --dry-run"))
+        .contains("citype")
+        .doesNotContain(first);
+    assertThat(scene.run("guest set 202 citype=configdrive2 --dry-run")).contains(first);
+    assertThat(scene.run("guest set 202 ostype=win11 --dry-run")).contains(first);
+
+    scene.set(VM, "ostype", "win11");
+    scene.run("import 202");
+    assertThat(scene.run("guest set 202 net0.macaddr=BC:24:11:00:09:09 restart=allowed --dry-run"))
+        .contains("09:09")
+        .doesNotContain(first);
+    scene.run("guest forget 202");
+    assertThat(scene.run("dns set pve-1 search=lab.example --apply --yes")).endsWith("exit DONE");
+    assertThat(scene.run("dns set pve-1 dns1=9.9.9.9 --apply --yes")).contains(first);
+  }
+
   /** Expects the words in the plan, and again in the result, which it returns. */
   private String saysTwice(String change, String words) {
     assertThat(scene.run("guest set " + change + " --dry-run")).contains(words);

@@ -67,6 +67,14 @@ class EffectTableTest {
           cicustom | | vendor=local:snippets/a.yaml | AT_CREATION | AT_CREATION
           cicustom | | user=local:snippets/a.yaml | STORED | STORED
           cores | 1 | 2 | PENDING | PENDING
+          nameserver | | 10.0.0.1 | NEVER | STORED
+          scsi0 | local:a,serial=a | local:a,serial=A | STORED | STORED
+          scsi0 | local:a | local:a,wwn=0x5000000000000001 | STORED | STORED
+          virtio0 | local:a | local:a,werror=stop,mbps=5 | STORED | STORED
+          sata0 | local:a,rerror=stop | local:a | STORED | STORED
+          scsi0 | local:a | local:a,serial=a,ssd=1 | PENDING | PENDING
+          scsi0 | local:a | local:b,serial=a | AT_ONCE | AT_ONCE
+          scsi0 | local:a | local:a,mbps=5,backup=0 | AT_ONCE | AT_ONCE
           """)
   void aVmWithAndWithoutCloudInit(
       String key, @Nullable String from, String to, When with, When without) {
@@ -135,6 +143,7 @@ class EffectTableTest {
             case PENDING -> "after a restart; pending in Proxmox";
             case STORED -> "after a restart; shown at once";
             case WITHHELD -> "after a restart; waits in the entry";
+            case NEVER -> "never";
             case AT_CREATION -> "only at its creation";
           };
       String rest = row.lasts() ? ": " + row.why() : "";

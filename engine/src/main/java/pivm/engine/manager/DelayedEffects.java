@@ -118,6 +118,7 @@ public record DelayedEffects(List<String> sentences, SortedSet<Integer> restarts
       PendingChange.of(guest.config()).forEach(one -> keys.add(one.key()));
     }
     keys.removeIf(key -> !change.set().containsKey(key) && !change.delete().contains(key));
+    keys.removeAll(sent(EffectTable.When.NEVER, change, outcome));
     if (!outcome.hasBooted(guest.vmid())) {
       keys.addAll(sent(EffectTable.When.STORED, change, outcome));
     }

@@ -12,6 +12,7 @@ import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Origin;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.OsType;
 
 /**
  * What makes up a VM's instance id. Cloud-init repeats the first boot for a new one. Without custom
@@ -24,7 +25,9 @@ public final class CloudInitInstance {
 
   private static final List<String> USER_DATA =
       List.of("name", "ciuser", "cipassword", "sshkeys", "searchdomain");
-  private static final List<String> NETWORK_DATA = List.of("nameserver", "searchdomain");
+  private static final String NOCLOUD = "nocloud";
+  private static final String CONFIG_DRIVE = "configdrive2";
+  private static final String CLOUDBASE = "cloudbase";
 
   /** Returns the values that count, by their keys; empty without a cloud-init drive. */
   public static Map<String, String> inputs(SortedMap<String, String> values) {
@@ -45,11 +48,13 @@ public final class CloudInitInstance {
       inputs.put("ciupgrade", values.getOrDefault("ciupgrade", "1"));
     }
     if (isGenerated(FileRole.NETWORK, values)) {
-      NETWORK_DATA.forEach(key -> inputs.put(key, values.getOrDefault(key, "")));
+      String format = format(values);
+      inputs.put("citype", format);
+      dnsKeys(values).forEach(key -> inputs.put(key, values.getOrDefault(key, "")));
       for (NetworkCard card : NetworkCard.of(GuestType.QEMU, values)) {
         String addresses = values.get(card.key().replace("net", "ipconfig"));
         if (addresses != null) {
-          inputs.put(card.key(), card.mac() + " " + addresses);
+          inputs.put(card.key(), format.equals(NOCLOUD) ? card.mac() + " " + addresses : addresses);
         }
       }
     }
@@ -66,8 +71,9 @@ public final class CloudInitInstance {
   public static boolean followsNode(GuestConfig config, boolean servers, boolean search) {
     SortedMap<String, String> values = config.nextValues();
     return config.type() == GuestType.QEMU
-        && ((servers && !values.containsKey("nameserver"))
-            || (search && !values.containsKey("searchdomain")))
+        && dnsKeys(values).stream()
+            .anyMatch(
+                key -> (key.equals("nameserver") ? servers : search) && !values.containsKey(key))
         && hasDrive(values)
         && isGenerated(FileRole.NETWORK, values);
   }
@@ -81,6 +87,24 @@ public final class CloudInitInstance {
 
   public static boolean hasDrive(Map<String, String> values) {
     return new VmDrives(values, new Origin.Existing()).cloudInit().isPresent();
+  }
+
+  /** Returns the form of the network data. A config drive has one of its own for Windows. */
+  private static String format(Map<String, String> values) {
+    boolean windows = OsType.isWindows(values.get("ostype"));
+    String type = values.getOrDefault("citype", windows ? CONFIG_DRIVE : NOCLOUD);
+    return windows && type.equals(CONFIG_DRIVE) ? CLOUDBASE : type;
+  }
+
+  /** Windows gets no search domain, and name servers only with a static address. */
+  private static List<String> dnsKeys(SortedMap<String, String> values) {
+    if (!format(values).equals(CLOUDBASE)) {
+      return List.of("nameserver", "searchdomain");
+    }
+    return NetworkCard.of(GuestType.QEMU, values).stream()
+            .allMatch(card -> card.networks().isEmpty())
+        ? List.of()
+        : List.of("nameserver");
   }
 
   private static boolean isGenerated(FileRole role, Map<String, String> values) {

@@ -40,7 +40,9 @@ public final class EffectTable {
      */
     WITHHELD,
     /** Not in a guest that exists. */
-    AT_CREATION
+    AT_CREATION,
+    /** Proxmox accepts it, but the guest goes on as before. */
+    NEVER
   }
 
   /**
@@ -110,6 +112,14 @@ public final class EffectTable {
               "it gets the name when it starts",
               one -> one.name().equals("hostname")),
           new Rule(
+              new Row(
+                  LXC,
+                  "removing `timezone`",
+                  When.NEVER,
+                  "it keeps its time zone, even after a restart, until another one is set",
+                  true),
+              one -> one.name().equals("timezone") && one.to() == null),
+          new Rule(
               LXC,
               "DNS, `features`, `env`, `entrypoint`, `timezone`, the console; changing or removing a mount point or device",
               When.PENDING,
@@ -142,6 +152,14 @@ public final class EffectTable {
                   true),
               SettingChange::leavesLogin),
           new Rule(
+              new Row(
+                  QEMU,
+                  "cloud-init's DNS settings, if it only has `dhcp`",
+                  When.NEVER,
+                  "it normally uses the DNS settings of its lease, even after a restart, unless it gets a static address",
+                  true),
+              SettingChange::changesLeasedDns),
+          new Rule(
               QEMU,
               "cloud-init's other files and its settings, and `hostname` if it has cloud-init",
               When.STORED,
@@ -155,6 +173,12 @@ public final class EffectTable {
               When.PENDING,
               "",
               SettingChange::isPending),
+          new Rule(
+              QEMU,
+              "a disk's `serial`, `wwn`, `model`, `werror`, `rerror`, `detect_zeroes`, `scsiblock` or `snapshot`",
+              When.STORED,
+              "Proxmox only sets this option of a disk when it starts",
+              SettingChange::changesStoredDiskOption),
           new Rule(
               QEMU,
               "what `hotplug` covers (by default cards, disks and USB); a CD; limits; notes, tags and the start order",

@@ -14,6 +14,7 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PendingRules;
 import pivm.proxmox.config.PercentEscapes;
 import pivm.proxmox.config.PropertyString;
+import pivm.proxmox.schema.ApplyRule;
 import pivm.proxmox.schema.GuestKey;
 
 /**
@@ -121,6 +122,35 @@ record SettingChange(
   private static List<String> sshKeys(@Nullable String text) {
     String plain = PercentEscapes.decode(Objects.toString(text, ""));
     return SSH_KEY.matcher(plain).results().map(MatchResult::group).toList();
+  }
+
+  /** Cloud-init ties DNS settings to static addresses. */
+  boolean changesLeasedDns() {
+    if (!List.of("nameserver", "searchdomain").contains(name)) {
+      return false;
+    }
+    return hasCloudInit()
+        && FileRole.NETWORK.volumeIn(config.value(FileRole.CLOUD_INIT_KEY)) == null
+        && NetworkCard.of(config).stream().allMatch(card -> card.networks().isEmpty());
+  }
+
+  /**
+   * Of a disk that stays plugged in, Proxmox only changes the limits (qemu-server, {@code
+   * vmconfig_update_disk}).
+   */
+  boolean changesStoredDiskOption() {
+    return (key.apply() == ApplyRule.DISK || key.apply() == ApplyRule.FIXED_DISK)
+        && !differs("file")
+        && Stream.of(
+                "serial",
+                "wwn",
+                "model",
+                "werror",
+                "rerror",
+                "detect_zeroes",
+                "scsiblock",
+                "snapshot")
+            .anyMatch(part -> !Objects.equals(part(from, part), part(to, part)));
   }
 
   boolean changesOnlyVendorData() {

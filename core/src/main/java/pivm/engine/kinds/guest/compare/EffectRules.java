@@ -6,6 +6,7 @@ import pivm.engine.model.plan.EffectTable;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.HotplugFeatures;
+import pivm.proxmox.config.PendingRules;
 import pivm.proxmox.schema.ApplyRule;
 import pivm.proxmox.schema.GuestKey;
 
@@ -40,6 +41,12 @@ public final class EffectRules {
       case AT_ONCE -> new Outcome(ChangeEffect.LIVE, "");
       case PENDING -> new Outcome(ChangeEffect.PENDING, why(key.apply()));
       case STORED, WITHHELD -> new Outcome(ChangeEffect.PENDING, row.why());
+      case NEVER ->
+          new Outcome(
+              PendingRules.isPending(key, name, from, to, config)
+                  ? ChangeEffect.PENDING
+                  : ChangeEffect.NONE,
+              row.why());
       case AT_CREATION -> new Outcome(ChangeEffect.NONE, row.why());
     };
   }
