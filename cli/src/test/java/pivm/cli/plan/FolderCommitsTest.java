@@ -226,6 +226,26 @@ class FolderCommitsTest {
         .doesNotContain("hunter2");
   }
 
+  @Test
+  void aTimerPrintsNoPasswordFromUndeclaredNotes() {
+    switchedFolder();
+    done("guest set wiki others=report --apply --yes");
+    simulation
+        .cluster()
+        .change(cluster ->
+            cluster.guests().stream()
+                .filter(guest -> guest.name().equals("wiki"))
+                .forEach(guest -> guest.config().put("description", "password: hunter2")));
+    var variables = new HashMap<>(pivm.environment());
+    variables.put("PIVM_ACTOR", "timer");
+    for (String line : List.of("apply guests --yes", "plan --json", "plan wiki")) {
+      assertThat(pivm.with(variables).run(line.split(" ")).screen())
+          .as(line)
+          .containsPattern("description|notes")
+          .doesNotContain("hunter2");
+    }
+  }
+
   private void assertNotCommitted(int swap, String reason) throws Exception {
     String head = git.head();
     assertThat(done("guest set wiki swap=" + swap + " --apply --yes"))

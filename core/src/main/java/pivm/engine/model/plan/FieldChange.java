@@ -103,12 +103,14 @@ public record FieldChange(
   /** Returns a value for people: {@code 8 GiB} for the memory {@code 8192}. */
   public String counted(String value) {
     Long bytes = bytes(value);
-    return bytes == null ? Size.shortened(value) : SizeText.of(bytes);
+    return bytes == null
+        ? Size.shortened(Objects.requireNonNull(masked(path, value)))
+        : SizeText.of(bytes);
   }
 
   /** Returns both values for people: {@code 12 → 16 GiB}, {@code none → web}. */
   public String values() {
-    return withMaskedText().bothValues();
+    return new FieldChange(path, masked(path, from), masked(path, to), effect, why).bothValues();
   }
 
   private String bothValues() {
@@ -127,16 +129,9 @@ public record FieldChange(
             + (to == null ? "none" : counted(to));
   }
 
-  /** The change itself keeps a password in free text, so that an undo can bring it back. */
-  private FieldChange withMaskedText() {
-    return FREE_TEXT.contains(path)
-        ? new FieldChange(
-            path,
-            from == null ? null : SecretText.masked(from),
-            to == null ? null : SecretText.masked(to),
-            effect,
-            why)
-        : this;
+  /** Masks passwords in free text. The change itself keeps them, so that an undo has them. */
+  public static @Nullable String masked(String path, @Nullable String value) {
+    return value != null && FREE_TEXT.contains(path) ? SecretText.masked(value) : value;
   }
 
   /** Describes the change for people, omitting long values: {@code memory 1 → 1.5 GiB}. */

@@ -90,8 +90,8 @@ public final class PlanJson {
   private static Json.Obj field(FieldChange field) {
     return Json.object()
         .put("path", field.path())
-        .put("from", field.from())
-        .put("to", field.to())
+        .put("from", FieldChange.masked(field.path(), field.from()))
+        .put("to", FieldChange.masked(field.path(), field.to()))
         .put("effect", field.effect().word())
         .put("why", field.why())
         .build();
@@ -112,8 +112,8 @@ public final class PlanJson {
                             : one.about().address().scope())
                     .put("subject", one.about().text())
                     .put("field", one.field())
-                    .put("from", one.actual())
-                    .put("to", one.declared())
+                    .put("from", FieldChange.masked(one.field(), one.actual()))
+                    .put("to", FieldChange.masked(one.field(), one.declared()))
                     .put("side", one.side().word())
                     .put("spared", one.spared())
                     .build())
