@@ -3,6 +3,7 @@ package pivm.cli.laws;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiFunction;
 import pivm.assistant.AssistantTools;
 import pivm.engine.kinds.ResourceKind;
@@ -11,6 +12,7 @@ import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
+import pivm.engine.rails.Actor;
 import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.FollowedManifests;
@@ -105,6 +107,14 @@ final class OtherFrontEnds {
       scene.note("page");
       scene.note("    " + answer);
       return answer;
+    }
+  }
+
+  /** Returns the guests that are on hold. */
+  static Set<Integer> holds(Scene scene) {
+    var caller = new ManagerCaller(new Actor.Human("anna"), "test", NetworkConfirmation.NOBODY);
+    try (var manager = ClusterManager.open(workspace(scene), caller)) {
+      return manager.books().holds().keySet();
     }
   }
 

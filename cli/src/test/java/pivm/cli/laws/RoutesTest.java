@@ -162,12 +162,7 @@ class RoutesTest {
     List<String> has = lines(scene.manifestTexts());
     ending.put("manifests", "-" + without(had, has) + " +" + without(has, had));
     ending.put("commits", scene.git("status", "--short").isEmpty() ? "all" : "not all");
-    ending.put(
-        "holds",
-        Words.all(
-                "(?mi)^\\W*(\\d+) .*\\b(?:held|hold)\\b",
-                scene.besideAgent(List.of("guest", "list")).out())
-            .toString());
+    ending.put("holds", OtherFrontEnds.holds(scene).toString());
     return ending;
   }
 
