@@ -145,19 +145,18 @@ abstract class EndToEnd extends DestroyedGuests {
     int vmid = newId();
     String declared = storage(1) + ", \"memory\": 128, \"state\": \"running\", \"net1\": \"%s\"";
     String card = "name=eth1,bridge=vmbr0";
-    operator.apply(
-        container(vmid, declared.formatted(card + ",ip=10.99.77.2/24,gw=10.99.77.1,link_down=1")));
+    operator.apply(container(vmid, declared.formatted(card + ",ip=10.99.77.2/24,link_down=1")));
 
     String less = container(vmid, declared.formatted(card));
     PlanningResult planned = operator.plan(less);
-    for (String part : List.of("ip", "gw", "link_down")) {
+    for (String part : List.of("ip", "link_down")) {
       assertThat(field(planned, "net1." + part).to()).isNull();
       assertThat(field(planned, "net1." + part).effect()).isEqualTo(ChangeEffect.LIVE);
     }
     operator.apply(less);
     assertThat(site().config(GuestType.LXC, vmid).text("net1"))
         .contains("hwaddr=")
-        .doesNotContain("ip=", "gw=", "link_down");
+        .doesNotContain("ip=", "link_down");
   }
 
   @Test

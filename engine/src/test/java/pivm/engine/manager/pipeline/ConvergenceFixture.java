@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -327,12 +328,23 @@ abstract class ConvergenceFixture {
         if (was != null && is != null) {
           assertThat(pending(is))
               .as("what waits after %s\n%s", change, manifest)
-              .containsAll(foretoldToWait(change))
+              .containsAll(
+                  foretoldToWait(change).stream()
+                      .filter(key -> !waitsUnlisted(key, was, is))
+                      .toList())
               .noneMatch(foretoldToHold(change)::contains);
           othersAreUntouched(change, was, is, manifest);
         }
       }
       manager.proxmox.sleep(Duration.ofSeconds(20));
+    }
+
+    /** Proxmox stores these at once, although only a start reads them. A card may not be sent. */
+    static boolean waitsUnlisted(String key, Map<String, String> was, Map<String, String> is) {
+      boolean container = is.containsKey("rootfs");
+      return key.matches(
+              container ? "hostname" : "name|ci[a-z]+|sshkeys|ipconfig\\d+|nameserver|searchdomain")
+          || (key.matches("net\\d+") && Objects.equals(was.get(key), is.get(key)));
     }
 
     static Set<String> pending(Map<String, String> config) {
