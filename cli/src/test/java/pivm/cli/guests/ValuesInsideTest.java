@@ -243,6 +243,21 @@ class ValuesInsideTest {
   }
 
   @Test
+  void aFirstBootThatIsStillToComeIsNotRepeated() {
+    scene.run(
+        "guest add 230 type=vm hostname=new node=pve-1 storage=local-zfs:8 state=stopped"
+            + " template=local:import/debian-13-cloud.qcow2 cloud_init.user=ops --apply --yes");
+    assertThat(scene.run("guest set 230 hostname=newer --apply --yes"))
+        .doesNotContain("first boot")
+        .endsWith("exit DONE");
+
+    scene.api("POST", "/nodes/pve-1/qemu/230/status/start");
+    scene.api("POST", "/nodes/pve-1/qemu/230/status/stop");
+    assertThat(scene.run("guest set 230 hostname=newest --apply --yes"))
+        .contains("the first boot", "--confirm");
+  }
+
+  @Test
   void aNodesNameServerRepeatsTheFirstBootOfTheVmsThatInheritIt() {
     scene.run("guest forget 202");
     String line = "dns set pve-1 dns1=9.9.9.9 search=lab.example --apply --yes";

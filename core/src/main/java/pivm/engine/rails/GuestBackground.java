@@ -22,6 +22,7 @@ import pivm.engine.model.manifest.SecretReference;
  * @param interruptedRestarts guests that a run has left off since a node was last emptied
  * @param broken guests that a run has left off, or that go back after a failed health check
  * @param halfRestored guests that an interrupted restore has left without their data disks
+ * @param unbooted VMs that are known not to have run since they were created
  * @param detached the volumes that earlier runs took from the keys that now get a new one
  * @param refusedValues the verdicts on new values whose targets had to be looked up
  * @param secretMarks what stands for the values of the secrets that root is asked to send
@@ -36,6 +37,7 @@ public record GuestBackground(
     Set<Integer> interruptedRestarts,
     Set<Integer> broken,
     Set<Integer> halfRestored,
+    Set<Integer> unbooted,
     Map<Integer, Map<String, String>> detached,
     List<Verdict> refusedValues,
     Map<SecretReference, String> secretMarks) {
@@ -45,6 +47,7 @@ public record GuestBackground(
     detached = Map.copyOf(detached);
     memory = Map.copyOf(memory);
     halfRestored = Set.copyOf(halfRestored);
+    unbooted = Set.copyOf(unbooted);
     staleLocks = Set.copyOf(staleLocks);
     broken = Set.copyOf(broken);
     interruptedRestarts = Set.copyOf(interruptedRestarts);

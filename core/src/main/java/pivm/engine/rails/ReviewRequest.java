@@ -80,6 +80,7 @@ public record ReviewRequest(
             Set.of(),
             Set.of(),
             Set.of(),
+            Set.of(),
             Map.of(),
             List.of(),
             Map.of()),
@@ -230,6 +231,10 @@ public record ReviewRequest(
     return with(draft -> draft.halfRestored = vmids);
   }
 
+  public ReviewRequest withUnbooted(Set<Integer> vmids) {
+    return with(draft -> draft.unbooted = vmids);
+  }
+
   public ReviewRequest withInterruptedRestarts(Set<Integer> vmids) {
     return with(draft -> draft.interruptedRestarts = vmids);
   }
@@ -310,6 +315,7 @@ public record ReviewRequest(
             draft.interruptedRestarts,
             draft.broken,
             draft.halfRestored,
+            draft.unbooted,
             draft.detached,
             draft.refusedValues,
             draft.secretMarks),
@@ -334,6 +340,7 @@ public record ReviewRequest(
     private Set<Integer> interruptedRestarts;
     private Set<Integer> broken;
     private Set<Integer> halfRestored;
+    private Set<Integer> unbooted;
     private Map<Integer, Map<String, String>> detached;
     private List<Verdict> refusedValues;
     private Map<SecretReference, String> secretMarks;
@@ -356,6 +363,7 @@ public record ReviewRequest(
       interruptedRestarts = from.background.interruptedRestarts();
       broken = from.background.broken();
       halfRestored = from.background.halfRestored();
+      unbooted = from.background.unbooted();
       detached = from.background.detached();
       refusedValues = from.background.refusedValues();
       secretMarks = from.background.secretMarks();

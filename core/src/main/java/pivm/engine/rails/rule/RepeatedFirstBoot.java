@@ -34,6 +34,7 @@ final class RepeatedFirstBoot {
     if (guest == null
         || config == null
         || guest.template()
+        || before.request().background().unbooted().contains(step.vmid())
         || before.plan().steps().stream()
             .anyMatch(one -> one.vmid() == step.vmid() && one.operation().makesGuest())) {
       return List.of();

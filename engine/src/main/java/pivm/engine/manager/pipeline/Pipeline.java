@@ -682,6 +682,7 @@ public final class Pipeline {
             .withFormer(new VmidHistory(context.store()).of(plan))
             .withHalfRestored(
                 new HalfRestoredGuests(context.store(), context.time().now()).of(plan, inventory))
+            .withUnbooted(UnbootedVms.in(plan, inventory, context.proxmox()))
             .withDetached(new DetachedDisks(context.store()).of(plan, inventory))
             .withInterruptedRestarts(
                 plan.steps().stream()
