@@ -9,11 +9,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.NodeTask;
 import pivm.engine.model.operation.GuestFileOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.GuestRunChanges;
-import pivm.proxmox.ProxmoxTasks.TaskEntry;
 import pivm.proxmox.Upid;
 
 /**
@@ -24,7 +24,7 @@ import pivm.proxmox.Upid;
  * @param tasks the guest's tasks on all nodes, since it may have moved
  * @param clockOffset how far the node's clock is ahead of this machine's
  */
-public record LastStart(List<TaskEntry> tasks, Duration clockOffset) {
+public record LastStart(List<NodeTask> tasks, Duration clockOffset) {
   public static final LastStart UNKNOWN = new LastStart(List.of(), Duration.ZERO);
 
   private static final Set<String> STARTS = Set.of("qmstart", "vzstart", "vzreboot");
@@ -71,17 +71,17 @@ public record LastStart(List<TaskEntry> tasks, Duration clockOffset) {
    * @return null if it is unknown
    */
   private @Nullable Instant before(Instant failure, boolean ran) {
-    List<TaskEntry> earlier =
+    List<NodeTask> earlier =
         tasks.stream()
-            .filter(task -> !task.upid().startTime().isAfter(failure))
-            .sorted(Comparator.comparing(task -> task.upid().startTime()))
+            .filter(task -> !task.start().isAfter(failure))
+            .sorted(Comparator.comparing(NodeTask::start))
             .toList();
     return earlier.reversed().stream()
         .filter(task -> STARTS.contains(task.upid().type()))
-        .filter(task -> String.valueOf(task.status()).matches("OK|WARNINGS.*"))
+        .filter(NodeTask::hasSucceeded)
         .findFirst()
         .or(() -> earlier.stream().findFirst().filter(_ -> ran))
-        .map(task -> task.upid().startTime())
+        .map(NodeTask::start)
         .orElse(null);
   }
 

@@ -71,6 +71,7 @@ import pivm.engine.observe.AttachmentReader;
 import pivm.engine.observe.ConfigReading;
 import pivm.engine.observe.NodeClock;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.trouble.TaskLists;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.engine.run.history.History;
@@ -79,9 +80,7 @@ import pivm.engine.workers.collection.CollectionsUndo;
 import pivm.engine.workers.collection.SecretComparison;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
-import pivm.proxmox.ProxmoxTasks;
 import pivm.proxmox.config.GuestConfig;
 
 /** Plans the requests that back up or recover a guest: backup, restore, re-creation and undo. */
@@ -418,14 +417,21 @@ record RecoveryRequests(
 
   private LastStart lastStart(int vmid) {
     Proxmox proxmox = parts.context().proxmox();
+    Inventory seen = parts.context().observer().observe(ObservationRequest.of(new TreeSet<>()));
     return new LastStart(
-        proxmox.call(ApiCall.get("/nodes")).objects().stream()
-            .filter(node -> "online".equals(node.text("status")))
-            .map(node -> ApiCall.get("/nodes/" + node.text("node") + "/tasks"))
-            .flatMap(
-                list -> proxmox.call(list.with("vmid", vmid).with("limit", 500)).objects().stream())
-            .flatMap(row -> Stream.ofNullable(ProxmoxTasks.listed(row)))
-            .toList(),
+        new TaskLists(
+                proxmox,
+                seen,
+                unread ->
+                    workspace.remark(
+                        "Couldn't read "
+                            + unread.subject()
+                            + " ("
+                            + unread.reason()
+                            + "), so the last start of "
+                            + vmid
+                            + " may be misjudged."))
+            .read(call -> call.with("vmid", vmid)),
         NodeClock.offset(proxmox, parts.context().time().now()));
   }
 

@@ -2,6 +2,7 @@ package pivm.engine.observe;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,6 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.observe.trouble.TaskLists;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.Upid;
@@ -172,7 +172,9 @@ public final class IdentityReader {
     return new NodeLog(
         node,
         tasks,
-        unread.isEmpty() && !tasks.isEmpty() ? ahead(node) : Duration.ZERO,
+        now != null && unread.isEmpty() && !tasks.isEmpty()
+            ? NodeClock.offset(proxmox, node, now.truncatedTo(ChronoUnit.SECONDS))
+            : Duration.ZERO,
         all.size() < NodeTask.FEWEST_AFTER_ROTATION
             ? Instant.MIN
             : all.stream()
@@ -188,21 +190,6 @@ public final class IdentityReader {
                 + (seen.rights().has("/nodes/" + node, "Sys.Audit")
                     ? ""
                     : " without Sys.Audit on /nodes/" + node));
-  }
-
-  private Duration ahead(String node) {
-    if (now == null) {
-      return Duration.ZERO;
-    }
-    long here = now.getEpochSecond();
-    return Duration.ofSeconds(
-        Reading.attempt(() ->
-                proxmox
-                    .call(ApiCall.get("/nodes/" + node + "/time"))
-                    .asObject()
-                    .integer("time", here))
-                .orElse(here)
-            - here);
   }
 
   private Event event(NodeTask task) {

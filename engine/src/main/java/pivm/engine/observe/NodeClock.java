@@ -21,8 +21,14 @@ public final class NodeClock {
 
   /** Returns how far the node's clock is ahead; zero if it can't be read. */
   public static Duration offset(Proxmox proxmox, Instant now) {
+    return offset(proxmox, "localhost", now);
+  }
+
+  /** Variant for another node than the one that answers. */
+  public static Duration offset(Proxmox proxmox, String node, Instant now) {
     try {
-      Long seconds = proxmox.call(ApiCall.get("/nodes/localhost/time")).asObject().integer("time");
+      Long seconds =
+          proxmox.call(ApiCall.get("/nodes/" + node + "/time")).asObject().integer("time");
       return seconds == null
           ? Duration.ZERO
           : Duration.between(now, Instant.ofEpochSecond(seconds));
