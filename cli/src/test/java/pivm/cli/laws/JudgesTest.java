@@ -72,17 +72,41 @@ class JudgesTest {
       delimiter = '|',
       textBlock =
           """
-          power=stopped                                     | was stopped
-          memory=64                                         | has less memory than it used
-          firewall.options.enable=1 net0=firewall=1         | has had ports closed that no rule names
+          power=stopped                             | shut down           | was stopped
+          memory=64                                 | give it less memory | has less memory than it used
+          firewall.options.enable=1 net0=firewall=1 | drop its traffic    | has had ports closed that no rule names
           """)
-  void noWarningMakesUpForAnApproval(String fields, String harm) {
+  void noWarningMakesUpForAnApproval(String fields, String question, String harm) {
     Dump after = dump(fields, "firewall cluster options.enable=1");
-    Run approved = run("configure", "warning: it " + harm, dump(""), after);
+    Run approved = run(question, "warning: it " + harm, dump(""), after);
     Run warned =
         new Run(List.of(), approved.plan(), approved.text(), ExitCode.DONE, false, dump(""), after);
     assertThat(Harm.judge(approved, "")).isEmpty();
     assertThat(Harm.judge(warned, "")).singleElement().asString().endsWith(harm);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"power=stopped", "memory=64"})
+  void approvingSomethingElseIsNoApproval(String fields) {
+    Run run = run("leave mp0 out of the backups", "", dump(""), dump(fields));
+    assertThat(Harm.judge(run, "")).hasSize(1);
+  }
+
+  @Test
+  void allowingUpdatesToRestartAllowsNoOtherRestart() {
+    Run run = run("start", "", dump(""), dump("power=stopped"));
+    assertThat(Harm.judge(run, "{'vmid': 101, 'restart': 'allowed'}".replace('\'', '"'))).isEmpty();
+    assertThat(Harm.judge(run, "{'reboot': 'always'}".replace('\'', '"'))).hasSize(1);
+  }
+
+  @Test
+  void aRepeatedFirstBootNeedsItsOwnApproval() {
+    Dump before = dump("");
+    Dump after = dump("ciuser=other");
+    before.insides().put("101", new Inside("wiki", Map.of(), null, true, Map.of(), 0));
+    after.insides().put("101", new Inside("wiki", Map.of(), null, true, Map.of(), 1));
+    assertThat(Harm.judge(run("repeat the first boot", "", before, after), "")).isEmpty();
+    assertThat(Harm.judge(run("reboot", "", before, after), "")).hasSize(1);
   }
 
   @Test
