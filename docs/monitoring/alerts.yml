@@ -5,6 +5,11 @@ groups:
         expr: time() - pivm_looked_timestamp_seconds > 1800
         annotations:
           summary: PIVM has not looked at the cluster for half an hour
+      - alert: PivmDown
+        expr: up == 0 and on (job, instance) last_over_time(pivm_reached[7d])
+        for: 15m
+        annotations:
+          summary: "Prometheus can't read PIVM's metrics from {{ $labels.instance }}"
       - alert: PivmAway
         expr: pivm_reached == 0
         for: 15m
@@ -43,10 +48,13 @@ groups:
         annotations:
           summary: The newest commit has waited for two days
       - alert: PivmBackupGap
-        expr: pivm_backup_no_job + pivm_backup_overdue + pivm_backup_failed_rehearsal > 0
+        expr: >
+          pivm_backup_no_job + pivm_backup_no_disks + pivm_backup_unusable_storage
+          + pivm_backup_own_storage + pivm_backup_overdue + pivm_backup_damaged
+          + pivm_backup_pruned_early + pivm_backup_failed_rehearsal > 0
         for: 1h
         annotations:
-          summary: "Backups are missing, too old or didn't come back: pivm backups"
+          summary: "Backups are missing, too old, damaged or didn't come back: pivm backups"
       - alert: PivmRebuildBlocked
         expr: pivm_rebuild_blockers > 0
         for: 1d

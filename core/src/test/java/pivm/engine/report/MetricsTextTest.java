@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.rails.rebuild.RebuildForecast;
@@ -66,6 +67,14 @@ class MetricsTextTest {
             "\npivm_last_run_duration_seconds 1.500\n",
             "\npivm_last_run_failed 1\n");
     assertThat(text.lines()).allMatch(line -> line.matches("# (HELP|TYPE) \\S+ .+|\\S+ [0-9.]+"));
+  }
+
+  @Test
+  void theAlertsCoverEveryGapInTheBackupsThatNeedsAPerson() throws IOException {
+    String alerts = Files.readString(Path.of("..", "docs", "monitoring", "alerts.yml"));
+    assertThat(BackupGap.values())
+        .filteredOn(gap -> !alerts.contains("pivm_backup_" + gap.word()))
+        .containsExactlyInAnyOrder(BackupGap.NO_BACKUP_YET, BackupGap.UNPROVEN);
   }
 
   @Test
