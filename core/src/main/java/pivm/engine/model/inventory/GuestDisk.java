@@ -128,6 +128,11 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
     return setting instanceof DiskSetting.Attach && new VolumeName(volume(), "").isForeignTo(vmid);
   }
 
+  /** True for a volume that another tool, such as Kubernetes, may move between guests. */
+  public boolean isLentTo(int vmid) {
+    return isForeignTo(vmid) && new VolumeName(volume(), "").isOfAnotherTool();
+  }
+
   /** True if the disk's data is destroyed with the guest. */
   public boolean belongsTo(int vmid) {
     return !isPath() && !isForeignTo(vmid);

@@ -17,7 +17,6 @@ import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.RawLines;
-import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.MemoryKeys;
@@ -187,9 +186,7 @@ public final class GuestImport {
       return false;
     }
     GuestDisk disk = GuestDisk.read(guest.type(), key, value);
-    return disk.isForeignTo(guest.vmid())
-        && new VolumeName(disk.volume(), "").isOfAnotherTool()
-        && !disk.equals(GuestDisk.system(guest));
+    return disk.isLentTo(guest.vmid()) && !disk.equals(GuestDisk.system(guest));
   }
 
   private Entry entry(Cluster cluster, Form form) {

@@ -7,9 +7,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ConfigFingerprint;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredGuest.Others;
 import pivm.engine.model.manifest.DiskSetting;
@@ -73,18 +75,20 @@ final class UndeclaredKeys {
 
   private final DesiredGuest desired;
   private final GuestConfig config;
+  private final Inventory inventory;
   private final SortedMap<String, String> given = new TreeMap<>();
 
   UndeclaredKeys(DesiredGuest desired, GuestConfig config, Inventory inventory) {
     this.desired = desired;
     this.config = config;
+    this.inventory = inventory;
     if (desired.others() != Others.IGNORE) {
-      readInitialSettings(inventory);
+      readInitialSettings();
     }
   }
 
   /** Reconstructs the guest's initial settings from its entry, as far as possible. */
-  private void readInitialSettings(Inventory inventory) {
+  private void readInitialSettings() {
     if (desired.origin() instanceof Origin.Clone(int source, _)) {
       ObservedGuest template = inventory.guest(source);
       given.putAll(new CloneConfigForecast(desired.type(), null).of(template).values());
@@ -132,7 +136,18 @@ final class UndeclaredKeys {
     return key == null
         || !(isInitialValue(key, name, value)
             || isSetByProxmox(name, value)
-            || isUnreadable(key, name, value));
+            || isUnreadable(key, name, value)
+            || isLent(name, value));
+  }
+
+  /** True for a disk that comes and goes with a tool such as Kubernetes, and is no guest's. */
+  private boolean isLent(String name, String value) {
+    if (!GuestDisk.isDisk(desired.type(), name)) {
+      return false;
+    }
+    GuestDisk disk = GuestDisk.read(desired.type(), name, value);
+    return disk.isLentTo(desired.vmid())
+        && inventory.guest(new VolumeName(disk.volume(), "").diskOwner()) == null;
   }
 
   /**

@@ -64,6 +64,25 @@ class UndeclaredKeysTest {
     return (Operation.Configure) step(plan, id).operation();
   }
 
+  @ParameterizedTest
+  @CsvSource({"report", "remove"})
+  void aVolumeThatAnotherToolAttachesIsLeftToThatTool(String others) {
+    assertThat(vm("scsi1: local-lvm:vm-9999-pvc-5bc58e,size=1G\n", others).changes()).isEmpty();
+    assertThat(vm("scsi1: local-lvm:vm-9999-disk-0,size=1G\n", others).changes()).hasSize(1);
+    assertThat(vm("scsi1: local-lvm:vm-310-data,size=1G\n", others).changes()).hasSize(1);
+  }
+
+  @Test
+  void anotherGuestsVolumeIsReportedWhateverItsName() {
+    Plan plan =
+        PlanningWorld.standard()
+            .runningContainer(210, CONTAINER)
+            .stoppedVm(310, VM + "scsi1: local-lvm:vm-210-data,size=1G\n")
+            .plan(
+                "[{\"type\": \"vm\", \"vmid\": 310, \"hostname\": \"worker\", \"others\": \"report\"}]");
+    assertThat(plan.changes()).hasSize(1);
+  }
+
   @Test
   void whatAGuestGetsWhenItIsMadeWasAddedByNobody() {
     assertThat(container("", "report").changes()).isEmpty();
