@@ -110,13 +110,15 @@ public final class GuestGroups {
    * @param planned the guests before it, in their order
    */
   public SortedSet<Integer> before(int vmid, SequencedSet<Integer> planned) {
-    var before = new TreeSet<Integer>();
+    return first(vmid, planned.reversed());
+  }
+
+  /** Returns the first of these guests in each group that a guest belongs to. */
+  public SortedSet<Integer> first(int vmid, SequencedSet<Integer> guests) {
+    var first = new TreeSet<Integer>();
     for (SortedSet<Integer> group : byMember.getOrDefault(vmid, List.of())) {
-      planned.reversed().stream()
-          .filter(one -> group.contains(one))
-          .findFirst()
-          .ifPresent(before::add);
+      guests.stream().filter(one -> group.contains(one)).findFirst().ifPresent(first::add);
     }
-    return before;
+    return first;
   }
 }

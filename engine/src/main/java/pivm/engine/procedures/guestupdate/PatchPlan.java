@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
@@ -56,7 +57,13 @@ final class PatchPlan {
   private final Inventory inventory;
   private final SortedMap<Integer, ProbeResult> found;
   private final SortedMap<Integer, Long> took;
+
+  /** The groups whose members take turns. */
   private final GuestGroups groups;
+
+  /** All groups. The other members wait for the first, so a bad update leaves them running. */
+  private final GuestGroups similar;
+
   private final StartOrder order;
   private final List<Change> changes = new ArrayList<>();
   private final List<Step> steps = new ArrayList<>();
@@ -91,12 +98,10 @@ final class PatchPlan {
     this.inventory = inventory;
     this.found = found;
     this.took = took;
-    // There can be hundreds of containers; they only wait for each other if the manifest says so.
-    this.groups =
-        new GuestGroups(
-            new GuestRelations(entries, manifest.groups()),
-            inventory,
-            guest -> guest.type() == GuestType.QEMU);
+    var relations = new GuestRelations(entries, manifest.groups());
+    // There can be hundreds of containers; they only take turns if the manifest says so.
+    this.groups = new GuestGroups(relations, inventory, guest -> guest.type() == GuestType.QEMU);
+    this.similar = relations.groupsIn(inventory);
     this.order = StartOrder.of(entries);
   }
 
@@ -218,6 +223,9 @@ final class PatchPlan {
       notes.add(
           "its group is updated one guest at a time; after a failure, the rest of the group is"
               + " skipped");
+    } else if (!similar.first(vmid, ends.sequencedKeySet()).isEmpty()) {
+      notes.add(
+          "the first guest of its group is updated alone; if that fails, the rest is skipped");
     }
     String system =
         running == null
@@ -266,9 +274,9 @@ final class PatchPlan {
   /** Returns the final steps of the guests that precede this one in its groups. */
   private SortedSet<String> turn(ObservedGuest guest) {
     var after = new TreeSet<String>();
-    groups
-        .before(guest.vmid(), ends.sequencedKeySet())
-        .forEach(one -> after.add(Objects.requireNonNull(ends.get(one))));
+    SortedSet<Integer> before = groups.before(guest.vmid(), ends.sequencedKeySet());
+    before.addAll(similar.first(guest.vmid(), ends.sequencedKeySet()));
+    before.forEach(one -> after.add(Objects.requireNonNull(ends.get(one))));
     return after;
   }
 
@@ -308,7 +316,14 @@ final class PatchPlan {
     return scope.stage() != PatchScope.Stage.ALONE
         && guest.type() == GuestType.LXC
         && !manifest.rollback()
-        && groups.others(guest.vmid()).isEmpty();
+        && groups.others(guest.vmid()).isEmpty()
+        && !isFirstOfAGroup(guest.vmid());
+  }
+
+  private boolean isFirstOfAGroup(int vmid) {
+    var planned = new LinkedHashSet<>(ends.sequencedKeySet());
+    planned.add(vmid);
+    return similar.first(vmid, planned).contains(vmid);
   }
 
   /**
@@ -367,8 +382,8 @@ final class PatchPlan {
     if (hasFailed(guest.vmid())) {
       return "its update failed; to retry: " + again(guest);
     }
-    for (int other : groups.others(guest.vmid())) {
-      if (hasFailed(other)) {
+    for (int other : new TreeSet<>(scope.earlier().keySet())) {
+      if (hasFailed(other) && similar.together(guest.vmid(), other)) {
         return "the update of " + other + " in the same group failed";
       }
     }

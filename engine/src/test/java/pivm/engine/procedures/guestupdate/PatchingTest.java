@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,36 @@ class PatchingTest {
 
   private static StepResult step(RunResult result, String id) {
     return result.steps().stream().filter(one -> one.step().equals(id)).findFirst().orElseThrow();
+  }
+
+  /** The containers 201 to 203 are name servers, and 204 is something else. */
+  private PatchingWorld nameServers() {
+    var world = new PatchingWorld(folder, 201, 202, 203, 204);
+    for (int number : List.of(1, 2, 3)) {
+      world.cluster.change(all ->
+          Objects.requireNonNull(all.findGuest(200 + number))
+              .config()
+              .put("hostname", "dns-" + number));
+    }
+    return world;
+  }
+
+  @Test
+  void aBadUpdateOnlyReachesTheFirstOfSimilarContainers() throws InterruptedException {
+    PatchingWorld world = nameServers();
+    world.system(201, system -> system.trouble(ContainerSystem.Trouble.LOSES_SERVICE));
+    assertThat(world.patch("{}").succeeded()).isFalse();
+    assertThat(world.versions("openssl"))
+        .isEqualTo(Map.of(201, "3.5.4-1", 202, "3.5.1-1", 203, "3.5.1-1", 204, "3.5.4-1"));
+  }
+
+  @Test
+  void similarContainersOnlyWaitForTheFirst() throws InterruptedException {
+    assertThat(nameServers().plan("{\"reboot\": \"if-required\"}").plan().steps())
+        .filteredOn(step -> step.id().endsWith("/snapshot") && !step.after().isEmpty())
+        .extracting(step -> step.vmid() + " after " + step.after())
+        .containsExactly(
+            "202 after [201/reboot-if-required]", "203 after [201/reboot-if-required]");
   }
 
   @Test
