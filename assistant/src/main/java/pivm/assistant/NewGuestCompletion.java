@@ -19,6 +19,7 @@ import pivm.engine.kinds.guest.create.WizardFields;
 import pivm.engine.manager.edit.FirewallLikeness;
 import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.order.Edit;
+import pivm.engine.manager.order.NextIdRange;
 import pivm.engine.manager.order.Order;
 import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -29,7 +30,6 @@ import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.edit.GuestLikeness;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.edit.NewGuestDefaults;
-import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.rails.rule.AutoName;
 import pivm.engine.workspace.GuestManifests;
 import pivm.proxmox.GuestType;
@@ -304,10 +304,9 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
     taken.addAll(seen.cluster().claims().keySet());
     taken.addAll(planned);
     context.manager().declared().guests().guests().forEach(one -> taken.add(one.vmid()));
-    int id = context.workspace().settings().integer(SettingKeys.FIRST_VMID);
-    while (taken.contains(id)) {
-      id++;
-    }
+    int id =
+        NextIdRange.of(context.workspace().settings(), context.manager().connection().proxmox())
+            .lowest(one -> !taken.contains(one));
     planned.add(id);
     return id;
   }

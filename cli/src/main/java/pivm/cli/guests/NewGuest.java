@@ -35,6 +35,7 @@ import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.manager.order.DraftedEdit;
 import pivm.engine.manager.order.FreeAddresses;
+import pivm.engine.manager.order.NextIdRange;
 import pivm.engine.manager.order.ReservedVmids;
 import pivm.engine.manager.query.NamedGuest;
 import pivm.engine.model.inventory.Inventory;
@@ -48,7 +49,6 @@ import pivm.engine.model.manifest.edit.CurrentValues;
 import pivm.engine.model.manifest.edit.GuestLikeness;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.edit.NewGuestDefaults;
-import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.OwnSnapshot;
@@ -454,13 +454,12 @@ final class NewGuest {
     if (chosen != 0) {
       return chosen;
     }
-    int floor = call.settings().integer(SettingKeys.FIRST_VMID);
+    NextIdRange range = NextIdRange.of(call.settings(), manager.connection().proxmox());
     Duration reservationTime = reservation(call, git != null);
     int vmid =
         new ReservedVmids(manager.context().store())
-            .take(floor, taken, TimeSource.system().now(), reservationTime);
+            .take(range, taken, TimeSource.system().now(), reservationTime);
     reserved = vmid;
-    NextIdCommand.noteRange(call, vmid, NextIdCommand.lowest(manager.connection()));
     return vmid;
   }
 

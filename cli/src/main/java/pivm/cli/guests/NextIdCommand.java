@@ -9,15 +9,13 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.manager.order.NextIdRange;
 import pivm.engine.manager.order.ReservedVmids;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
-import pivm.proxmox.ApiCall;
-import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
@@ -45,54 +43,23 @@ public final class NextIdCommand implements Command {
     Workspace workspace = git == null ? call.workspace() : git.newest();
     var taken = new TreeSet<>(GuestListCommand.declared(workspace));
     Store store;
-    long lowest;
+    NextIdRange range;
     try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
       Inventory inventory = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
       VisibilityNote.requireFullVisibility(inventory, connection.user(), "No VMID can be assigned");
       taken.addAll(inventory.guests().keySet());
       taken.addAll(inventory.cluster().claims().keySet());
       store = connection.store(call.workspace());
-      lowest = lowest(connection);
+      range = NextIdRange.of(call.settings(), connection.proxmox());
     }
     int id =
         new ReservedVmids(store)
-            .take(
-                call.settings().integer(SettingKeys.FIRST_VMID),
-                taken,
-                TimeSource.system().now(),
-                ReservedVmids.USUAL_TIME);
-    noteRange(call, id, lowest);
+            .take(range, taken, TimeSource.system().now(), ReservedVmids.USUAL_TIME);
     if (call.output().json()) {
       call.output().json(Json.object().put("vmid", id).build());
     } else {
       call.output().line(Integer.toString(id));
     }
     return ExitCode.DONE;
-  }
-
-  /** Returns the lowest VMID that Proxmox suggests; 0 if there is no limit, or it can't be read. */
-  static long lowest(ClusterConnection connection) {
-    try {
-      return connection
-          .proxmox()
-          .call(ApiCall.get("/cluster/options"))
-          .asObject()
-          .get("next-id")
-          .asObject()
-          .integer("lower", 0);
-    } catch (ProxmoxException unread) {
-      return 0;
-    }
-  }
-
-  static void noteRange(CommandCall call, int vmid, long lowest) {
-    if (vmid < lowest) {
-      call.printProgress(
-          "note: "
-              + vmid
-              + " is below the datacenter's next-id range; to follow that, set proxmox.firstVmid to "
-              + lowest
-              + " in variables.json");
-    }
   }
 }

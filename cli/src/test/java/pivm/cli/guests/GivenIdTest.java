@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.manager.order.NextIdRange;
 import pivm.engine.manager.order.ReservedVmids;
 import pivm.engine.store.FileStore;
 import pivm.proxmox.json.JsonText;
@@ -19,7 +20,8 @@ class GivenIdTest {
   @TempDir Path folder;
 
   private int take(Instant now, Duration kept) {
-    return new ReservedVmids(new FileStore(folder)).take(100, Set.of(101), now, kept);
+    return new ReservedVmids(new FileStore(folder))
+        .take(new NextIdRange(100, 1000), Set.of(101), now, kept);
   }
 
   /** It may take users days to merge a proposal. */

@@ -332,10 +332,11 @@ class ClusterOptionsTest extends CollectionsFixture {
   }
 
   @Test
-  void aVmidBelowProxmoxsRangeGetsANote() {
-    assertThat(pivm("next-id")).doesNotContain("firstVmid");
-    pivm("datacenter-options", "set", "next-id=lower=9000,upper=9010");
+  void vmidsComeFromTheDatacentersRange() {
+    pivm("datacenter-options", "set", "next-id=lower=9000,upper=9002");
     applied(here().run("apply", "--yes"));
-    assertThat(pivm("next-id")).contains("set proxmox.firstVmid to 9000");
+    assertThat(here().run("next-id").out().strip()).isEqualTo("9000");
+    assertThat(here().run("next-id").out().strip()).isEqualTo("9001");
+    assertThat(here().run("next-id").err()).contains("No VMID from 9000 to 9001 is free");
   }
 }

@@ -33,6 +33,7 @@ import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.ManifestEdits;
 import pivm.engine.manager.edit.TextUndo;
+import pivm.engine.manager.order.NextIdRange;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -66,7 +67,6 @@ import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.UndoRemainder;
-import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.AttachmentReader;
 import pivm.engine.observe.ConfigReading;
 import pivm.engine.observe.NodeClock;
@@ -164,22 +164,23 @@ record RecoveryRequests(
    * confirmation id depends on the VMID.
    */
   int spare(Inventory seen) {
-    return spare(seen, 0);
+    return spare(seen, 0, false);
   }
 
-  private int spare(Inventory seen, int except) {
-    return unusedVmids(workspace.settings().integer(SettingKeys.FIRST_VMID), declared, seen)
-        .filter(id -> id != except)
-        .findFirst()
-        .orElseThrow();
+  private int spare(Inventory seen, int except, boolean stays) {
+    NextIdRange range = NextIdRange.of(workspace.settings(), parts.context().proxmox());
+    return (stays ? range : range.endless())
+        .lowest(id -> id != except && isUnused(id, declared, seen));
   }
 
   static IntStream unusedVmids(int first, DeclaredResources declared, Inventory seen) {
-    return IntStream.iterate(first, id -> id + 1)
-        .filter(id ->
-            seen.guest(id) == null
-                && declared.guests().guest(id) == null
-                && !seen.cluster().claims().containsKey(id));
+    return IntStream.iterate(first, id -> id + 1).filter(id -> isUnused(id, declared, seen));
+  }
+
+  private static boolean isUnused(int vmid, DeclaredResources declared, Inventory seen) {
+    return seen.guest(vmid) == null
+        && declared.guests().guest(vmid) == null
+        && !seen.cluster().claims().containsKey(vmid);
   }
 
   PlanningResult restore(Request.Restore request, PlanApprovals answers)
@@ -192,7 +193,7 @@ record RecoveryRequests(
 
     // Including a free VMID in the observation makes the observer list the backups on all nodes.
     Integer given = options.newVmid();
-    int copy = given != null ? given : spare(seen, request.vmid());
+    int copy = given != null ? given : spare(seen, request.vmid(), options.as() != null);
     named.add(copy);
     if (options.as() == null) {
       return inPlace(request, copy, named, reader, answers);

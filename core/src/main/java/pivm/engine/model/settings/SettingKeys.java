@@ -58,7 +58,7 @@ public final class SettingKeys {
           "firstVmid",
           new SettingType.Whole(100, 999_999_999),
           "100",
-          "the lowest VMID that next-id returns");
+          "the lowest VMID for new guests; if it isn't set, the datacenter's next-id range applies");
 
   public static final SettingKey ADDRESS_RANGES =
       key(

@@ -51,17 +51,17 @@ public record ReservedVmids(Store store) {
   }
 
   /** Reserves the lowest VMID that is neither used nor reserved. */
-  public int take(int floor, Set<Integer> used, Instant now, Duration duration) {
+  public int take(NextIdRange range, Set<Integer> used, Instant now, Duration duration) {
     Set<Integer> taken = planned();
     taken.addAll(used);
-    var id = new AtomicInteger(floor);
+    var id = new AtomicInteger();
     store.change(
         DOCUMENT,
         before -> {
           SortedMap<String, Instant> given = given(before, now);
-          while (taken.contains(id.get()) || given.containsKey(id.toString())) {
-            id.incrementAndGet();
-          }
+          id.set(
+              range.lowest(
+                  one -> !taken.contains(one) && !given.containsKey(Integer.toString(one))));
           given.put(id.toString(), now.plus(duration).minus(USUAL_TIME));
           return RecordCodec.COMMON.json(given);
         });

@@ -29,9 +29,7 @@ public final class OptionRows {
           .field(
               "max_workers",
               "Guests that a node starts, stops or moves at once in bulk actions and HA")
-          .field(
-              "next-id",
-              "Range of the VMIDs that Proxmox suggests: lower=1000,upper=2000. PIVM chooses its own from the setting proxmox.firstVmid")
+          .field("next-id", "Range of the VMIDs for new guests: lower=1000,upper=2000")
           .field("mac_prefix", "Start of generated MAC addresses")
           // A problem with the schema's own pattern would quote the credentials.
           .ownField(
