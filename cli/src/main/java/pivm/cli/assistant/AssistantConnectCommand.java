@@ -99,7 +99,7 @@ public final class AssistantConnectCommand implements Command {
     }
     String url = call.parsed().text("--server");
     if (url != null && !(url.matches("https?://[^/\\s]+/?") && ClientTokens.isSafe(url))) {
-      throw call.parsed().usage("--server takes an address such as https://pve-1:8007");
+      throw call.parsed().usage("--server takes an address such as https://pve-1:8008");
     }
     String extension = call.parsed().text("--extension");
     if (extension != null && !client.equals("gemini")) {

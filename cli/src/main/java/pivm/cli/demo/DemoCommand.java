@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import pivm.cli.install.PagePort;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -22,8 +23,6 @@ public final class DemoCommand implements Command {
   private static final int LONGEST_SECONDS = 30;
 
   /** The default port of {@code pivm serve}. */
-  private static final int USUAL = 8007;
-
   @Override
   public void declare(CommandOptions options) {
     options
@@ -38,7 +37,7 @@ public final class DemoCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    int port = port(call.parsed());
+    int port = port(call);
     boolean home = call.parsed().has("--home-lab");
     if (home && !call.parsed().has("--serve")) {
       throw call.parsed().usage("--home-lab needs --serve");
@@ -92,16 +91,17 @@ public final class DemoCommand implements Command {
     }
   }
 
-  private static int port(ParsedArguments parsed) {
+  private static int port(CommandCall call) {
+    ParsedArguments parsed = call.parsed();
     if (!parsed.has("--serve") && parsed.has("--port")) {
       throw parsed.usage("--port needs --serve");
     }
     return parsed.has("--port")
         ? parsed.number("--port", 0, 0, 65_535)
-        : parsed.has("--serve") && isFree(USUAL) ? USUAL : 0;
+        : parsed.has("--serve") && isFree(PagePort.usual(call)) ? PagePort.usual(call) : 0;
   }
 
-  /** Another demo or a Proxmox Backup Server may be using the port. */
+  /** Another demo may be using the port. */
   private static boolean isFree(int port) {
     try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
       return true;

@@ -30,7 +30,7 @@ public final class GitopsCommands {
             ServeCommand::new,
             "pivm serve",
             "on this machine: http://127.0.0.1:8007",
-            "pivm serve --listen 0.0.0.0:8007 --cert /etc/pve/local/pve-ssl.pem --key"
+            "pivm serve --listen 0.0.0.0:8008 --cert /etc/pve/local/pve-ssl.pem --key"
                 + " /etc/pve/local/pve-ssl.key",
             "run on a node, and accept connections from other machines"),
         CommandEntry.of(

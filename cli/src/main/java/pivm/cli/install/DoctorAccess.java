@@ -223,7 +223,7 @@ final class DoctorAccess {
           .forEach(realm ->
               report.note(
                   "realm " + realm.text("realm", ""),
-                  "for logins on PIVM's page, register https://PAGE:8007/openid as a"
+                  "for logins on PIVM's page, register https://PAGE:PORT/openid as a"
                       + " redirect address with its OpenID provider, where PAGE is the host name"
                       + " in the page's URL"));
     } catch (ProxmoxException refused) {

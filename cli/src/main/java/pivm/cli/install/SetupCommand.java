@@ -57,7 +57,7 @@ public final class SetupCommand implements Command {
         .flag("--new-token", "replace the token; the old one stops working")
         .flag("--no-proxmox", "don't create a user, role and token")
         .value(
-            "--serve", "HOST:PORT", "also serve the web page at this address, such as 0.0.0.0:8007")
+            "--serve", "HOST:PORT", "also serve the web page at this address, such as 0.0.0.0:8008")
         .flag("--enable-timers", "enable the timers that make changes")
         .flag(
             UpdateRestarts.OPTION,

@@ -137,9 +137,17 @@ final class SetupParts {
                   + " certificate; elsewhere, run: pivm serve --cert FILE --key FILE");
     }
     Path unit = layout.at(layout.unit(PAGE));
-    return asked != null || !Files.isRegularFile(unit)
-        ? asked
-        : UnitFiles.address(Files.readString(unit));
+    String installed = Files.isRegularFile(unit) ? UnitFiles.address(Files.readString(unit)) : null;
+    if (asked != null
+        && !asked.equals(installed)
+        && asked.endsWith(":" + PagePort.OF_BACKUP_SERVER)
+        && PagePort.hasBackupServer(layout.root())) {
+      throw call.parsed()
+          .usage(
+              "the Proxmox Backup Server on this machine needs that port; use --serve "
+                  + asked.replaceFirst("\\d+$", Integer.toString(PagePort.BESIDE)));
+    }
+    return asked != null ? asked : installed;
   }
 
   private TimerPart timer(ScheduledJob job) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import pivm.cli.gitops.AgentRunner;
+import pivm.cli.install.PagePort;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -28,7 +29,6 @@ import pivm.server.socket.ServiceSocket;
 
 /** {@code pivm serve}: serves the web page, and runs the git agent if a cluster follows git. */
 public final class ServeCommand implements Command {
-  private static final String USUAL = "127.0.0.1:8007";
 
   /** How often to check for new clusters and renewed certificates. */
   private static final long POLL_SECONDS = 10;
@@ -36,7 +36,10 @@ public final class ServeCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
-        .value("--listen", "HOST:PORT", "address to listen on (default: " + USUAL + ")")
+        .value(
+            "--listen",
+            "HOST:PORT",
+            "address to listen on (default: 127.0.0.1:8007; port 8008 if Proxmox Backup Server is installed)")
         .value("--cert", "FILE", "TLS certificate (PEM); required for any address except localhost")
         .value("--key", "FILE", "the certificate's key")
         .flag("--node-cert", "use the certificate of this node's Proxmox web interface")
@@ -87,7 +90,7 @@ public final class ServeCommand implements Command {
       tools.keep(served.sites());
       place.give(socket);
       place.give(assistants);
-      String address = call.parsed().text("--listen", USUAL);
+      String address = address(call);
       var certificate = ShownCertificate.of(call);
       try (PageListener pages =
               PageListener.start(
@@ -110,7 +113,11 @@ public final class ServeCommand implements Command {
   }
 
   private static String host(CommandCall call) {
-    return call.parsed().text("--listen", USUAL).replaceFirst(":[^:]*$", "");
+    return address(call).replaceFirst(":[^:]*$", "");
+  }
+
+  private static String address(CommandCall call) {
+    return call.parsed().text("--listen", "127.0.0.1:" + PagePort.usual(call));
   }
 
   /** Returns the host name for the page's URL. */

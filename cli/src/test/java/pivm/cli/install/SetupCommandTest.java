@@ -113,6 +113,24 @@ class SetupCommandTest {
     assertThat(files(machine)).isEqualTo(before);
   }
 
+  @Test
+  void thePageLeavesTheBackupServerItsPortUnlessItHasItAlready() throws IOException {
+    Path machine = machine();
+    Path unit = machine.resolve("etc/systemd/system/pivm-serve.service");
+    Path server = machine.resolve("usr/lib/systemd/system/proxmox-backup-proxy.service");
+    String[] serving = {"setup", "--yes", "--root", "machine", "--serve", "0.0.0.0:8007"};
+    Files.createDirectories(server.getParent());
+    Files.createFile(server);
+    assertThat(elsewhere().run(serving).err()).contains("use --serve 0.0.0.0:8008");
+    assertThat(unit).doesNotExist();
+
+    Files.delete(server);
+    elsewhere().run(serving);
+    Files.createFile(server);
+    assertThat(elsewhere().run(serving).exit()).isEqualTo(ExitCode.DONE);
+    assertThat(unit).content().contains("--listen 0.0.0.0:8007");
+  }
+
   private void purge() {
     InProcess.Result asked = elsewhere().run("uninstall", "--root", "machine", "--purge");
     assertThat(asked.exit()).as(asked.toString()).isEqualTo(ExitCode.UNCONFIRMED);
@@ -405,7 +423,7 @@ class SetupCommandTest {
                   .put("sso", new Doc().put("realm", "sso").put("type", "openid")));
       Map<String, String> here = InProcess.over(one);
       assertThat(elsewhere().with(here).run("doctor").out().replaceAll("\\s+", " "))
-          .contains("realm sso", "register https://PAGE:8007/openid as a redirect address");
+          .contains("realm sso", "register https://PAGE:PORT/openid as a redirect address");
     }
   }
 
