@@ -47,6 +47,24 @@ public final class BootCheck {
   }
 
   /**
+   * Returns what newly keeps a VM that has a system from booting.
+   *
+   * @param sameSystem false if its disks get other contents
+   */
+  public static List<String> breaking(ResultingGuest was, ResultingGuest will, boolean sameSystem) {
+    List<String> problems = new ArrayList<>();
+    if (will.guest().type() == GuestType.QEMU && was.drives().system().isPresent()) {
+      var check = new HardwareCheck(will, will.drives(), problems::add);
+      check.run();
+      if (sameSystem) {
+        check.firmwareSince(was);
+      }
+      new HardwareCheck(was, was.drives(), problems::remove).run();
+    }
+    return problems;
+  }
+
+  /**
    * Returns why cloud-init can't create the user of a new VM.
    *
    * @param origin where its system comes from, through any templates

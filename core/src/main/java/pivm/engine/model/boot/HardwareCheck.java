@@ -2,6 +2,7 @@ package pivm.engine.model.boot;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.manifest.Origin;
@@ -51,6 +52,20 @@ record HardwareCheck(ResultingGuest vm, VmDrives drives, Consumer<String> proble
         && (!hasUefi() || vm.value("efidisk0").contains("pre-enrolled-keys=1"))) {
       problems.accept(
           "its image only boots with UEFI and without Secure Boot; set bios=ovmf, and an efidisk0 with pre-enrolled-keys=0");
+    }
+  }
+
+  /** A system is installed for one kind of firmware, and few boot with both. */
+  void firmwareSince(ResultingGuest was) {
+    if (hasUefi() != was.value("bios").equals("ovmf")
+        && drives
+            .disks()
+            .anyMatch(one ->
+                was.drives().system().map(GuestDisk::volume).equals(Optional.of(one.volume())))) {
+      problems.accept(
+          hasUefi()
+              ? "a system that was installed without UEFI doesn't boot with it"
+              : "a system that was installed with UEFI doesn't boot without it");
     }
   }
 

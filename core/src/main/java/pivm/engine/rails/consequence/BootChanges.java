@@ -17,18 +17,22 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.SnippetTexts;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.EffectTable;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.config.GuestConfig;
 
 /**
  * The problems of a {@link BootCheck} that a plan brings about. They are warnings, because PIVM
- * can't look into a guest. Only taking another guest's address, cutting a running guest off, and a
- * user that can't be created need approval.
+ * can't look into a guest. Only keeping an existing VM from booting, taking another guest's
+ * address, cutting a running guest off, and a user that can't be created need approval.
  */
 public final class BootChanges {
   private static final Consequence.Approval CUT_OFF =
       Consequence.Approval.of("cut {} off the network").about("cut off");
+
+  private static final Consequence.Approval NO_BOOT =
+      Consequence.Approval.of("risk that {} no longer boots").about("no boot");
 
   private final Inventory before;
   private final Inventory after;
@@ -37,7 +41,21 @@ public final class BootChanges {
   private final SortedSet<Integer> changed = new TreeSet<>();
   private final Set<Integer> created = new HashSet<>();
 
-  public BootChanges(Inventory before, Inventory after, List<Step> steps, DesiredState desired) {
+  private final Set<Integer> undone;
+
+  /** The guests whose disks get other contents. */
+  private final Set<Integer> replaced = new HashSet<>();
+
+  /**
+   * @param undone the guests whose changes the steps take back
+   */
+  public BootChanges(
+      Inventory before,
+      Inventory after,
+      List<Step> steps,
+      DesiredState desired,
+      Set<Integer> undone) {
+    this.undone = undone;
     this.before = before;
     this.after = after;
     this.desired = desired;
@@ -49,6 +67,11 @@ public final class BootChanges {
       if (step.operation().makesGuest() && !step.restores()) {
         created.add(step.vmid());
       }
+      if (step.operation().makesGuest()
+          || step.restores()
+          || step.operation() instanceof Operation.Rollback) {
+        replaced.add(step.vmid());
+      }
     }
   }
 
@@ -59,12 +82,18 @@ public final class BootChanges {
       if (will == null || will.guest().rehearsalCopy()) {
         continue;
       }
-      ResultingGuest was = created.contains(vmid) ? null : resulting(before.guest(vmid), List.of());
+      ResultingGuest former = resulting(before.guest(vmid), List.of());
+      ResultingGuest was = created.contains(vmid) ? null : former;
       if (was == null || !was.values().equals(will.values())) {
         List<String> problems = check.problems(will);
         List<String> known = was == null || problems.isEmpty() ? List.of() : check.problems(was);
+        List<String> breaking =
+            former == null || undone.contains(vmid)
+                ? List.of()
+                : BootCheck.breaking(former, will, !replaced.contains(vmid));
+        breaking.forEach(one -> found.add(warning(will, one, NO_BOOT)));
         problems.stream()
-            .filter(one -> !known.contains(one))
+            .filter(one -> !known.contains(one) && !breaking.contains(one))
             .forEach(one ->
                 found.add(
                     warning(

@@ -62,7 +62,13 @@ final class ConsequenceReview {
     this.request = request;
     this.cluster = cluster;
     var consequences = new Consequences(request.inventory(), steps, request.now());
-    var boot = new BootChanges(request.inventory(), consequences.after(), steps, request.desired());
+    var boot =
+        new BootChanges(
+            request.inventory(),
+            consequences.after(),
+            steps,
+            request.desired(),
+            request.overrides().undone());
     found = Stream.of(consequences.all(), boot.all(), cluster.all()).flatMap(List::stream).toList();
     for (Consequence one : found) {
       var units = new HashSet<String>();
@@ -128,7 +134,13 @@ final class ConsequenceReview {
             .collect(Collectors.toCollection(HashSet::new));
     first.forEach(step -> later.remove(step.vmid()));
     var consequences = new Consequences(request.inventory(), all, request.now());
-    var boot = new BootChanges(request.inventory(), consequences.after(), all, request.desired());
+    var boot =
+        new BootChanges(
+            request.inventory(),
+            consequences.after(),
+            all,
+            request.desired(),
+            request.overrides().undone());
     return Stream.concat(consequences.all().stream(), boot.all().stream())
         .filter(one -> later.contains(one.vmid()) && one.worse() && !one.waits())
         .toList();

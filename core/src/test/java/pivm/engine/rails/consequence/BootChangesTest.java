@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,8 @@ class BootChangesTest {
   }
 
   private static List<Consequence> found(Inventory before, List<Step> steps, DesiredState desired) {
-    return new BootChanges(before, PredictedState.after(before, steps, World.NOW), steps, desired)
+    return new BootChanges(
+            before, PredictedState.after(before, steps, World.NOW), steps, desired, Set.of())
         .all();
   }
 
@@ -184,6 +186,36 @@ class BootChangesTest {
         .allMatch(one -> one.finding().contains("Windows doesn't boot on the CPU type kvm64"))
         .map(Consequence::vmid)
         .containsExactly(101, 102);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          bios: seabios    | bios=ovmf        | installed without UEFI
+          bios: ovmf       | bios=seabios     | installed with UEFI
+          ostype: l26      | bios=seabios     |
+          boot: order=scsi0 | boot=order=ide2 | lacks the system disk scsi0
+          boot: order=scsi0 | boot=order=net0;scsi0 |
+          ostype: win11    | cpu=kvm64        | Windows doesn't boot
+          """)
+  void keepingAVmFromBootingNeedsApprovalUnlessItIsUndone(
+      String line, String change, @Nullable String problem) {
+    World cluster =
+        new World()
+            .node("pve", 64, 1)
+            .vm(101, "a", "pve", true, "scsi0: local-lvm:vm-101-disk-0,size=8G", "cpu: host", line)
+            .configure(101, change);
+    Inventory before = cluster.inventory();
+    var none = new DesiredState(List.of());
+
+    assertThat(found(before, cluster.steps, none))
+        .hasSize(problem == null ? 0 : 1)
+        .allMatch(one -> one.waits() && one.finding().contains(String.valueOf(problem)));
+    Inventory after = PredictedState.after(before, cluster.steps, World.NOW);
+    assertThat(new BootChanges(before, after, cluster.steps, none, Set.of(101)).all())
+        .noneMatch(Consequence::waits);
   }
 
   @Test

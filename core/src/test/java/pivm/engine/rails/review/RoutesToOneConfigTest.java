@@ -223,7 +223,9 @@ class RoutesToOneConfigTest {
     world.step("start", new Operation.Start(QEMU, VMID));
     Inventory read = inventory(world, tie, config(after));
     var consequences = new Consequences(read, world.steps, World.NOW);
-    var boot = new BootChanges(read, consequences.after(), world.steps, world.request().desired());
+    var boot =
+        new BootChanges(
+            read, consequences.after(), world.steps, world.request().desired(), Set.of());
     return Stream.concat(consequences.all().stream(), boot.all().stream()).toList();
   }
 
