@@ -79,7 +79,11 @@ final class ShapeConsequencesTest {
         [{"type": "vm", "vmid": 100, "hostname": "next", "node": "pve-1",
           "storage": "local-zfs:4", "replicate": "pve-2"}]
         """);
-    assertThat(pivm("plan")).contains("pve-2 has an old replica, which the job may delete");
+    assertThat(pivm("plan"))
+        .contains(
+            "pve-2 has an old replica, which the job may delete",
+            "Needs approval",
+            "delete an old replica on pve-2");
     Files.delete(successor);
     assertThat(person.confirmed("guest", "restore", "100", "--yes").exit())
         .isEqualTo(ExitCode.DONE);

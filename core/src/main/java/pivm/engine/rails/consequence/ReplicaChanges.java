@@ -79,36 +79,51 @@ final class ReplicaChanges {
               .filter(storage -> !storage.shared())
               .flatMap(storage -> Stream.ofNullable(storage.volumes().get(target)))
               .flatMap(listed -> listed.values().stream())
-              .filter(volume -> volume.isDiskOf(guest.will().vmid()) && isInTheWay(volume, guest))
+              .filter(
+                  volume -> volume.isDiskOf(guest.will().vmid()) && isOnItsStorage(volume, guest))
               .map(Storage.Volume::id)
               .toList();
-      if (!old.isEmpty()) {
+      if (!old.stream().allMatch(id -> hasVolume(guest, id))) {
+        failing.add(target);
+        guest.worse(
+            Consequence.Topic.REPLICATION,
+            oldReplica(target, "which the job may delete, or which may make it fail", old),
+            Consequence.Approval.of("let the replication of {} delete an old replica on " + target)
+                .about("old-replica", target, old));
+      } else if (!old.isEmpty()) {
         failing.add(target);
         guest.note(
             Consequence.Topic.REPLICATION,
             Consequence.Direction.WORSE,
-            "%s has an old replica, %s; if it does fail and you don't need the replica, run there: %s"
-                .formatted(
-                    target,
-                    guest.was() == null
-                        ? "which the job may delete, or which may make it fail"
-                        : "so its replication fails unless they still share a snapshot",
-                    old.stream().map(id -> "pvesm free " + id).collect(Collectors.joining("; "))));
+            oldReplica(target, "so its replication fails unless they still share a snapshot", old));
       }
     }
     return failing;
   }
 
-  /** The names of a new guest's volumes aren't known yet. */
-  private static boolean isInTheWay(Storage.Volume volume, GuestComparison guest) {
+  private static String oldReplica(String target, String effect, List<String> volumes) {
+    return "%s has an old replica, %s; if it does fail and you don't need the replica, run there: %s"
+        .formatted(
+            target,
+            effect,
+            volumes.stream().map(id -> "pvesm free " + id).collect(Collectors.joining("; ")));
+  }
+
+  private static boolean isOnItsStorage(Storage.Volume volume, GuestComparison guest) {
     GuestConfig config = guest.will().config();
     return config != null
         && StartNeeds.of(config).items().stream()
             .anyMatch(item ->
-                item.sort() == StartNeeds.Kind.DISK && volume.id().startsWith(item.storage() + ":"))
-        && (guest.was() == null
-            || GuestDisk.withUnused(config).stream()
-                .anyMatch(disk -> volume.id().equals(disk.volume())));
+                item.sort() == StartNeeds.Kind.DISK
+                    && volume.id().startsWith(item.storage() + ":"));
+  }
+
+  /** The names of a new guest's volumes aren't known yet. */
+  private static boolean hasVolume(GuestComparison guest, String volume) {
+    GuestConfig config = guest.will().config();
+    return guest.was() != null
+        && config != null
+        && GuestDisk.withUnused(config).stream().anyMatch(disk -> volume.equals(disk.volume()));
   }
 
   /** Proxmox turns a job around when its guest moves to the job's target. */
