@@ -310,12 +310,23 @@ final class HostPlan {
     }
   }
 
-  /** The manifest's permission doesn't cover a reboot that may leave a guest off. */
+  /**
+   * The guests that the node's restart interrupts, and whose entries only allow that in the window.
+   */
+  private List<ObservedGuest> windowed(String node) {
+    return stopped(node).windowed(observation.declared().entries());
+  }
+
+  /**
+   * The manifest's permission doesn't cover a reboot that may leave a guest off, or that goes
+   * against a guest's entry.
+   */
   private @Nullable String rebootPermission(String node) {
     HostPreflight preflight = observation.preflights().get(node);
     return manifest.rebootSaid()
             && preflight != null
             && preflight.complete()
+            && (observation.window().open() || windowed(node).isEmpty())
             && new StoppedGuests(stoppedInPlace(node)).allStartAgain(observation.inventory())
         ? ManifestPermission.rebootNode(manifest.reboot().word())
         : null;
@@ -340,6 +351,7 @@ final class HostPlan {
     String opening = null;
     if (restarts(node)) {
       String permission = rebootPermission(node);
+      boolean inWindow = manifest.window() || (permission != null && !windowed(node).isEmpty());
       if (manifest.drain() != HostUpdates.Drain.NONE) {
         List<Integer> shutDown = shutDown(node).stream().map(ObservedGuest::vmid).toList();
         Evacuation moves = observation.evacuations().get(node);
@@ -349,7 +361,7 @@ final class HostPlan {
                 node,
                 "drain",
                 new HostOperation.Drain(
-                    node, drain, always, permission, timeout, manifest.window(), shutDown, lost),
+                    node, drain, always, permission, timeout, inWindow, shutDown, lost),
                 ChangeEffect.LIVE);
         boolean ha =
             manifest.drain() == HostUpdates.Drain.HA_MAINTENANCE
@@ -366,7 +378,7 @@ final class HostPlan {
               permission,
               manifest.healthChecks(),
               timeout,
-              manifest.window() && manifest.drain() == HostUpdates.Drain.NONE),
+              inWindow && manifest.drain() == HostUpdates.Drain.NONE),
           ChangeEffect.RESTART);
     }
     undrain(node, opening == null ? List.of() : leaving(node), opening);
@@ -401,12 +413,6 @@ final class HostPlan {
     } else {
       warnings.addAll(
           new StoppedGuests(stoppedInPlace(node)).unableToStart(observation.inventory()));
-    }
-    if (!manifest.window()) {
-      note(
-          warnings,
-          "warning: without window: true, the update doesn't wait for the window that these entries ask for",
-          stopped(node).windowed(observation.declared().entries()));
     }
     return warnings;
   }
@@ -478,6 +484,12 @@ final class HostPlan {
             .withMomentary(moves == null ? null : moves.snapshotWarning(observation.inventory()));
     for (String doubt : moves == null ? List.<String>of() : moves.notes(observation.inventory())) {
       change = change.withMomentary(doubt);
+    }
+    if (restarts(node) && !observation.window().open() && !windowed(node).isEmpty()) {
+      change =
+          change.withMomentary(
+              "it isn't the maintenance window, which these entries ask for: "
+                  + StoppedGuests.names(windowed(node)));
     }
     if (restarts(node) && facts != null && facts.kernelSettingsChanged()) {
       change =

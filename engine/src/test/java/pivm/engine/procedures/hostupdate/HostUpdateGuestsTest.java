@@ -10,7 +10,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.plan.StepStatus;
+import pivm.engine.rails.WindowState;
+import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.run.progress.RunResult;
 import pivm.simulator.SimulatedCluster;
@@ -109,6 +112,30 @@ class HostUpdateGuestsTest extends HostUpdateScene {
     assertThat(planned.reviewed().openConfirmations()).isNotEmpty();
     assertThat(planned.plan().changes().getFirst().notes())
         .anyMatch(note -> note.contains("vm201 is shut down, and wouldn't start again"));
+  }
+
+  @Test
+  void aPersonIsAskedBeforeARebootOutsideTheWindowOfAGuest() throws InterruptedException {
+    String entry =
+        """
+        [{"type": "vm", "vmid": 201, "hostname": "vm201", "restart": "window"}]
+        """;
+    declared = new GuestRelations(ManifestReader.read("", entry).value(), List.of());
+
+    PlanningResult outside = plan(SHUT_DOWN, null, "pve-01");
+
+    assertThat(outside.reviewed().openConfirmations()).isNotEmpty();
+    assertThat(outside.plan().changes().getFirst().notes())
+        .anyMatch(note -> note.endsWith("which these entries ask for: vm 201 vm201"));
+    assertThat(plan(AGREED, null, "pve-01").reviewed().openConfirmations()).isEmpty();
+
+    window = new WindowState(Duration.ofHours(1), null);
+    PlanningResult inside = plan(SHUT_DOWN, null, "pve-01");
+
+    assertThat(inside.reviewed().openConfirmations()).isEmpty();
+    // The scene's runs have no window, as if it had closed since the plan.
+    assertThat(run(inside, null).succeeded()).isFalse();
+    node("pve-01", node -> assertThat(node.boots()).isEqualTo(1));
   }
 
   @Test

@@ -65,6 +65,7 @@ abstract class HostUpdateScene {
   WindowState window = WindowState.NONE;
 
   StayingGuests chosen = StayingGuests.NONE;
+  GuestRelations declared = GuestRelations.NONE;
 
   static SimulatedCluster cluster(String... names) {
     var builder =
@@ -109,7 +110,7 @@ abstract class HostUpdateScene {
 
   HostUpdate update(@Nullable String local) {
     return new HostUpdate(nodes, new FileStore(folder.resolve("state")), local)
-        .with(() -> GuestRelations.NONE, chosen);
+        .with(() -> declared, chosen);
   }
 
   PipelineContext context(HostUpdate update) {
