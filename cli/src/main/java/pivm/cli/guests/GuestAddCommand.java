@@ -134,7 +134,7 @@ public final class GuestAddCommand implements Command {
     changes.addAll(changes(call, call.workspace(), fields, vmids));
     AllManifests before =
         !add && fields.stream().anyMatch(field -> field.startsWith("ha.rules="))
-            ? EditFlow.manifests(call)
+            ? EditFlow.manifests(call.workspace())
             : null;
     return new EditFlow(call, followed)
         .naming(
@@ -170,7 +170,7 @@ public final class GuestAddCommand implements Command {
     if (!add && fields.contains("backup_job=")) {
       call.printProgress(BackupJobMembers.STILL_LISTED);
     }
-    AllManifests after = before == null ? null : EditFlow.manifests(call);
+    AllManifests after = before == null ? null : EditFlow.manifests(call.workspace());
     if (before != null && after != null) {
       compare(call, before, after, vmids);
     }

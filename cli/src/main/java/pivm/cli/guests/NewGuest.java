@@ -2,6 +2,7 @@ package pivm.cli.guests;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import pivm.cli.plan.ProposalPrinter;
 import pivm.cli.plan.SelectedResources;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.Prompt;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -67,12 +69,13 @@ import pivm.proxmox.json.Json;
 
 /**
  * {@code pivm guest add web-1 --image debian-13}: creates a guest that the user can log in to,
- * given only a name and an image. The guest is first added to the manifest and then created like
- * any other; if the user declines, the manifest is restored.
+ * given only a name and an image. The guest is added to the manifest once the user has agreed, and
+ * is then created like any other.
  */
 final class NewGuest {
 
   private static final String VMID = "[1-9]\\d{2,8}";
+  private static final String NOT_ADDED = "It wasn't added to the manifest either.";
 
   private final CommandCall call;
   private final @Nullable GitProposals git;
@@ -293,10 +296,45 @@ final class NewGuest {
     if (call.isDryRun()) {
       return EditFlow.preview(call, changes, List.of());
     }
+    // A single file has no draft, and no timer.
+    if (byAssistant
+        || !new Prompt(call).present()
+        || !Files.isDirectory(call.workspace().selectedManifests())) {
+      return written(
+          changes,
+          vmid,
+          () -> {
+            try (ClusterManager manager = call.manager()) {
+              return apply(flow(manager, manager, vmid, found), manager, vmid);
+            }
+          });
+    }
+    try (var draft = new DraftedEdit(call.workspace());
+        ClusterManager manager = call.manager()) {
+      var _ = draft.edit(changes, List.of(), SelectedResources.network(call));
+      ApplyFlow flow;
+      try (ClusterManager drafted = manager.with(draft.workspace())) {
+        flow = flow(manager, drafted, vmid, found);
+      }
+      if (!flow.agreesTo(draft)) {
+        call.printProgress(NOT_ADDED);
+        return flow.shown();
+      }
+      return written(changes, vmid, () -> apply(flow, manager, vmid));
+    }
+  }
+
+  private interface Creation {
+    ExitCode run() throws InterruptedException;
+  }
+
+  /** Writes the entry for a creation, and takes it back if nothing comes of that. */
+  private ExitCode written(List<ManifestChange> changes, int vmid, Creation creation)
+      throws IOException, InterruptedException {
     FileEdits written = ManifestTexts.write(call.workspace(), changes);
     ExitCode exit = ExitCode.FAILED;
     try {
-      exit = apply(vmid, found);
+      exit = creation.run();
     } catch (PivmException refused) {
       exit = refused.exit();
       throw refused;
@@ -431,7 +469,7 @@ final class NewGuest {
       // Somebody has edited the file since. If the entry stayed, a timer would create the guest.
       ManifestTexts.write(call.workspace(), List.of(new ManifestChange.RemoveGuests(vmid)));
     }
-    call.printProgress("It wasn't added to the manifest either.");
+    call.printProgress(NOT_ADDED);
   }
 
   private static Inventory seen(ClusterManager manager) {
@@ -475,31 +513,35 @@ final class NewGuest {
         resources, new TreeSet<>(List.of(vmid)), SelectedResources.network(call));
   }
 
-  private ExitCode apply(int vmid, FoundImage image) throws InterruptedException {
-    try (ClusterManager manager = call.manager()) {
-      boolean withSdn = isOnNewVnet(manager, vmid);
-      Request request = request(vmid, image, withSdn);
-      DesiredGuest guest = manager.declared().templates(Map.of()).sketched().guest(vmid);
-      ApplyFlow flow = new ApplyFlow(call, manager, request).silentOnSuccess();
-      if (!withSdn) {
-        flow.speltOut();
+  /**
+   * @param declaring has the manifests with the new entry
+   */
+  private ApplyFlow flow(
+      ClusterManager manager, ClusterManager declaring, int vmid, FoundImage image) {
+    boolean withSdn = isOnNewVnet(declaring, vmid);
+    ApplyFlow flow = new ApplyFlow(call, manager, request(vmid, image, withSdn)).silentOnSuccess();
+    return withSdn ? flow : flow.speltOut();
+  }
+
+  private ExitCode apply(ApplyFlow flow, ClusterManager manager, int vmid)
+      throws InterruptedException {
+    manager.declared().forget();
+    DesiredGuest guest = manager.declared().templates(Map.of()).sketched().guest(vmid);
+    if (guest != null && guest.power() != DesiredGuest.Power.RUNNING) {
+      ExitCode made = flow.apply();
+      if (made == ExitCode.DONE && call.output().json()) {
+        call.output().json(Json.object().put("vmid", vmid).build());
+      } else if (made == ExitCode.DONE) {
+        call.output().line(name + " was created as guest " + vmid + ", and isn't running.");
       }
-      if (guest != null && guest.power() != DesiredGuest.Power.RUNNING) {
-        ExitCode made = flow.apply();
-        if (made == ExitCode.DONE && call.output().json()) {
-          call.output().json(Json.object().put("vmid", vmid).build());
-        } else if (made == ExitCode.DONE) {
-          call.output().line(name + " was created as guest " + vmid + ", and isn't running.");
-        }
-        return made;
-      }
-      Instant began = TimeSource.system().now();
-      ExitCode exit = flow.apply();
-      if (exit == ExitCode.DONE && guest != null) {
-        new FirstLogin(call, manager, guest).print(began);
-      }
-      return exit;
+      return made;
     }
+    Instant began = TimeSource.system().now();
+    ExitCode exit = flow.apply();
+    if (exit == ExitCode.DONE && guest != null) {
+      new FirstLogin(call, manager, guest).print(began);
+    }
+    return exit;
   }
 
   /**

@@ -14,6 +14,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.edit.FirewallAdoption;
+import pivm.engine.manager.order.Edit;
 import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.manifest.DeclaredFirewall;
@@ -80,6 +81,7 @@ public record FirewallEditCommand(String verb, FollowedCluster followed) impleme
           noteSwitches(call, list.owner(), declared.of(list.owner()));
         }
         fields.put(list.owner(), own);
+        flow.naming(Edit.ofFirewall(list.owner(), own));
       }
     }
     boolean ofGuests = fields.keySet().stream().anyMatch(owner -> owner.vmid() != 0);

@@ -23,6 +23,7 @@ import pivm.engine.manager.LoginNeed;
 import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.connection.OwnLogin;
+import pivm.engine.manager.order.DraftedEdit;
 import pivm.engine.manager.order.RunObserver;
 import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -65,6 +66,7 @@ public final class ApplyFlow implements ApplyClient {
 
   private @Nullable PlanningResult drafted;
   private PlanDecision.@Nullable Run agreed;
+  private List<String> declined = List.of();
   private @Nullable ApplyOutcome ended;
   private Set<Integer> off = Set.of();
 
@@ -156,14 +158,32 @@ public final class ApplyFlow implements ApplyClient {
    *
    * @return false if it isn't to run; {@link #shown} then has the exit code
    */
-  boolean agreesTo(ClusterManager draft) throws InterruptedException {
+  public boolean agreesTo(DraftedEdit draft) throws InterruptedException {
+    try (ClusterManager other = manager.with(draft.workspace())) {
+      return agreesTo(other);
+    }
+  }
+
+  /**
+   * Stores what the person has declined in {@link #agreesTo}. Call this before the manifests get
+   * the edit, or a timer could apply it in between.
+   */
+  void keepRefusal() {
+    if (drafted != null && !declined.isEmpty()) {
+      manager.approvals().decline(drafted.reviewed(), declined);
+    }
+  }
+
+  private boolean agreesTo(ClusterManager draft) throws InterruptedException {
     outdated = false;
     PreparedPlan prepared = draft.plan(request, call.parsed().confirmations());
     if (PlanPrinter.report(prepared.planned()).isEmpty()) {
       return true;
     }
-    if (decide(prepared) instanceof PlanDecision.Run run) {
-      drafted = prepared.planned();
+    PlanDecision decision = decide(prepared);
+    drafted = prepared.planned();
+    declined = decision.declined();
+    if (decision instanceof PlanDecision.Run run) {
       agreed = run;
       return true;
     }

@@ -1,6 +1,7 @@
 package pivm.cli.plan;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Actors;
@@ -24,6 +25,7 @@ import pivm.engine.report.plan.PlanReport;
 import pivm.engine.request.Request;
 import pivm.engine.workspace.AllManifests;
 import pivm.engine.workspace.FileEdits;
+import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.config.SecretText;
 import pivm.proxmox.json.Json;
@@ -35,13 +37,13 @@ public final class EditFlow {
   private final CommandCall call;
   private final @Nullable GitProposals git;
   private final boolean needsCommit;
-  private List<Edit> named = List.of();
+  private final List<Edit> named = new ArrayList<>();
   private @Nullable Report report;
 
   /** Says what a command has written, in its own words. */
   public interface Report {
     /**
-     * @param offered true if the offer to apply the edit follows, in place of the next step
+     * @param offered true if the offer to apply the edit says what comes next
      */
     void print(boolean offered) throws IOException;
   }
@@ -75,7 +77,7 @@ public final class EditFlow {
    * Names the typed fields, so that they are applied even if the manifest already has their values.
    */
   public EditFlow naming(Edit edit) {
-    named = List.of(edit);
+    named.add(edit);
     return this;
   }
 
@@ -111,13 +113,32 @@ public final class EditFlow {
     if (isPlanned(call)) {
       return call.isDryRun() ? preview(call, changes, named) : apply(changes);
     }
-    EditOffer offer = needsCommit ? null : EditOffer.of(call, changes, named);
+    ExitCode offered =
+        needsCommit
+            ? null
+            : new EditOffer(call, next).make(changes, named, () -> write(changes, true));
+    if (offered != null) {
+      return offered;
+    }
+    write(changes, false);
+    if (call.parsed().has("--yes")) {
+      call.printReason(
+          "note: --yes has no effect without " + APPLY + ", so only the manifest was edited.");
+    }
+    errors(call.workspace())
+        .forEach(one -> call.printProgress("correct this before you apply: " + one));
+    if (report == null) {
+      call.printProgress(
+          needsCommit ? "Commit and push it, because the cluster follows git." : next);
+    }
+    return ExitCode.DONE;
+  }
+
+  private void write(List<ManifestChange> changes, boolean offered) throws IOException {
     FileEdits written = ManifestTexts.write(call.workspace(), changes);
     List<String> files = written.files().stream().map(call.shell()::relative).toList();
-    List<Finding> errors = errors();
-    offer = errors.isEmpty() ? offer : null;
     if (report != null) {
-      report.print(offer != null);
+      report.print(offered);
     } else if (call.output().json()) {
       call.output()
           .json(
@@ -131,19 +152,6 @@ public final class EditFlow {
                   ? "The manifest already says so."
                   : "Edited " + String.join(", ", files) + ".");
     }
-    if (call.parsed().has("--yes")) {
-      call.printReason(
-          "note: --yes has no effect without " + APPLY + ", so only the manifest was edited.");
-    }
-    errors.forEach(one -> call.printProgress("correct this before you apply: " + one));
-    if (offer != null) {
-      return offer.make(written, next);
-    }
-    if (report == null) {
-      call.printProgress(
-          needsCommit ? "Commit and push it, because the cluster follows git." : next);
-    }
-    return ExitCode.DONE;
   }
 
   /** Shows an edit and its plan, and writes nothing. */
@@ -200,12 +208,12 @@ public final class EditFlow {
         throw call.parsed().usage("the setting DRY_RUN only allows plans here; leave out " + APPLY);
       }
       ApplyFlow flow = new ApplyFlow(call, manager, request.in(RunOptionFlags.of(call))).speltOut();
-      if (new Prompt(call).present()) {
-        try (ClusterManager drafted = ClusterManager.open(draft.workspace(), call.caller())) {
-          if (!flow.agreesTo(drafted)) {
-            return flow.shown();
-          }
-        }
+      boolean agreed = !new Prompt(call).present() || flow.agreesTo(draft);
+      if (agreed || draft.lines().isEmpty()) {
+        flow.keepRefusal();
+      }
+      if (!agreed) {
+        return flow.shown();
       }
       Runnable takeBack = draft.declare();
       manager.declared().forget();
@@ -235,15 +243,15 @@ public final class EditFlow {
    * Finds where the manifests contradict each other after an edit. That doesn't refuse the edit,
    * because some changes take two.
    */
-  private List<Finding> errors() {
-    AllManifests all = manifests(call);
+  static List<Finding> errors(Workspace workspace) {
+    AllManifests all = manifests(workspace);
     return all == null ? List.of() : all.findings().stream().filter(Finding::isError).toList();
   }
 
   /** Returns null if a manifest can't be read, which must not prevent an edit of another. */
-  public static @Nullable AllManifests manifests(CommandCall call) {
+  public static @Nullable AllManifests manifests(Workspace workspace) {
     try {
-      return AllManifests.read(call.workspace(), NewerKeys.remembered(call.workspace()));
+      return AllManifests.read(workspace, NewerKeys.remembered(workspace));
     } catch (PivmException unreadable) {
       return null;
     }

@@ -1,5 +1,6 @@
 package pivm.cli.plan;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,16 +22,16 @@ import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
-import pivm.engine.workspace.FileEdits;
 import pivm.proxmox.ProxmoxException;
 
 /**
- * Offers a person to apply the edit that they have just made. The edit is written first, as in a
- * script, and stays if they decline.
+ * Offers a person to apply the edit that they have just typed. The edit stays if they decline, as
+ * in a script. But it is only written after their answer, so that no timer applies it meanwhile,
+ * and a process that ends at the question leaves nothing behind.
  *
- * @param request applies the edit, and no other difference
+ * @param next how to apply the edit later
  */
-public record EditOffer(CommandCall call, Request.Reconcile request) {
+public record EditOffer(CommandCall call, String next) {
   static final String NO_APPLY = "--no-apply";
 
   private static final String ALWAYS = "always";
@@ -44,18 +45,39 @@ public record EditOffer(CommandCall call, Request.Reconcile request) {
         && Actors.of(call.shell()) instanceof Actor.Human;
   }
 
-  /** Prepares the offer, before the edit is written; null if there is none to make. */
-  static @Nullable EditOffer of(CommandCall call, List<ManifestChange> changes, List<Edit> named) {
+  /** Writes the edit to the manifests, and says so. */
+  interface Writer {
+    void write() throws IOException;
+  }
+
+  /** Returns null if there is no offer to make; nothing is written then. */
+  @Nullable ExitCode make(List<ManifestChange> changes, List<Edit> named, Writer writer)
+      throws IOException, InterruptedException {
     if (!isAttended(call) || !call.parsed().accepts(NO_APPLY) || call.parsed().has(NO_APPLY)) {
       return null;
     }
-    try (var draft = new DraftedEdit(call.workspace().silent())) {
+    DraftedEdit draft;
+    try {
+      draft = new DraftedEdit(call.workspace());
+    } catch (PivmException | UncheckedIOException unusable) {
+      return null;
+    }
+    try (draft) {
+      Request request = request(draft, changes, named);
+      return request == null ? null : make(draft, request, writer);
+    }
+  }
+
+  private @Nullable Request request(
+      DraftedEdit draft, List<ManifestChange> changes, List<Edit> named) {
+    try {
       Request.Reconcile request = draft.edit(changes, named, SelectedResources.network(call));
       return request == null
               || isOnlyPlanned(call, request)
               || !ClusterConnection.isConfigured(call.workspace())
+              || !EditFlow.errors(draft.workspace()).isEmpty()
           ? null
-          : new EditOffer(call, request);
+          : request.in(RunOptionFlags.of(call));
     } catch (PivmException | UncheckedIOException unusable) {
       // Writing the edit reports what is wrong with it, or with the manifests.
       return null;
@@ -69,39 +91,65 @@ public record EditOffer(CommandCall call, Request.Reconcile request) {
             && call.settings().flag(SettingKeys.IMAGE_DRY_RUN));
   }
 
-  /**
-   * @param next how to apply the edit later
-   */
-  ExitCode make(FileEdits written, String next) throws InterruptedException {
-    ApplyFlow flow = null;
-    try (ClusterManager manager = call.manager()) {
-      flow = new ApplyFlow(call, manager, request.in(RunOptionFlags.of(call))).offered();
+  private ExitCode make(DraftedEdit draft, Request request, Writer writer)
+      throws IOException, InterruptedException {
+    ClusterManager manager;
+    try {
+      manager = call.manager();
+    } catch (PivmException | ProxmoxException | UncheckedIOException failed) {
+      writer.write();
+      return later(failed);
+    }
+    try (manager) {
+      ApplyFlow flow = new ApplyFlow(call, manager, request).offered();
+      boolean agreed;
+      try {
+        agreed = flow.agreesTo(draft);
+      } catch (PivmException | ProxmoxException | UncheckedIOException failed) {
+        writer.write();
+        return later(failed);
+      }
+      if (!agreed && flow.shown() == ExitCode.BLOCKED && drops(draft)) {
+        return ExitCode.BLOCKED;
+      }
+      flow.keepRefusal();
+      writer.write();
+      manager.declared().forget();
+      return agreed ? apply(flow) : stays(flow.shown());
+    }
+  }
+
+  private ExitCode apply(ApplyFlow flow) throws InterruptedException {
+    try {
       ExitCode exit = flow.apply();
       if (PlanPrinter.report(flow.outcome().prepared().planned()).isEmpty()) {
         return ExitCode.DONE;
       }
-      if (flow.hasBegun()) {
-        return exit;
-      }
-      if (exit == ExitCode.BLOCKED && takesBack(written)) {
-        return exit;
-      }
-      call.printProgress(
-          "The edit stays in the manifest." + (exit == ExitCode.UNCONFIRMED ? " " + next : ""));
+      return flow.hasBegun() ? exit : stays(exit);
     } catch (PivmException | ProxmoxException | UncheckedIOException failed) {
-      if (flow != null && flow.hasBegun()) {
+      if (flow.hasBegun()) {
         throw failed;
       }
-      call.printProgress("The edit can't be applied now: " + failed.getMessage() + "\n" + next);
+      return later(failed);
     }
+  }
+
+  private ExitCode stays(ExitCode why) {
+    call.printProgress(
+        "The edit stays in the manifest." + (why == ExitCode.UNCONFIRMED ? " " + next : ""));
+    return ExitCode.DONE;
+  }
+
+  private ExitCode later(RuntimeException failed) {
+    call.printProgress("The edit can't be applied now: " + failed.getMessage() + "\n" + next);
     return ExitCode.DONE;
   }
 
   /** A blocked edit is usually a mistake, but may be the first of two. */
-  private boolean takesBack(FileEdits written) {
+  private boolean drops(DraftedEdit draft) {
     String typed =
-        written.files().isEmpty() ? null : new Prompt(call).answer("Take the edit back? [Y/n] ");
-    return typed != null && (typed.isEmpty() || Prompt.isYes(typed)) && written.undo().isEmpty();
+        draft.lines().isEmpty() ? null : new Prompt(call).answer("Drop the edit? [Y/n] ");
+    return typed != null && (typed.isEmpty() || Prompt.isYes(typed));
   }
 
   /** Asks about a plan that does what was typed, and nothing more. */

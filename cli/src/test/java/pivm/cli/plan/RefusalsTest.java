@@ -3,17 +3,25 @@ package pivm.cli.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.InProcess;
+import pivm.cli.fixture.Typist;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.model.inventory.Cluster;
@@ -130,6 +138,114 @@ class RefusalsTest {
     assertThat(value(100, "memory")).isEqualTo("640");
     assertThat(pools()).noneMatch(pool -> pool.startsWith(Cluster.REFUSAL_POOLS));
     assertThat(run("human", "node", "approve").screen()).doesNotContain("Declined");
+  }
+
+  /** Runs a command whose person does something else before each answer. */
+  private InProcess.Result hesitate(String line, Runnable meanwhile, String... answers) {
+    var person =
+        new Typist(
+            Stream.of(answers)
+                .map(answer ->
+                    new Typist.Line(
+                        "",
+                        () -> {
+                          meanwhile.run();
+                          return answer;
+                        }))
+                .toArray(Typist.Line[]::new));
+    return as("human", "laptop").on(PERSON).run(person, line.split(" "));
+  }
+
+  private String manifests() {
+    try (Stream<Path> files = Files.walk(folder)) {
+      var all = new StringBuilder();
+      for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+        if (file.startsWith(folder.resolve("compute"))
+            || file.startsWith(folder.resolve("cluster"))) {
+          all.append(Files.readString(file));
+        }
+      }
+      return all.toString();
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+  }
+
+  /** What the manifests have at the question is also what a killed process leaves. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "guest set 100 memory=640",
+        "guest resize 100 rootfs +1G",
+        "firewall set 100 log_level_in=info",
+        "pool add tools",
+        "guest add big --image debian-13 storage=local-lvm:8192"
+      })
+  void anEditIsNotWrittenWhileItsQuestionIsOpen(String line) {
+    String before = manifests();
+    var asked = new ArrayList<String>();
+
+    InProcess.Result declined = hesitate(line, () -> asked.add(manifests()), "");
+
+    assertThat(asked).as(declined.screen()).containsExactly(before);
+  }
+
+  @Test
+  void aTimerDuringTheQuestionOrAfterTheNoChangesNothing() {
+    hesitate("guest set 100 memory=640", this::timer, "n");
+    timer();
+
+    assertThat(value(100, "memory")).isEqualTo("512");
+    assertThat(manifests()).contains("640");
+  }
+
+  @Test
+  void anotherEditDuringTheQuestionStays() {
+    hesitate("guest set 100 memory=640", () -> edit("description=new", 102), "y");
+    timer();
+
+    assertThat(value(100, "memory")).isEqualTo("640");
+    assertThat(described()).containsExactly(102);
+  }
+
+  @Test
+  void aNoToOneGuestOfAnEditHoldsAndIsAskedOnce() {
+    InProcess.Result picked = type("guest set 100,102 state=stopped", "pick\nyes\n\ny\n");
+
+    assertThat(picked.screen()).doesNotContain("plan has changed");
+    assertThat(timer().screen()).as(picked.screen()).contains("1 guest to stop", "Declined by");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "firewall set 100, log_level_in=info, log_level_out=info",
+    "firewall set cluster, aliases.aa=10.0.0.1, aliases.bb=10.0.0.2",
+    "firewall set node:pve-1, log_level_in=info, log_level_out=info",
+    "guest set 100, memory=640, cores=2",
+    "guest set 100, firewall.log_level_in=info, cores=2",
+    "storage set local, prune-backups=keep-all=1, bwlimit=default=100",
+    "datacenter set, keyboard=de, language=de"
+  })
+  void aDeclinedFieldIsAppliedWhenItIsTypedAgainWithAnother(
+      String command, String first, String second) {
+    assertThat(type(command + " " + first, "n\n").screen()).contains("The edit stays");
+
+    InProcess.Result again =
+        as("human", "laptop")
+            .on(PERSON)
+            .run(Typist.agreeing(), String.join(" ", command, first, second).split(" "));
+
+    InProcess.Result plan = run("human", "laptop", "plan");
+    assertThat(plan.screen()).as(again.screen()).contains("in sync").doesNotContain("→");
+    assertThat(pools()).noneMatch(pool -> pool.startsWith(Cluster.REFUSAL_POOLS));
+  }
+
+  @Test
+  void aNoToTheOptionApplyBindsWhatTheManifestHasAlready() {
+    edit("state=stopped", 100);
+    type("guest set 100 state=stopped --apply", "\n");
+
+    assertThat(timer().screen()).contains("Declined by");
   }
 
   @Test

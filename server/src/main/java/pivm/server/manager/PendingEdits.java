@@ -5,7 +5,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PreparedPlan;
@@ -14,6 +13,7 @@ import pivm.engine.manager.order.DraftedEdit;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.NewestManifests;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.rails.Actor;
@@ -194,15 +194,11 @@ public record PendingEdits(
     if (asked.kind() != EntryEditRequest.Kind.FIREWALL) {
       return List.of();
     }
-    return List.of(
+    FirewallScope owner =
         asked.vmid() == 0
-            ? new Edit(
-                Edit.Verb.CHANGE, ResourceKinds.FIREWALL.entry(), asked.object(), asked.fields())
-            : new Edit(
-                Edit.Verb.CHANGE,
-                Edit.GUEST,
-                vmid,
-                asked.fields().stream().map(field -> "firewall." + field).toList()));
+            ? FirewallScope.shared(asked.object())
+            : FirewallScope.guest(asked.vmid());
+    return owner == null ? List.of() : List.of(Edit.ofFirewall(owner, asked.fields()));
   }
 
   private static Runnable write(FormEdits.Titled edit, List<String> shown, ClusterManager manager) {

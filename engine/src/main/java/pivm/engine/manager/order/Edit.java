@@ -12,6 +12,8 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.manager.kind.ObjectName;
+import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.schema.SchemaFields;
 
@@ -68,6 +70,21 @@ public record Edit(
 
   public Edit(Verb verb, String kind, String id, List<String> set) {
     this(verb, kind, id, set, List.of(), 0);
+  }
+
+  /**
+   * Returns the change of an owner's firewall. A guest's is part of its entry.
+   *
+   * @param set see {@link pivm.engine.model.manifest.edit.FirewallAssignment}
+   */
+  public static Edit ofFirewall(FirewallScope owner, List<String> set) {
+    return owner.vmid() == 0
+        ? new Edit(Verb.CHANGE, ResourceKinds.FIREWALL.entry(), owner.word(), set)
+        : new Edit(
+            Verb.CHANGE,
+            GUEST,
+            owner.id(),
+            set.stream().map(field -> DeclaredFirewall.FIELD + "." + field).toList());
   }
 
   public Edit with(Verb other) {
