@@ -148,21 +148,30 @@ class RawLinesTest extends GuestFilesScene {
   }
 
   @Test
-  void aNewContainerGetsItsIdMapAndItsNodeTheRanges() throws IOException {
+  void aNewContainerGetsItsIdMapAndEveryNodeTheRanges() throws IOException {
     String map = "'lxc.idmap: g 0 100000 65536', 'lxc.idmap: u 0 100000 1000', 'lxc.idmap: u ";
     container("'lxc': [" + map + "999 1000 1']");
     assertThat(said("plan")).contains("maps an id twice");
     container("'lxc': [" + map + "1000 1000 1']");
     assertThat(done("apply", "--yes")).contains("root:1000:1 in /etc/subuid");
     assertThat(lines(210)).hasSize(3);
-    String node = guest(210, Guest::node);
-    assertThat(
-            simulation
-                .cluster()
-                .<List<String>>with(all -> all.node(node).host().lines("/etc/sub").toList()))
-        .containsExactly("root:1000:1");
+    for (String node : List.of("pve-1", "pve-2", "pve-3")) {
+      assertThat(
+              simulation
+                  .cluster()
+                  .<List<String>>with(all -> all.node(node).host().lines("/etc/sub").toList()))
+          .containsExactly("root:1000:1");
+    }
     assertInSync();
-    assertThat(said("undo")).contains("it keeps root:1000:1 in /etc/subuid");
+    assertThat(said("undo")).contains("they keep root:1000:1 in /etc/subuid");
+  }
+
+  @Test
+  void aNodeThatMissesTheRangesIsNamed() throws IOException {
+    container(
+        "'lxc': ['lxc.idmap: g 0 100000 65536', 'lxc.idmap: u 0 100000 1000', 'lxc.idmap: u 1000 1000 1']");
+    simulation.cluster().change(cluster -> cluster.node("pve-3").online(false));
+    assertThat(said("apply", "--yes")).contains("it can't run on pve-3 until you add root:1000:1");
   }
 
   @Test

@@ -110,7 +110,7 @@ public final class UndoRemainders {
           restarts && (changed == null || !changed.canBeUndone())
               ? new UndoRemainder(guest.subject(), "it was restarted", "")
               : sent instanceof GuestFileOperation.SetRawLines raw
-                  ? mappedIds(raw, step.intents().getLast().node())
+                  ? mappedIds(raw)
                   : saved(sent, guest);
       if (one != null) {
         remains.add(one);
@@ -119,13 +119,12 @@ public final class UndoRemainders {
     return remains;
   }
 
-  private static @Nullable UndoRemainder mappedIds(
-      GuestFileOperation.SetRawLines raw, String node) {
+  private static @Nullable UndoRemainder mappedIds(GuestFileOperation.SetRawLines raw) {
     String ids = raw.before() == null ? NewIdMap.nodeIds(RawLines.idMap(raw.lines())) : null;
     return ids == null
         ? null
         : new UndoRemainder(
-            "node " + node, "it keeps " + ids + ", which other containers may use", "");
+            "the nodes", "they keep " + ids + ", which other containers may use", "");
   }
 
   /** An update only reboots a node that needs it, and sets a mark right before. */

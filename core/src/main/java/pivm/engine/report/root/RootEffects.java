@@ -125,7 +125,7 @@ public final class RootEffects {
         .of(
             subject,
             "replace its raw lines"
-                + (mapsIds ? ", and allow their ids in the node's subuid and subgid" : ""));
+                + (mapsIds ? ", and allow their ids in every node's subuid and subgid" : ""));
   }
 
   private RootEffect other(String subject, Work work, String node) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.guest.compare.NewIdMap;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.GuestFile;
@@ -19,6 +20,7 @@ import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
+import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.BooleanText;
@@ -99,6 +101,7 @@ public record GuestFileWorker(NodeShell shell, ManifestContext.NamedFiles folder
                 + "; to try again: pivm guest recreate "
                 + set.vmid());
       }
+      allowIdsElsewhere(set, guest.node(), context);
     }
     context.changing(
         List.of(
@@ -120,6 +123,20 @@ public record GuestFileWorker(NodeShell shell, ManifestContext.NamedFiles folder
     return isWritten(set, context)
         ? WorkEnd.done("wrote its raw lines")
         : WorkEnd.failed("its raw lines can't be written: " + problem);
+  }
+
+  private void allowIdsElsewhere(
+      GuestFileOperation.SetRawLines set, String node, WorkContext context)
+      throws InterruptedException {
+    String ids = NewIdMap.nodeIds(RawLines.idMap(set.lines()));
+    List<String> missed =
+        ids == null
+            ? List.of()
+            : new IdMapWriter(shell)
+                .prepareOthers(ClusterStatus.read(context.proxmox()), node, set.lines());
+    if (!missed.isEmpty()) {
+      context.log("WARN: it can't run on " + String.join(", ", missed) + " until you add " + ids);
+    }
   }
 
   private static boolean isWritten(GuestFileOperation.SetRawLines set, WorkContext context) {

@@ -5,17 +5,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import pivm.engine.model.inventory.RawLines;
+import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.command.WriteAccess;
 
 /**
- * Prepares the node and a new container for an id map. Proxmox has unpacked the template for the
+ * Prepares the nodes and a new container for an id map. Proxmox has unpacked the template for the
  * standard map, since a creation takes no other (pve-container, src/PVE/LXC/Create.pm).
  */
 record IdMapWriter(NodeShell shell) {
   /**
-   * Arguments: the VMID, and the ranges as {@code u:0:100000:1000}. The root disk is mounted alone,
-   * as in {@code mount_all} (src/PVE/LXC.pm), and only for this process.
+   * Arguments: the VMID, or 0 to only allow the ranges, and the ranges as {@code u:0:100000:1000}.
+   * The root disk is mounted alone, as in {@code mount_all} (src/PVE/LXC.pm), and only for this
+   * process.
    */
   static final String SCRIPT =
       """
@@ -28,6 +30,7 @@ record IdMapWriter(NodeShell shell) {
         system("usermod", "--add-sub${type}ids", "$first-" . ($first + $count - 1), "root") == 0
           or die "/etc/sub${type}id can not be changed\\n";
       }
+      exit if !$id;
       sub mapped {
         my ($type, $old) = @_;
         my $own = $old - 100000;
@@ -55,6 +58,26 @@ record IdMapWriter(NodeShell shell) {
         system("umount", "-d", $root);
       });' -- "$@"
       """;
+
+  /**
+   * Lets root use the map's ids on the other nodes, or the container wouldn't start after a move.
+   *
+   * @return the nodes that are offline or have failed
+   */
+  List<String> prepareOthers(ClusterStatus cluster, String own, List<String> lines)
+      throws InterruptedException {
+    List<String> missed = new ArrayList<>();
+    for (ClusterStatus.Member node : cluster.members()) {
+      try {
+        if (!node.name().equals(own) && !(node.online() && prepare(node.name(), 0, lines).ok())) {
+          missed.add(node.name());
+        }
+      } catch (IOException unreachable) {
+        missed.add(node.name());
+      }
+    }
+    return missed;
+  }
 
   /** Lets root use the map's ids, and gives the root disk's files the owners that it needs. */
   NodeShell.Result prepare(String node, int vmid, List<String> lines)

@@ -62,7 +62,7 @@ public final class NewIdMap {
   /** Returns what a plan says about {@link #nodeIds}; null if there are none. */
   public static @Nullable String note(List<String> map) {
     String ids = nodeIds(map);
-    return ids == null ? null : "its node gets " + ids + "; another node needs the same to run it";
+    return ids == null ? null : "every node gets " + ids;
   }
 
   /** Lists the node's ids that root may not map by default; null if there are none. */
