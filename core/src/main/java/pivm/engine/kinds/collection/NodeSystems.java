@@ -14,6 +14,13 @@ public interface NodeSystems {
    */
   NodeSystem of(String node);
 
+  /**
+   * Returns the folders on which a node has something mounted, or is to have: at least its root.
+   *
+   * @throws pivm.proxmox.ProxmoxException if the node can't be read
+   */
+  List<String> mountPoints(String node);
+
   /** Reads from the API as root; null if no shell on these nodes has answered. */
   @Nullable Json asRoot(ApiCall read, List<String> nodes);
 

@@ -21,6 +21,7 @@ import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.NodeSystems;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.collection.SecretForm;
+import pivm.engine.kinds.datacenter.system.NodeTree;
 import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.kinds.datacenter.system.SystemShape;
 import pivm.engine.model.inventory.NodeSystem;
@@ -101,6 +102,11 @@ public final class SystemReading implements NodeSystems {
       Thread.currentThread().interrupt();
       throw unread("interrupted");
     }
+  }
+
+  @Override
+  public List<String> mountPoints(String node) {
+    return NodeTree.mountPoints(of(node));
   }
 
   @Override

@@ -27,6 +27,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StorageDefinition;
 import pivm.engine.model.inventory.VolumeName;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
@@ -99,6 +100,12 @@ final class StorageRules implements CollectionRules {
     return change.written().containsKey("base")
         ? 1
         : change.removes() && change.before().containsKey("base") ? -1 : 0;
+  }
+
+  @Override
+  public SortedMap<String, DesiredObject> complete(
+      SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
+    return new StorageMount(declared, facts).completed();
   }
 
   @Override

@@ -10,7 +10,36 @@ import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.rails.SpelledNumbers;
 
 /** A node's folders and what is mounted on them, beside the entries that provide them. */
-record NodeTree(NodeSystem system) {
+public record NodeTree(NodeSystem system) {
+
+  /** Returns the folders on which something is mounted, or should be. */
+  public static List<String> mountPoints(NodeSystem system) {
+    var tree = new NodeTree(system);
+    return Stream.of(
+            Stream.of("/"),
+            system.all("mounted").keySet().stream()
+                .filter(one -> tree.isOwnMount(one) && !tree.isUnmountedToo(one)),
+            system.all("fstab").keySet().stream(),
+            tree.declared())
+        .flatMap(paths -> paths)
+        .toList();
+  }
+
+  /** A service's sandbox mounts folders such as /home onto themselves, or hides them. */
+  private boolean isOwnMount(String path) {
+    return !source(path).equals("tmpfs")
+        && system.all("mounted").keySet().stream()
+            .filter(above -> !above.equals(path))
+            .filter(above -> above.equals("/") || NodePath.isWithin(path, above))
+            .noneMatch(above -> source(above).equals(source(path)));
+  }
+
+  private Stream<String> declared() {
+    return Stream.concat(
+        wanted(SystemRows.MOUNTS).map("/"::concat),
+        wanted(SystemRows.DATASETS)
+            .flatMap(name -> Stream.ofNullable(new DatasetTree(system).folder(name))));
+  }
 
   boolean isFolder(String path) {
     return system.fact("file", path).startsWith("d ");
@@ -39,9 +68,7 @@ record NodeTree(NodeSystem system) {
             ? path.replaceFirst("^(/mnt/pve/[^/]+).*|.*", "$1")
             : "";
     return Stream.of(
-            wanted(SystemRows.MOUNTS).map("/"::concat),
-            wanted(SystemRows.DATASETS)
-                .flatMap(name -> Stream.ofNullable(new DatasetTree(system).folder(name))),
+            declared(),
             MountGuard.listed(MountGuard.SHARE, system).keySet().stream(),
             system.all("fstab").keySet().stream()
                 .filter(one -> system.fact("fstab", one).isEmpty()),
