@@ -6,12 +6,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.fixture.RestoreScene;
 import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.shape.Shape;
@@ -52,12 +55,20 @@ class OnlyNodeRebootTest {
         .cluster()
         .with(all ->
             all.guests().stream()
-                .map(one -> one.vmid() + " " + one.isRunning() + " " + one.config().get("onboot"))
+                .map(one ->
+                    "%d %s %s %s"
+                        .formatted(
+                            one.vmid(),
+                            one.isRunning(),
+                            one.config().get("onboot"),
+                            one.config().get("startup")))
                 .toList());
   }
 
-  @Test
-  void itsGuestsComeBackWithoutThatMachine() {
+  @ParameterizedTest
+  @ValueSource(strings = {"101 tags=alone", "100 needs=101"})
+  void itsGuestsComeBackWithoutThatMachine(String entry) {
+    scene.run("guest set " + entry);
     List<Integer> running = running();
     String line = RestoreScene.confirming(REBOOT, scene.run(REBOOT));
     var gone = new AtomicBoolean();
@@ -86,7 +97,34 @@ class OnlyNodeRebootTest {
   }
 
   @Test
-  void aGuestStillStopsBeforeTheOneThatItNeeds() {
+  void theNodeStopsAGuestBeforeTheOneThatItNeeds() {
+    scene.set(100, "startup", "order=1,up=5");
+    scene.run("import 100");
+    scene.run("guest set 100 needs=101");
+    scene
+        .simulation
+        .cluster()
+        .change(all -> Objects.requireNonNull(all.access().roles().get("PIVM")).add("Sys.Modify"));
+    before = guests();
+    List<String> atReboot = new CopyOnWriteArrayList<>();
+    scene
+        .simulation
+        .cluster()
+        .intercept((call, answer) -> {
+          if (call.isWrite() && call.path().matches(".*/status(/.*)?")) {
+            atReboot.addAll(guests());
+          }
+          return answer.apply(call);
+        });
+
+    assertThat(scene.approved(REBOOT)).endsWith("exit DONE");
+
+    assertThat(atReboot).contains("100 true 1 order=2,up=5", "101 true 1 order=1");
+    assertThat(guests()).isEqualTo(before);
+  }
+
+  @Test
+  void aGuestStillStopsBeforeAVmWhoseOrderTheTokenMayNotChange() {
     scene.run("guest set 101 needs=100");
     List<String> stopped = new CopyOnWriteArrayList<>();
     scene

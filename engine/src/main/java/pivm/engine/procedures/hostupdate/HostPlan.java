@@ -505,7 +505,8 @@ final class HostPlan {
         && manifest.drain() != HostUpdates.Drain.NONE
         && OnlyNode.isRemote(observation.inventory().nodes().keySet(), observation.local())) {
       StartOrder order = observation.declared().order(observation.inventory());
-      for (String note : OnlyNode.of(stoppedInPlace(node), order).notes()) {
+      for (String note :
+          OnlyNode.of(stoppedInPlace(node), order, observation.inventory()).notes()) {
         change = change.withMomentary(note);
       }
     }

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param maintenance true if PIVM has turned on HA's maintenance mode
  * @param noout true if PIVM has set Ceph's {@code noout}
  * @param autostart guests whose "Start at boot" option was disabled
- * @param lentAutostart by VMID, the earlier {@code onboot} of the guests that have it for one boot;
- *     empty if it wasn't set
+ * @param lent the earlier values of the settings that are changed for one boot, by VMID and key:
+ *     {@code 101/onboot}; empty if one wasn't set
  * @param memory the node's total memory in bytes; 0 if it wasn't recorded
  * @param allocated the bytes that were allocated to its guests before they were moved away
  */
@@ -29,7 +29,7 @@ public record DrainRecord(
     SortedSet<Integer> movedByHa,
     SortedSet<Integer> stopped,
     SortedSet<Integer> autostart,
-    SortedMap<String, String> lentAutostart,
+    SortedMap<String, String> lent,
     long memory,
     long allocated) {
 
@@ -46,7 +46,7 @@ public record DrainRecord(
     movedByHa = Collections.unmodifiableSortedSet(movedByHa);
     stopped = Collections.unmodifiableSortedSet(stopped);
     autostart = Collections.unmodifiableSortedSet(autostart);
-    lentAutostart = Collections.unmodifiableSortedMap(lentAutostart);
+    lent = Collections.unmodifiableSortedMap(lent);
   }
 
   SortedSet<Integer> guests(GuestList list) {
@@ -67,34 +67,46 @@ public record DrainRecord(
         list == GuestList.MOVED_BY_HA ? guests : movedByHa,
         list == GuestList.STOPPED ? guests : stopped,
         list == GuestList.AUTOSTART ? guests : autostart,
-        lentAutostart,
+        lent,
         memory,
         allocated);
   }
 
   DrainRecord withMaintenance(boolean on) {
     return new DrainRecord(
-        on, noout, moved, movedByHa, stopped, autostart, lentAutostart, memory, allocated);
+        on, noout, moved, movedByHa, stopped, autostart, lent, memory, allocated);
   }
 
   DrainRecord withNoout(boolean set) {
     return new DrainRecord(
-        maintenance, set, moved, movedByHa, stopped, autostart, lentAutostart, memory, allocated);
+        maintenance, set, moved, movedByHa, stopped, autostart, lent, memory, allocated);
   }
 
   /**
    * @param earlier null once the guest has its own value again
    */
-  DrainRecord withLentAutostart(int vmid, @Nullable String earlier) {
-    var lent = new TreeMap<>(lentAutostart);
-    lent.compute(Integer.toString(vmid), (_, _) -> earlier);
+  DrainRecord withLent(int vmid, String key, @Nullable String earlier) {
+    var all = new TreeMap<>(lent);
+    // A resumed drain finds the lent value.
+    all.compute(vmid + "/" + key, (_, first) -> earlier == null || first == null ? earlier : first);
     return new DrainRecord(
-        maintenance, noout, moved, movedByHa, stopped, autostart, lent, memory, allocated);
+        maintenance, noout, moved, movedByHa, stopped, autostart, all, memory, allocated);
+  }
+
+  /** Returns the earlier values of one setting, by VMID. */
+  SortedMap<Integer, String> lent(String key) {
+    var values = new TreeMap<Integer, String>();
+    lent.forEach((name, earlier) -> {
+      if (name.endsWith("/" + key)) {
+        values.put(Integer.valueOf(name.substring(0, name.indexOf('/'))), earlier);
+      }
+    });
+    return values;
   }
 
   DrainRecord withMemory(long total, long inUse) {
     return new DrainRecord(
-        maintenance, noout, moved, movedByHa, stopped, autostart, lentAutostart, total, inUse);
+        maintenance, noout, moved, movedByHa, stopped, autostart, lent, total, inUse);
   }
 
   /** Returns the guests that have been moved off the node, or were about to be moved. */
@@ -106,11 +118,7 @@ public record DrainRecord(
 
   /** True if there are changes to revert. */
   public boolean isOpen() {
-    return maintenance
-        || noout
-        || !away().isEmpty()
-        || !stopped.isEmpty()
-        || !lentAutostart.isEmpty();
+    return maintenance || noout || !away().isEmpty() || !stopped.isEmpty() || !lent.isEmpty();
   }
 
   /** Describes the changes to revert; empty if there are none. */

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -266,24 +267,24 @@ record GuestMoves(NodeSession node, DrainSettings settings, Instant deadline) {
 
   /** Switches a guest's start at boot, without waiting for a lock. */
   @Nullable String setAutostart(ObservedGuest guest, boolean on) {
-    return setAutostart(guest, on ? "1" : "0");
+    return set(guest, "onboot", on ? "1" : "0");
   }
 
   /**
    * @param value empty to remove the setting
    */
-  @Nullable String setAutostart(ObservedGuest guest, String value) {
+  @Nullable String set(ObservedGuest guest, String key, String value) {
     var call =
         new Operation.Configure(
             guest.type(),
             guest.vmid(),
-            new TreeMap<>(value.isEmpty() ? Map.of() : Map.of("onboot", Setting.of(value))),
-            new TreeSet<>(value.isEmpty() ? List.of("onboot") : List.of()));
+            new TreeMap<>(value.isEmpty() ? Map.of() : Map.of(key, Setting.of(value))),
+            new TreeSet<>(value.isEmpty() ? List.of(key) : List.of()));
     CallOptions options = CallOptions.USUAL.inAHurry(Duration.ZERO);
     String problem = send(call, guest, options);
     // After a lost request, the task of an edit just before it looks like this one's.
     ObservedGuest now = problem == null ? context().observer().guest(guest.vmid()) : null;
-    return now == null || startsAtBoot(now) == value.equals("1")
+    return now == null || value.equals(Objects.toString(now.value(key), ""))
         ? problem
         : send(call, guest, options);
   }

@@ -101,11 +101,10 @@ final class MaintenancePlan {
     remarks.addAll(byNode);
   }
 
-  void restoresAutostart(List<ObservedGuest> held, List<ObservedGuest> lent) {
-    if (!lent.isEmpty()) {
-      byNode = List.of("these guests lose onboot=1 again: " + StoppedGuests.names(lent));
-      remarks.addAll(byNode);
-    }
+  void restoresAutostart(
+      List<ObservedGuest> held, List<ObservedGuest> lent, List<ObservedGuest> reordered) {
+    byNode = OnlyNode.returnNotes(lent, reordered);
+    remarks.addAll(byNode);
     noteAutostart("these guests get onboot=1 again: ", held);
   }
 

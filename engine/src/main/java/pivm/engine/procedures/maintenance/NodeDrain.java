@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -20,6 +21,7 @@ import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.GuestLocation;
+import pivm.engine.observe.ObservationRequest;
 import pivm.engine.procedures.maintenance.DrainRecord.GuestList;
 import pivm.engine.procedures.node.NodeSession;
 import pivm.engine.rails.NodeMemory;
@@ -98,7 +100,8 @@ public final class NodeDrain {
                 running.stream()
                     .flatMap(vmid -> Stream.ofNullable(node.context().observer().guest(vmid)))
                     .toList(),
-                order)
+                order,
+                node.context().observer().observe(ObservationRequest.of(new TreeSet<>())))
             : null;
     node.listed().forEach(guest -> present.add(guest.vmid()));
     present.stream()
@@ -288,10 +291,16 @@ public final class NodeDrain {
     if (guest == null || !guest.node().equals(node.name()) || !guest.running()) {
       return WorkEnd.done("it no longer runs on " + node.name());
     }
+    String startup = only == null ? null : only.startup().get(vmid);
+    String refused = startup == null ? null : lend(node, guest, "startup", startup);
+    if (refused != null) {
+      return WorkEnd.failed(guest.subject() + " can't get its start order: " + refused);
+    }
     if (only != null && !only.early().contains(vmid)) {
       drainLog.add(GuestList.STOPPED, List.of(vmid));
-      if (only.borrowsAutostart(guest)) {
-        lendAutostart(node, guest);
+      String off = only.borrowsAutostart(guest) ? lend(node, guest, "onboot", "1") : null;
+      if (off != null) {
+        node.context().remark(guest.subject() + " doesn't start with its node: " + off);
       }
       leftToNode.add(vmid);
       return WorkEnd.done("it shuts down with " + node.name());
@@ -301,13 +310,12 @@ public final class NodeDrain {
     return problem == null ? WorkEnd.done("shut down") : WorkEnd.failed(problem);
   }
 
-  private void lendAutostart(NodeSession node, ObservedGuest guest) {
-    String earlier = Objects.toString(guest.value("onboot"), "");
-    drainLog.change(drain -> drain.withLentAutostart(guest.vmid(), earlier));
-    String problem = moves(node).setAutostart(guest, true);
-    if (problem != null) {
-      node.context().remark(guest.subject() + " doesn't start with its node: " + problem);
-    }
+  private @Nullable String lend(NodeSession node, ObservedGuest guest, String key, String value) {
+    String earlier = Objects.toString(guest.value(key), "");
+    drainLog.change(drain -> drain.withLent(guest.vmid(), key, earlier));
+    // An earlier change has outdated the guest's digest.
+    ObservedGuest now = node.context().observer().guest(guest.vmid());
+    return now == null ? null : moves(node).set(now, key, value);
   }
 
   /** Returns the guests that the node's reboot is to shut down. */

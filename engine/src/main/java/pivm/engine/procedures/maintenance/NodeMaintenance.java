@@ -197,7 +197,7 @@ public record NodeMaintenance(
           && OnlyNode.isRemote(inventory.nodes().keySet(), local == null ? null : local.name())) {
         List<ObservedGuest> running =
             guests.of(MoveMethod.SHUT_DOWN).stream().map(GuestMove::guest).toList();
-        plan.leavesToNode(OnlyNode.of(running, parameters.declared().order(inventory)));
+        plan.leavesToNode(OnlyNode.of(running, parameters.declared().order(inventory), inventory));
         held.removeIf(
             guest -> guest.running() || (out != null && out.off().contains(guest.vmid())));
       }
@@ -409,8 +409,11 @@ public record NodeMaintenance(
           known.drain().autostart().stream()
               .flatMap(vmid -> Stream.ofNullable(inventory.guest(vmid)))
               .toList(),
-          known.drain().lentAutostart().keySet().stream()
-              .flatMap(vmid -> Stream.ofNullable(inventory.guest(Integer.parseInt(vmid))))
+          known.drain().lent("onboot").keySet().stream()
+              .flatMap(vmid -> Stream.ofNullable(inventory.guest(vmid)))
+              .toList(),
+          known.drain().lent("startup").keySet().stream()
+              .flatMap(vmid -> Stream.ofNullable(inventory.guest(vmid)))
               .toList());
       result =
           plan.bringBack(

@@ -92,21 +92,22 @@ public final class NodeReturn {
         problems.add("start at boot is still disabled for guest " + vmid + ": " + problem);
       }
     }
-    known
-        .lentAutostart()
-        .forEach((id, earlier) -> {
-          int vmid = Integer.parseInt(id);
-          ObservedGuest guest = moves.unlocked(vmid);
-          String problem =
-              guest == null || !GuestMoves.startsAtBoot(guest)
-                  ? null
-                  : moves.setAutostart(guest, earlier);
-          if (problem == null) {
-            drainLog.change(drain -> drain.withLentAutostart(vmid, null));
-          } else {
-            problems.add("start at boot is still enabled for guest " + vmid + ": " + problem);
-          }
-        });
+    for (String key : List.of("onboot", "startup")) {
+      known
+          .lent(key)
+          .forEach((vmid, earlier) -> {
+            ObservedGuest guest = moves.unlocked(vmid);
+            String problem =
+                guest == null || !OnlyNode.isStillLent(guest, key, earlier)
+                    ? null
+                    : moves.set(guest, key, earlier);
+            if (problem == null) {
+              drainLog.change(drain -> drain.withLent(vmid, key, null));
+            } else {
+              problems.add("guest " + vmid + " doesn't have its own " + key + " again: " + problem);
+            }
+          });
+    }
     known.movedByHa().forEach(moves::prepareForHa);
     var ha = new HaMaintenance(node, drainLog);
     String stuck = ha.disable();
