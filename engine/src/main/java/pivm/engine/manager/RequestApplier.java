@@ -352,10 +352,11 @@ record RequestApplier(
 
   private PreparedPlan planned(Request request, PlanApprovals answers) throws InterruptedException {
     PreparedPlan prepared = planning.plan(request, () -> answers);
-    return gate.withoutUnapprovedEdits(
-        answers.withdrawUnauthorized(prepared.planned())
-            ? planning.plan(request, () -> answers)
-            : prepared);
+    return gate.withoutVitalGuests(
+        gate.withoutUnapprovedEdits(
+            answers.withdrawUnauthorized(prepared.planned())
+                ? planning.plan(request, () -> answers)
+                : prepared));
   }
 
   private void admit(PreparedPlan prepared, ApplyClient client) {

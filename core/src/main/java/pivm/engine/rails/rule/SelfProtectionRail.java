@@ -3,6 +3,9 @@ package pivm.engine.rails.rule;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.Operation;
@@ -16,6 +19,7 @@ import pivm.engine.rails.Preflight;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
+import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
 
 /**
@@ -74,6 +78,30 @@ public final class SelfProtectionRail implements RailRule {
                 + ", so only a person may interrupt it: "
                 + (actor instanceof Actor.Commit ? "pivm gitops reset " : "pivm apply ")
                 + step.vmid());
+  }
+
+  /**
+   * Returns the guests that a plan in a person's name only interrupts because of that name, with
+   * the reason. If nobody reads the plan, they are left alone, as by a timer.
+   *
+   * @param unasked selects the steps that would run without a question
+   */
+  public static SortedMap<Integer, String> needingPerson(
+      ReviewRequest request, Predicate<Step> unasked) {
+    var found = new TreeMap<Integer, String>();
+    if (request.plan().steps().isEmpty()) {
+      return found;
+    }
+    var cluster = new ProjectedCluster(request.withActor(new Actor.Timer("script")));
+    for (Step step : request.plan().steps()) {
+      if (unasked.test(step)) {
+        new SelfProtectionRail()
+            .check(step, cluster)
+            .forEach(verdict -> found.put(step.vmid(), verdict.message()));
+      }
+      cluster.apply(step);
+    }
+    return found;
   }
 
   /** True for a restart that only a person's approval can allow. */

@@ -4,9 +4,11 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -37,6 +39,9 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.review.ReviewedPlan;
+import pivm.engine.rails.rule.SelfProtectionRail;
 import pivm.engine.request.Request;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunResult;
@@ -299,6 +304,32 @@ public final class AssistantGate {
                 .blocking(
                     new Obstacle(guest, why, Advice.inline("", "pivm apply " + edited.getKey())));
       }
+    }
+    return rest;
+  }
+
+  /** Removes from a script's plan the guests that only a person may interrupt. */
+  public PreparedPlan withoutVitalGuests(PreparedPlan prepared) {
+    if (!isUnattended(prepared.request()) || !(context.actor() instanceof Actor.Human)) {
+      return prepared;
+    }
+    ReviewedPlan reviewed = prepared.planned().reviewed();
+    ReviewRequest request = prepared.planned().request();
+    Set<String> decided = new HashSet<>(reviewed.blockedSteps());
+    Stream.concat(reviewed.openConfirmations().stream(), reviewed.usedAnswers().stream())
+        .forEach(question -> decided.addAll(question.steps()));
+    PreparedPlan rest = prepared;
+    for (var vital :
+        SelfProtectionRail.needingPerson(request, step -> !decided.contains(step.id()))
+            .entrySet()) {
+      List<String> steps =
+          request.plan().steps().stream()
+              .filter(step -> step.vmid() == vital.getKey())
+              .map(Step::id)
+              .toList();
+      rest =
+          rest.without(steps)
+              .blocking(new Obstacle(request.asSubject(vital.getKey()), vital.getValue()));
     }
     return rest;
   }
