@@ -1,6 +1,5 @@
 package pivm.cli.gitops;
 
-import java.time.ZoneId;
 import java.util.Comparator;
 import java.util.List;
 import pivm.cli.terminal.Command;
@@ -58,11 +57,6 @@ final class ManagersCommand implements Command {
     } else {
       call.output().line(headline(roster, names, unassigned));
       table(call, roster);
-    }
-    if (roster.managers().stream().map(one -> ZoneId.of(one.zone()).getRules()).distinct().count()
-        > 1) {
-      call.printReason(
-          "warning: the managers' time zones differ, so a maintenance window depends on who has the cluster. Give them the same one: timedatectl set-timezone ZONE");
     }
     return unassigned.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
   }

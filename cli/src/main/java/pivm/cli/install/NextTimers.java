@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.PivmException;
 import pivm.engine.install.InstallLayout;
+import pivm.engine.install.InstalledTimers;
 import pivm.engine.install.ScheduledJob;
 import pivm.engine.install.TimerPart;
 import pivm.engine.report.DateText;
@@ -40,12 +41,12 @@ public record NextTimers(Instant now, List<NextRun> next, @Nullable String wrong
     Instant now = Instant.now();
     InstallLayout layout = Machine.unchecked(call).layout();
     try {
-      return of(
+      List<ScheduledJob> on =
           Jobs.installed(call, layout).all().stream()
               .filter(job -> TimerPart.isOn(layout, job))
-              .toList(),
-          now,
-          ZoneId.systemDefault());
+              .toList();
+      ZoneId zone = on.isEmpty() ? null : InstalledTimers.zone(layout, on.getFirst().timer());
+      return of(on, now, zone == null ? ZoneId.systemDefault() : zone);
     } catch (PivmException | IllegalArgumentException wrong) {
       return new NextTimers(
           now, List.of(), String.valueOf(wrong.getMessage()).lines().findFirst().orElse(""));

@@ -3,6 +3,8 @@ package pivm.cli.install;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,6 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.manifests.ManifestTree;
 import pivm.cli.terminal.CommandCall;
+import pivm.engine.PivmException;
 import pivm.engine.install.AccessLimitPart;
 import pivm.engine.install.FilePart;
 import pivm.engine.install.FolderPart;
@@ -18,6 +21,7 @@ import pivm.engine.install.GitPart;
 import pivm.engine.install.GrantPart;
 import pivm.engine.install.InstallLayout;
 import pivm.engine.install.InstallPart;
+import pivm.engine.install.InstalledTimers;
 import pivm.engine.install.LinkPart;
 import pivm.engine.install.ScheduledJob;
 import pivm.engine.install.ScriptPart;
@@ -28,11 +32,14 @@ import pivm.engine.install.TokenPart;
 import pivm.engine.install.UnitFiles;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.DeclaredResources;
+import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.observe.NodeClock;
 import pivm.engine.rails.PivmRole;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
+import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.CommandRunner;
 import pivm.proxmox.json.Json;
 
@@ -46,6 +53,9 @@ final class SetupParts {
   private final Machine machine;
   private final InstallLayout layout;
   private final List<ScheduledJob> jobs;
+
+  /** Null unless set-up has just read it; the timers then keep theirs. */
+  private @Nullable ZoneId nodesZone;
 
   SetupParts(CommandCall call, Machine machine, List<ScheduledJob> jobs) {
     this.call = call;
@@ -61,6 +71,7 @@ final class SetupParts {
    */
   List<InstallPart> all(@Nullable String storage) throws IOException {
     List<InstallPart> parts = new ArrayList<>();
+    nodesZone = nodesZone();
     parts.add(folder(layout.logs(), "rwxr-x---", true));
     parts.add(folder(layout.install(), PROGRAM, true));
     parts.add(
@@ -318,9 +329,30 @@ final class SetupParts {
     List<InstallPart> parts = new ArrayList<>();
     for (ScheduledJob job : jobs) {
       parts.add(generated(layout.unit(job.service()), texts.service(job)));
-      parts.add(generated(layout.unit(job.timer()), texts.timer(job)));
+      parts.add(generated(layout.unit(job.timer()), texts.timer(job, zone(job))));
     }
     return parts;
+  }
+
+  private @Nullable ZoneId zone(ScheduledJob job) {
+    return nodesZone == null
+        ? InstalledTimers.zone(layout, job.timer())
+        : nodesZone.getRules().equals(ZoneId.systemDefault().getRules()) ? null : nodesZone;
+  }
+
+  /** Returns null on a node, and if no zone that systemd knows can be read. */
+  private @Nullable ZoneId nodesZone() {
+    if (machine.node() != null
+        || call.parsed().has("--no-proxmox")
+        || call.settings().text(SettingKeys.ENDPOINT) == null) {
+      return null;
+    }
+    try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
+      ZoneId zone = NodeClock.zone(connection.proxmox(), "localhost");
+      return zone instanceof ZoneOffset ? null : zone;
+    } catch (PivmException | ProxmoxException unread) {
+      return null;
+    }
   }
 
   private String lock() {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -49,7 +50,7 @@ public record InstalledTimers(Workspace workspace) {
 
   /** Variant for a timer's name. Several schedules are joined with "and". */
   public String calendar(String timer) {
-    List<String> calendars = new ArrayList<>(List.of(value(timer, CALENDAR)));
+    List<String> calendars = new ArrayList<>(List.of(TimerZone.calendar(text(timer))));
     for (String added : droppedIn(timer)) {
       if (added.isEmpty()) {
         calendars.clear();
@@ -58,6 +59,19 @@ public record InstalledTimers(Workspace workspace) {
       }
     }
     return String.join(" and ", calendars);
+  }
+
+  /** Returns the time zone of a timer's schedule; null if that is this machine's. */
+  public static @Nullable ZoneId zone(InstallLayout layout, String timer) {
+    try {
+      return TimerZone.of(Files.readString(layout.at(layout.unit(timer))));
+    } catch (IOException missing) {
+      return null;
+    }
+  }
+
+  private String text(String unit) {
+    return String.join("\n", Objects.requireNonNullElse(read(unit), List.<String>of()));
   }
 
   /** True if root has overridden a timer's schedule with {@code systemctl edit}. */

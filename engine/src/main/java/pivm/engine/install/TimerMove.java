@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Matcher;
 import pivm.engine.install.SetupRecord.Progress;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
@@ -55,8 +54,7 @@ public record TimerMove(InstallLayout layout, CommandRunner commands) {
   public void to(String timer, String calendar) throws IOException, InterruptedException {
     String path = layout.unit(timer);
     String text = Files.readString(layout.at(path));
-    String moved =
-        text.replaceFirst("(?m)^OnCalendar=.*", Matcher.quoteReplacement("OnCalendar=" + calendar));
+    String moved = TimerZone.moved(text, calendar);
     if (moved.equals(text)) {
       return;
     }

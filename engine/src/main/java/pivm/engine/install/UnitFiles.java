@@ -1,5 +1,6 @@
 package pivm.engine.install;
 
+import java.time.ZoneId;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -52,13 +53,16 @@ public final class UnitFiles {
     this.lock = lock;
   }
 
-  public String timer(ScheduledJob job) {
+  /**
+   * @param zone null for the machine's own
+   */
+  public String timer(ScheduledJob job, @Nullable ZoneId zone) {
     return HEAD
         + job.timer()
         + "\n[Unit]\nDescription=PIVM: "
         + job.title()
-        + " (schedule)\n\n[Timer]\nOnCalendar="
-        + job.calendar()
+        + " (schedule)\n\n[Timer]\n"
+        + TimerZone.lines(job.calendar(), zone)
         + "\nPersistent=true\nRandomizedDelaySec="
         + job.delay()
         + "\nAccuracySec=1min\n\n[Install]\nWantedBy=timers.target\n";

@@ -1,8 +1,6 @@
 package pivm.engine.observe;
 
-import java.time.DateTimeException;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -113,18 +111,7 @@ public final class NodeDefaultsReading {
   }
 
   private @Nullable ZoneId zone(String node) {
-    Json.Obj time = ask(ApiCall.get("/nodes/" + node + "/time"));
-    if (time == null) {
-      return null;
-    }
-    try {
-      return ZoneId.of(time.text("timezone", ""));
-    } catch (DateTimeException newerThanJava) {
-      Long local = time.integer("localtime");
-      return local == null
-          ? null
-          : ZoneOffset.ofTotalSeconds((int) (local - time.integer("time", local)));
-    }
+    return NodeClock.zone(proxmox, node);
   }
 
   /** There is no API to ask if PIVM only reads a copy of the cluster's files. */

@@ -65,7 +65,7 @@ class UnitFilesTest {
   private void write(ScheduledJob job) throws IOException {
     Path folder = Files.createDirectories(root.resolve("etc/systemd/system"));
     Files.writeString(folder.resolve(job.service()), units().service(job));
-    Files.writeString(folder.resolve(job.timer()), units().timer(job));
+    Files.writeString(folder.resolve(job.timer()), units().timer(job, null));
     Path programs = Files.createDirectories(root.resolve("usr/bin"));
     for (String program : List.of("pivm", "flock")) {
       Path file = Files.writeString(programs.resolve(program), "#!/bin/sh\n");

@@ -18,6 +18,9 @@ import pivm.engine.manager.CausingCommit;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.books.ClusterBooks;
+import pivm.engine.manager.books.ClusterZone;
+import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.order.RunObserver;
 import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -44,6 +47,7 @@ import pivm.engine.request.Request;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.run.progress.RunResult;
+import pivm.engine.store.Store;
 import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.git.Commit;
@@ -58,6 +62,7 @@ import pivm.proxmox.TimeSource;
  * Applies commits, or parts of them, within the maintenance window.
  *
  * @param settings the agent's settings
+ * @param store the cluster's store
  * @param version PIVM's version, for the record
  * @param events receives the events of runs
  * @param atOnce true if a person asked not to wait for the window
@@ -65,6 +70,7 @@ import pivm.proxmox.TimeSource;
  */
 record CommitRun(
     Workspace settings,
+    Store store,
     String version,
     TimeSource time,
     RunEventListener events,
@@ -131,7 +137,21 @@ record CommitRun(
 
   private WindowState window() {
     RailPolicy.MaintenanceWindow set = settings.settings().railPolicy().maintenanceWindow();
-    return MaintenanceTime.at(set, time.now(), ZoneId.systemDefault());
+    return MaintenanceTime.at(set, time.now(), zone());
+  }
+
+  /** Each plan renews the known zone, so an idle check needs no connection. */
+  private ZoneId zone() {
+    ZoneId known = ClusterZone.known(store);
+    if (known != null) {
+      return known;
+    }
+    try (ClusterConnection connection = ClusterConnection.open(settings)) {
+      return ClusterBooks.of(connection, store, null, settings::remark).zone();
+    } catch (PivmException | ProxmoxException away) {
+      // The planning step that follows will report the cause.
+      return ZoneId.systemDefault();
+    }
   }
 
   /**
@@ -165,10 +185,9 @@ record CommitRun(
   /** Returns true if the maintenance window was closed at the given time and has opened since. */
   boolean opened(Instant since) {
     RailPolicy.MaintenanceWindow set = settings.settings().railPolicy().maintenanceWindow();
-    ZoneId zone = ZoneId.systemDefault();
     return set != null
-        && !MaintenanceTime.at(set, since, zone).open()
-        && MaintenanceTime.at(set, time.now(), zone).open();
+        && !MaintenanceTime.at(set, since, zone()).open()
+        && MaintenanceTime.at(set, time.now(), zone()).open();
   }
 
   /**

@@ -76,7 +76,13 @@ public final class GitAgent {
     this.rings = ClusterRings.of(settings, version);
     this.runs =
         new CommitRun(
-            settings, version, time, events, atOnce, commit -> waited -> beforeRun(commit, waited));
+            settings,
+            store,
+            version,
+            time,
+            events,
+            atOnce,
+            commit -> waited -> beforeRun(commit, waited));
     this.drift = new DriftWatch(runs, store);
     this.schedules = new CommitSchedules(settings);
   }

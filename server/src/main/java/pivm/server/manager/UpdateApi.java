@@ -124,15 +124,16 @@ final class UpdateApi implements ManagedKinds.Source {
 
   private CachedUpdates seen(ClusterManager manager, Inventory inventory) {
     Instant now = time.now();
+    ZoneId zone = manager.books().zone();
     return new CachedUpdates(
-        next(manager.declared().of(ResourceKinds.HOST_UPDATES).schedule(), now),
-        next(manager.declared().of(ResourceKinds.CONTAINER_UPDATES).schedule(), now),
+        next(manager.declared().of(ResourceKinds.HOST_UPDATES).schedule(), zone, now),
+        next(manager.declared().of(ResourceKinds.CONTAINER_UPDATES).schedule(), zone, now),
         manager.declared().of(ResourceKinds.HOST_UPDATES).hold(),
         new ClusterQueries(manager).updates(inventory));
   }
 
-  private static @Nullable Instant next(String schedule, Instant now) {
-    return CalendarExpression.parse(schedule, ZoneId.systemDefault()).next(now);
+  private static @Nullable Instant next(String schedule, ZoneId zone, Instant now) {
+    return CalendarExpression.parse(schedule, zone).next(now);
   }
 
   @Override

@@ -108,6 +108,14 @@ public final class CalendarExpression {
     }
   }
 
+  /** Adds a time zone to an expression that names none. */
+  public static String in(String text, ZoneId zone) {
+    List<String> words = new ArrayList<>(Arrays.asList(text.strip().split("\\s+")));
+    int before = words.size();
+    var _ = zone(words, zone);
+    return words.size() < before ? text : text + " " + zone.getId();
+  }
+
   private static CalendarExpression read(String text, List<String> words, ZoneId local) {
     if (words.getFirst().isEmpty()) {
       throw new IllegalArgumentException("it is empty");

@@ -1,6 +1,7 @@
 package pivm.engine.manager.books;
 
 import java.io.UncheckedIOException;
+import java.time.ZoneId;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -49,6 +50,7 @@ import pivm.proxmox.TimeSource;
 public final class ClusterBooks {
   private final Store store;
   private final StoredHolds own;
+  private final ClusterZone zone;
   private final @Nullable Pools pools;
   private final @Nullable Observer observer;
   private final @Nullable SshNodes ssh;
@@ -68,6 +70,7 @@ public final class ClusterBooks {
     this.store = store;
     this.own = new StoredHolds(store, place);
     this.pools = pools;
+    this.zone = new ClusterZone(pools == null ? null : pools.proxmox(), store);
     this.observer = observer;
     this.ssh = ssh;
     this.tokenOnly = tokenOnly;
@@ -100,6 +103,11 @@ public final class ClusterBooks {
   /** Returns this machine's copy, for work that can't wait for the cluster. */
   public static ClusterBooks offline(Store store) {
     return new ClusterBooks(store, "", null, null, null, true, _ -> {});
+  }
+
+  /** See {@link ClusterZone}. */
+  public ZoneId zone() {
+    return zone.get();
   }
 
   /** Returns the holds, including those that have expired or whose entries have changed. */

@@ -1,6 +1,5 @@
 package pivm.engine.manager.pipeline;
 
-import java.time.ZoneId;
 import java.util.TreeSet;
 import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.manager.record.OpenRequests;
@@ -86,7 +85,7 @@ public record PipelineContext(
   public WindowState window() {
     return policy().maintenanceWindow() == null
         ? WindowState.NONE
-        : MaintenanceTime.at(policy().maintenanceWindow(), time.now(), ZoneId.systemDefault());
+        : MaintenanceTime.at(policy().maintenanceWindow(), time.now(), books.zone());
   }
 
   public PipelineContext withLimits(WaitLimits other) {
