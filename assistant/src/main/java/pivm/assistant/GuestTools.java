@@ -23,6 +23,7 @@ import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Side;
+import pivm.engine.model.plan.StoredChanges;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.ConfigReading;
 import pivm.engine.observe.LoadReader;
@@ -151,13 +152,22 @@ record GuestTools(ToolContext context) {
     List<Json> pending = new ArrayList<>();
     if (config != null) {
       config.values().forEach((key, value) -> values.put(key, shown(key, value)));
-      config.pending().keySet().forEach(key -> pending.add(Json.of(key)));
+      PendingChange.keys(guest.withConfig(config), context.seen())
+          .forEach(key -> pending.add(Json.of(key)));
     }
     return GuestListTool.row(guest, state)
         .put("differences", Json.array(differences))
         .put("restart_pending", Json.array(pending))
         .put("config", values.build())
         .build();
+  }
+
+  private static String waiting(String path, @Nullable String from, @Nullable String to) {
+    return path
+        + " is "
+        + shown(path, Objects.requireNonNullElse(from, "none"))
+        + ", after a restart "
+        + shown(path, Objects.requireNonNullElse(to, "none"));
   }
 
   private List<String> summary(ObservedGuest guest, @Nullable GuestConfig config)
@@ -185,15 +195,15 @@ record GuestTools(ToolContext context) {
       for (PendingChange change : PendingChange.of(config)) {
         String key = change.key();
         lines.add(
-            key
-                + " is "
-                + shown(key, Objects.requireNonNullElse(change.from(), "none"))
-                + ", after a restart "
-                + shown(key, Objects.requireNonNullElse(change.to(), "none"))
+            waiting(key, change.from(), change.to())
                 + pendingSides.getOrDefault(key, "")
                 + (change.losing() == null
                     ? ": plan_task restart"
                     : ". Ask the user before a restart, which would " + change.loss()));
+      }
+      for (FieldChange field :
+          StoredChanges.of(guest.type(), guest.vmid(), context.seen()).lacked(config)) {
+        lines.add(waiting(field.path(), field.from(), field.to()) + ": plan_task restart");
       }
       String sockets = Objects.requireNonNullElse(config.value("sockets"), "1");
       lines.add(

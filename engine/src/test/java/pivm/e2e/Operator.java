@@ -111,7 +111,7 @@ final class Operator {
     context
         .base()
         .change(next ->
-            next.compared(again.plan(), Set.of())
+            next.compared(again.plan(), Set.of(), true)
                 .identified(again.plan(), again.inventory(), again.request().now(), true)
                 .share(again.desired(), planned.plan().changes(), again.inventory()));
     return planned;

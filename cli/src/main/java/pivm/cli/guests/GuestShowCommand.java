@@ -37,7 +37,9 @@ import pivm.engine.model.load.GuestLoad;
 import pivm.engine.model.outage.ReplicaStart;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.StoredChanges;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.observe.ObservationRequest;
@@ -212,6 +214,15 @@ public final class GuestShowCommand implements Command {
       }
     }
     if (planned != null) {
+      for (FieldChange field : StoredChanges.lackedBy(guest.vmid(), planned.inventory())) {
+        String[] row = row(rows, FieldSelection.key(field.path()));
+        String now = field.path().contains(".") ? field.path() + " " : "";
+        row[0] = now.isEmpty() ? field.counted(Objects.toString(field.from(), "")) : row[0];
+        row[1] +=
+            (row[1].isEmpty() ? "" : ", ")
+                + now
+                + field.counted(Objects.toString(field.to(), "none"));
+      }
       changes(planned, guest.vmid())
           .forEach(field -> {
             String key = field.path().replaceFirst("\\..*", "");

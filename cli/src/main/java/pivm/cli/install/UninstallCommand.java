@@ -19,6 +19,7 @@ import pivm.engine.install.PartRemover;
 import pivm.engine.install.SetupRecord;
 import pivm.engine.install.TimerPart;
 import pivm.engine.manager.books.AppliedRecord;
+import pivm.engine.manager.books.StartRecord;
 import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.report.TextTable;
@@ -138,7 +139,8 @@ public final class UninstallCommand implements Command {
     }
     node.pools().keySet().stream()
         .filter(pool ->
-            List.of(Cluster.SECRETS_POOL, Cluster.SOURCE_POOL, AppliedRecord.POOL).contains(pool)
+            List.of(Cluster.SECRETS_POOL, Cluster.SOURCE_POOL, AppliedRecord.POOL, StartRecord.POOL)
+                    .contains(pool)
                 || pool.startsWith(Cluster.HOLD_POOLS)
                 || pool.startsWith(Cluster.REFUSAL_POOLS))
         .forEach(pool -> commands.add("pvesh delete /pools --poolid " + pool));

@@ -150,7 +150,10 @@ final class RunPrinter {
       return ExitCode.DONE;
     }
     if (report.isEmpty()) {
-      print(report.status() + " Nothing else in this plan differs.");
+      print(
+          report.status()
+              + " Nothing else in this plan differs."
+              + DelayedEffects.of(outcome).afterWaiting());
       dialog.next(now);
       return PlanPrinter.left(now);
     }

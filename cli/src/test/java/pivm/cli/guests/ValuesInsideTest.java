@@ -3,13 +3,18 @@ package pivm.cli.guests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import pivm.cli.fixture.RestoreScene;
+import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.config.Kind;
 import pivm.simulator.shape.Shape;
@@ -185,10 +190,148 @@ class ValuesInsideTest {
   void aStoredNameIsNotVerified() {
     waitsForARestart(FIXED, "hostname=new");
     assertThat(scene.run("guest set 200 hostname=newer --apply --yes"))
-        .contains("takes effect when it restarts", "Next: pivm guest reboot 200");
+        .contains("waits for a restart", "Next: pivm guest reboot 200");
 
     reboot(FIXED);
     assertThat(inside(FIXED).hostname()).isEqualTo("newer");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "200, hostname=new, hostname",
+    "200, net0.mtu=1400, net0.mtu",
+    "202, scsi0.serial=data, scsi0.serial",
+    "202, cloud_init.user=ops, ciuser"
+  })
+  void aStoredValueWaitsOnEveryMachineUntilItsGuestHasStarted(int vmid, String field, String path)
+      throws IOException {
+    String line = "guest set " + vmid + " " + field + " --apply --yes";
+    assertThat(path.equals("ciuser") ? scene.approved(line) : scene.run(line))
+        .contains("waits for a restart")
+        .endsWith("exit PARTLY_DONE");
+    String config = scene.config(vmid);
+    scene.simulation.cluster().advance(Duration.ofDays(40));
+
+    assertThat(scene.run("plan"))
+        .contains("waits for a restart", path, "Next: pivm guest reboot " + vmid);
+    assertThat(scene.run("status")).contains("restart").doesNotContain("in sync");
+    assertThat(scene.run("guest show " + vmid))
+        .contains("After a restart")
+        .doesNotContain("in sync");
+    assertThat(scene.run("apply --yes")).contains("waits for a restart");
+    assertThat(scene.config(vmid)).isEqualTo(config);
+    scene.becomeRoot();
+    assertThat(scene.run("plan")).contains("waits for a restart", path);
+
+    String status = "/nodes/pve-1/" + (vmid == VM ? "qemu/" : "lxc/") + vmid + "/status/";
+    scene.api("POST", status + "reboot");
+    assertThat(scene.run("plan")).contains("in sync");
+    scene.run("guest set 201 cores=2 --apply --yes");
+    assertThat(pools()).isEmpty();
+  }
+
+  private List<String> pools() {
+    return scene
+        .simulation
+        .cluster()
+        .with(cluster ->
+            cluster.pools().keySet().stream().filter(name -> name.endsWith("restarts")).toList());
+  }
+
+  @Test
+  void aTimerRestartsOnceForAStoredValueWhenTheWindowOpens() {
+    waitsForARestart(FIXED, "hostname=new");
+    scene.run("config set rails.maintenanceWindow 2099-01-01");
+    scene.run("guest set 200 restart=window --no-apply");
+    assertThat(scene.runAs("timer", "apply --yes")).contains("waits for a restart");
+    assertThat(inside(FIXED).hostname()).isEqualTo("ct200");
+
+    scene.run("config set rails.maintenanceWindow *:*");
+    assertThat(scene.runAs("timer", "apply --yes")).endsWith("exit DONE");
+
+    assertThat(inside(FIXED).hostname()).isEqualTo("new");
+    assertThat(scene.runAs("timer", "plan")).contains("in sync");
+    assertThat(pools()).isEmpty();
+  }
+
+  @Test
+  void aStoredValueThatIsTakenBackNeedsNoRestart() {
+    waitsForARestart(FIXED, "hostname=new");
+    waitsForARestart(FIXED, "hostname=newer");
+    assertThat(scene.run("guest set 200 hostname=ct200 --apply --yes")).contains("Verified");
+    waitsForARestart(FIXED, "net0.mtu=1400");
+    assertThat(scene.run("undo --yes")).contains("Verified");
+    assertThat(scene.run("plan")).contains("in sync");
+  }
+
+  @Test
+  void aStoredValueStillWaitsAfterAnotherChangeOfItsCard() {
+    waitsForARestart(FIXED, "net0.mtu=1400");
+    scene.run("guest set 200 net0.ip=10.213.8.210/24 --apply --yes");
+    assertThat(inside(FIXED).addresses()).containsEntry("net0", List.of("10.213.8.210/24"));
+    assertThat(scene.run("plan")).contains("waits for a restart", "net0.mtu");
+  }
+
+  @Test
+  void aGuestThatHasJustStartedWaitsUntilItStartsAgain() {
+    reboot(FIXED);
+    waitsForARestart(FIXED, "hostname=new");
+    for (int i = 0; i < 12; i++) {
+      assertThat(scene.run("plan")).contains("waits for a restart");
+      scene.simulation.cluster().advance(Duration.ofSeconds(1));
+    }
+    scene.api("POST", "/nodes/pve-1/lxc/200/status/reboot");
+    assertThat(scene.run("plan")).contains("in sync");
+  }
+
+  @Test
+  void aRemovedTimeZoneWaitsForNothing() {
+    scene.run("guest set 200 timezone=Europe/Berlin restart=allowed --apply --yes");
+    assertThat(scene.run("guest set 200 timezone=null --apply --yes"))
+        .doesNotContain("at restart", "eboot", "restarts");
+    assertThat(scene.run("plan")).contains("in sync").endsWith("exit DONE");
+  }
+
+  @Test
+  void editedKeysAreSaidToCountForNewContainersUntilTheNextApply() throws IOException {
+    Path file = folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE);
+    String key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";
+    scene.declare(
+        Files.readString(file).replace("\"ct200\"", "\"ct200\", \"ssh_keys\": [\"" + key + "\"]"));
+    String said = "new ssh_keys of lxc 200 ct200 is only set in a new container";
+    assertThat(scene.run("plan")).contains(said).endsWith("exit DONE");
+    scene.run("guest set 200 cores=2 --apply --yes");
+    assertThat(scene.run("plan")).contains(said);
+    assertThat(scene.run("apply --yes")).contains(said).endsWith("exit DONE");
+    assertThat(scene.run("plan")).contains("in sync").doesNotContain("ssh_keys");
+  }
+
+  @Test
+  void aClonesFirstBootIsNotRepeatedBeforeItHasHadOne() {
+    scene.approved("guest set 202 state=template --apply --yes");
+    assertThat(
+            scene.run(
+                "guest add 230 type=vm hostname=new template=202 state=stopped cloud_init.ipconfig0=ip=dhcp --apply --yes"))
+        .endsWith("exit DONE");
+    assertThat(scene.run("guest set 230 hostname=newer --apply --yes"))
+        .doesNotContain("first boot")
+        .endsWith("exit DONE");
+
+    scene.api("POST", "/nodes/pve-1/qemu/230/status/start");
+    scene.api("POST", "/nodes/pve-1/qemu/230/status/stop");
+    assertThat(scene.run("guest set 230 hostname=newest --apply --yes")).contains("the first boot");
+  }
+
+  @Test
+  void anUndoLeavesAnAddressTagOutOfTheEntry() {
+    scene.run("guest set 200 tags=web --apply --yes");
+    scene.set(FIXED, "tags", "10.213.8.200;web");
+    scene.run("guest set 200 tags=web,db --apply --yes");
+    assertThat(scene.run("undo --dry-run").split("in the manifest", -1)[1])
+        .doesNotContain("10.213");
+    scene.run("undo --yes");
+    assertThat(scene.config(FIXED)).contains("tags: 10.213.8.200;web");
+    assertThat(scene.run("plan")).contains("in sync");
   }
 
   @Test
@@ -234,7 +377,7 @@ class ValuesInsideTest {
       int repeats = inside(VM).repeatedFirstBoots();
       String line = "guest set 202 " + field + " --apply --yes";
       assertThat(scene.run(line)).contains("at restart", "the first boot");
-      assertThat(scene.approved(line)).contains("when it restarts").doesNotContain("Verified");
+      assertThat(scene.approved(line)).contains("waits for a restart").doesNotContain("Verified");
 
       reboot(VM);
       assertThat(inside(VM).repeatedFirstBoots()).as(field).isEqualTo(repeats + 1);
@@ -344,8 +487,8 @@ class ValuesInsideTest {
   private String saysTwice(String change, String words) {
     assertThat(scene.run("guest set " + change + " --dry-run")).contains(words);
     String said = scene.approved("guest set " + change + " --apply --yes");
-    assertThat(said).contains("Saved in Proxmox").doesNotContain("Verified");
-    String result = said.substring(said.indexOf("Saved in Proxmox"));
+    assertThat(said).contains("Despite the change").doesNotContain("Verified");
+    String result = said.substring(said.indexOf(" s. "));
     assertThat(result).contains(words);
     return result;
   }

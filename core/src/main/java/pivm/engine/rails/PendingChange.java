@@ -6,14 +6,20 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ConfigFingerprint;
 import pivm.engine.model.inventory.GuestDisk;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.EffectTable;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.StoredChanges;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
@@ -68,18 +74,33 @@ public record PendingChange(
     return guest.power() == PowerState.SUSPENDED ? null : ChangeEffect.NONE;
   }
 
-  /** Returns all pending changes of a guest, sorted by key. */
+  /** Returns the pending changes that a guest will notice, sorted by key. */
   public static List<PendingChange> of(GuestConfig config) {
     List<PendingChange> changes = new ArrayList<>();
     config
         .pending()
         .forEach((key, pending) -> {
           String to = pending.value();
-          if (!ConfigFingerprint.isBookkeeping(key, to == null ? "" : to)) {
+          if (!ConfigFingerprint.isBookkeeping(key, to == null ? "" : to)
+              && !(to == null
+                  && EffectTable.is(EffectTable.When.NEVER, config, key, new Setting.Unset()))) {
             changes.add(of(config, key, pending));
           }
         });
     return changes;
+  }
+
+  /** Returns the keys whose values a guest gets when it restarts: pending, or only stored. */
+  public static List<String> keys(ObservedGuest guest, Inventory seen) {
+    GuestConfig config = guest.config();
+    return config == null
+        ? List.of()
+        : Stream.concat(
+                of(config).stream().map(PendingChange::key),
+                StoredChanges.of(guest.type(), guest.vmid(), seen).lacked(config).stream()
+                    .map(field -> FieldSelection.key(field.path())))
+            .distinct()
+            .toList();
   }
 
   private static PendingChange of(GuestConfig config, String key, GuestConfig.Pending pending) {

@@ -2,7 +2,7 @@ package pivm.engine.report;
 
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.proxmox.config.GuestConfig;
+import pivm.engine.rails.PendingChange;
 
 /** Says how a user can make the changes take effect that wait for a guest's restart. */
 public final class PendingRestart {
@@ -10,13 +10,12 @@ public final class PendingRestart {
   private PendingRestart() {}
 
   /**
-   * True if the changes are pending in Proxmox, so that a restart applies them. Other changes, such
-   * as moving a container's volume, are made by PIVM while the guest is stopped.
+   * True if Proxmox has the changes, so that a restart applies them. Other changes, such as moving
+   * a container's volume, are made by PIVM while the guest is stopped.
    */
   public static boolean isReboot(int vmid, Inventory inventory) {
     ObservedGuest guest = inventory.guest(vmid);
-    GuestConfig config = guest == null ? null : guest.config();
-    return config != null && !config.pending().isEmpty();
+    return guest != null && !PendingChange.keys(guest, inventory).isEmpty();
   }
 
   /** Returns the command without the program's name: {@code guest reboot 101}. */

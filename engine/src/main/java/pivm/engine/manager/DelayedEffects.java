@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -16,8 +17,10 @@ import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.EffectTable;
+import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.request.Request;
@@ -29,9 +32,11 @@ import pivm.proxmox.config.GuestConfig;
  * present ones, and HA's state is only a request.
  *
  * @param sentences one for each such effect
+ * @param lasting those of the sentences that no restart makes untrue
  * @param restarts the guests that have to restart
  */
-public record DelayedEffects(List<String> sentences, SortedSet<Integer> restarts) {
+public record DelayedEffects(
+    List<String> sentences, List<String> lasting, SortedSet<Integer> restarts) {
   private static final int MOST = 3;
 
   public static DelayedEffects of(ApplyOutcome outcome) {
@@ -82,7 +87,9 @@ public record DelayedEffects(List<String> sentences, SortedSet<Integer> restarts
     }
     // Only the first few are shown.
     return new DelayedEffects(
-        Stream.concat(lasting.stream(), sentences.stream()).toList(), restarts);
+        Stream.concat(lasting.stream(), sentences.stream()).toList(),
+        List.copyOf(lasting),
+        restarts);
   }
 
   /** Returns the rows of a call that no restart completes, by their keys. */
@@ -118,9 +125,16 @@ public record DelayedEffects(List<String> sentences, SortedSet<Integer> restarts
       PendingChange.of(guest.config()).forEach(one -> keys.add(one.key()));
     }
     keys.removeIf(key -> !change.set().containsKey(key) && !change.delete().contains(key));
-    keys.removeAll(sent(EffectTable.When.NEVER, change, outcome));
     if (!outcome.hasBooted(guest.vmid())) {
-      keys.addAll(sent(EffectTable.When.STORED, change, outcome));
+      // A value that only cancels a stored one has no such effect.
+      outcome.prepared().planned().plan().changes().stream()
+          .filter(one -> Objects.equals(one.vmid(), guest.vmid()))
+          .flatMap(one -> one.fields().stream())
+          .filter(field ->
+              field.effect() == ChangeEffect.PENDING || field.effect() == ChangeEffect.RESTART)
+          .map(field -> FieldSelection.key(field.path()))
+          .filter(sent(EffectTable.When.STORED, change, outcome)::contains)
+          .forEach(keys::add);
     }
     return List.copyOf(keys);
   }
@@ -145,6 +159,11 @@ public record DelayedEffects(List<String> sentences, SortedSet<Integer> restarts
 
   public boolean isEmpty() {
     return sentences.isEmpty();
+  }
+
+  /** Returns what a later plan doesn't say, after a space; empty if there is nothing. */
+  public String afterWaiting() {
+    return lasting.stream().limit(MOST).map(one -> " " + one).collect(Collectors.joining());
   }
 
   /** Returns the words that take the place of "Verified". */

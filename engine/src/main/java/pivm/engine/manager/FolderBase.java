@@ -101,7 +101,7 @@ public final class FolderBase {
     PlanningResult planned = prepared.planned();
     next.identified(planned.plan(), planned.inventory(), planned.request().now(), afterRun);
     if (prepared.request() instanceof Request.Reconcile request) {
-      next.compared(planned.plan(), kinds(request));
+      next.compared(planned.plan(), kinds(request), afterRun);
       Checkout checkout = store().checkout();
       // A run's plan may have lost the objects that a person has left out.
       if (!afterRun && (checkout == null || checkout.isWhole())) {

@@ -10,6 +10,8 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.FileRole;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.OsType;
@@ -59,6 +61,24 @@ public final class CloudInitInstance {
       }
     }
     return inputs;
+  }
+
+  /** Returns the values that count once a call has changed a configuration. */
+  public static Map<String, String> inputsAfter(Operation.Configure call, GuestConfig config) {
+    var after = new TreeMap<>(config.nextValues());
+    after.keySet().removeAll(call.delete());
+    // Even the same password gets another hash.
+    call.set()
+        .forEach((key, value) ->
+            after.put(key, value instanceof Setting.Value(String text) ? text : "?"));
+    return inputs(after);
+  }
+
+  /** True if a call replaces a VM's id by another. */
+  public static boolean isChangedBy(Operation.Configure call, GuestConfig config) {
+    Map<String, String> from = inputs(config.nextValues());
+    Map<String, String> to = inputsAfter(call, config);
+    return !from.isEmpty() && !to.isEmpty() && !from.equals(to);
   }
 
   /**

@@ -24,6 +24,7 @@ import pivm.proxmox.ClusterStatus;
  * @param inHa the VMIDs, used or not, that HA has; false if the list of guests shows one as
  *     ignored. Those of visible guests are known even if the HA configuration can't be read
  * @param replication the replication jobs
+ * @param startValues only read for plans
  */
 public record Cluster(
     @Nullable String name,
@@ -36,7 +37,8 @@ public record Cluster(
     Reading<List<ClusterStatus.Member>> members,
     BackupSetup backups,
     Map<Integer, Boolean> inHa,
-    Reading<List<ReplicationJob>> replication) {
+    Reading<List<ReplicationJob>> replication,
+    StartValues startValues) {
   /**
    * The name prefix of the resource pool that marks a node as out of service. PIVM reads the pools
    * whenever it observes the cluster, so every manager of the cluster sees that the node is out of
@@ -90,7 +92,36 @@ public record Cluster(
         Reading.of(List.of()),
         BackupSetup.of(List.of()),
         Map.of(),
-        Reading.of(List.of()));
+        Reading.of(List.of()),
+        StartValues.NONE);
+  }
+
+  /** Variant for a reading, which lacks the start values. */
+  public Cluster(
+      @Nullable String name,
+      String version,
+      @Nullable Boolean quorate,
+      SortedMap<Integer, String> claims,
+      Reading<SortedMap<String, HaRule>> ha,
+      SortedSet<String> pools,
+      boolean forbiddenTags,
+      Reading<List<ClusterStatus.Member>> members,
+      BackupSetup backups,
+      Map<Integer, Boolean> inHa,
+      Reading<List<ReplicationJob>> replication) {
+    this(
+        name,
+        version,
+        quorate,
+        claims,
+        ha,
+        pools,
+        forbiddenTags,
+        members,
+        backups,
+        inHa,
+        replication,
+        StartValues.NONE);
   }
 
   /** Returns the HA rules, as far as they are known. */
@@ -125,7 +156,8 @@ public record Cluster(
         members,
         backups,
         inHa,
-        replication);
+        replication,
+        startValues);
   }
 
   /** Jobs that are unread stay so. */
@@ -141,7 +173,8 @@ public record Cluster(
         members,
         backups,
         inHa,
-        replication.map(_ -> jobs));
+        replication.map(_ -> jobs),
+        startValues);
   }
 
   /** Returns a guest's replication jobs; empty if it has none, or if the jobs can't be read. */
@@ -188,7 +221,24 @@ public record Cluster(
         members,
         backups,
         inHa,
-        replication);
+        replication,
+        startValues);
+  }
+
+  public Cluster with(StartValues read) {
+    return new Cluster(
+        name,
+        version,
+        quorate,
+        claims,
+        ha,
+        pools,
+        forbiddenTags,
+        members,
+        backups,
+        inHa,
+        replication,
+        read);
   }
 
   public Cluster withBackups(BackupSetup other) {
@@ -203,7 +253,8 @@ public record Cluster(
         members,
         other,
         inHa,
-        replication);
+        replication,
+        startValues);
   }
 
   /** Returns the names of the HA rules that apply to the given service ID. */

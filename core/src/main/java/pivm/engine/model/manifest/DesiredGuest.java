@@ -197,7 +197,12 @@ public record DesiredGuest(
   }
 
   private DesiredGuest at(Place other, SortedMap<String, Finding> newWarnings) {
-    return at(other, newWarnings, named == null ? origin : named);
+    return at(other, newWarnings, writtenOrigin());
+  }
+
+  /** Returns the origin as the entry gives it, without resolving a name. */
+  public Origin writtenOrigin() {
+    return named == null ? origin : named;
   }
 
   private DesiredGuest at(Place other, SortedMap<String, Finding> newWarnings, Origin source) {

@@ -28,6 +28,9 @@ public final class ComparedObject {
           ManualChoice.USUAL,
           FieldSelection.NONE);
 
+  /** Begins the paths of values for the creation. Alone, it says that all of those are recorded. */
+  private static final String AT_CREATION = "@";
+
   private final ObjectValues values;
   private final Agreement before;
   private final Sides sides;
@@ -35,6 +38,8 @@ public final class ComparedObject {
   private final @Nullable String line;
   private final List<Difference> differences = new ArrayList<>();
   private final List<Difference> kept = new ArrayList<>();
+  private final List<String> tooLate = new ArrayList<>();
+  private final boolean whole;
   private final Set<String> postponed = new HashSet<>();
   private final Set<String> open = new HashSet<>();
   private final Set<String> waiting = new HashSet<>();
@@ -51,6 +56,16 @@ public final class ComparedObject {
       (one.handling() == Handling.WAITING ? waiting : open).addAll(one.paths());
       add(one, choice, requested);
     }
+    this.whole = requested.isAll();
+    // Under git, the commit's own plan has said so.
+    if (before.fields().containsKey(AT_CREATION) && !sides.followsGit()) {
+      values.atCreation.forEach((field, value) -> {
+        if (!before.of(AT_CREATION + field).declared().equals(Agreement.hash(value))
+            && values.whyAtCreation.apply(field) != null) {
+          tooLate.add(field);
+        }
+      });
+    }
   }
 
   private void add(Differing found, ManualChoice choice, FieldSelection requested) {
@@ -59,6 +74,7 @@ public final class ComparedObject {
     if (found.handling() == Handling.WAITING
         && requested.isAll()
         && Boolean.TRUE.equals(choice.keeps())
+        && values.pending.contains(key)
         && (before.pending().contains(key) || before.isUnknown(key))) {
       postponed.add(key);
       return;
@@ -154,6 +170,15 @@ public final class ComparedObject {
     return Collections.unmodifiableList(kept);
   }
 
+  /** Returns the edits that only a new object would get. An apply for the whole entry ends that. */
+  Stream<Comparison.TooLate> tooLate() {
+    return tooLate.stream()
+        .filter(_ -> whole)
+        .map(field ->
+            new Comparison.TooLate(
+                values.about, field, String.valueOf(values.whyAtCreation.apply(field))));
+  }
+
   boolean asksReverts() {
     return sides.asksReverts();
   }
@@ -218,8 +243,9 @@ public final class ComparedObject {
    * Returns the object's next line in the base.
    *
    * @param applied true if the plan's steps for it have succeeded
+   * @param told true after an apply, whose plan has named the edits that come too late
    */
-  String next(boolean applied) {
+  String next(boolean applied, boolean told) {
     if (unchanged) {
       return Objects.requireNonNull(line);
     }
@@ -248,7 +274,13 @@ public final class ComparedObject {
       }
     }
     pending.retainAll(values.pending);
-    return new Agreement(fields, pending).line(values.stamp());
+    List<String> untold = told && whole ? List.of() : tooLate;
+    values.atCreation.forEach((field, value) -> {
+      String path = AT_CREATION + field;
+      String hash = untold.contains(field) ? before.of(path).declared() : Agreement.hash(value);
+      fields.put(path, new Hashes(hash, hash));
+    });
+    return new Agreement(fields, pending).line(untold.isEmpty() ? values.stamp() : "-");
   }
 
   private Hashes next(String path, boolean applied) {

@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.FileRole;
 
 /** What a plan has found by comparing the entries and the cluster with the {@link Base}. */
@@ -106,6 +107,18 @@ public final class Comparison {
   /** Returns the differences that only wait for a restart. */
   public List<Difference> waiting() {
     return objects.stream().flatMap(ComparedObject::waiting).toList();
+  }
+
+  /**
+   * An edit of a field that only counts at its guest's creation.
+   *
+   * @param why see {@link EffectTable#atCreation}
+   */
+  public record TooLate(Subject about, String field, String why) {}
+
+  /** Returns such edits since the last apply. They are no differences. */
+  public List<TooLate> tooLate() {
+    return objects.stream().flatMap(ComparedObject::tooLate).toList();
   }
 
   static Optional<Side> side(Stream<Difference> differences) {

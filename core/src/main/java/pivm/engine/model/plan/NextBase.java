@@ -42,10 +42,10 @@ public final class NextBase {
    * @param kinds those whose manifests were read. Guests' entries only declare a part of other
    *     objects
    */
-  public NextBase compared(Plan plan, Set<String> kinds) {
+  public NextBase compared(Plan plan, Set<String> kinds, boolean afterRun) {
     for (ComparedObject object : plan.comparison().objects()) {
       if (isOf(object, kinds) && object.isBasedOn(base.objects().get(object.key()))) {
-        base.objects().put(object.key(), object.next(false));
+        base.objects().put(object.key(), object.next(false, afterRun));
       }
     }
     base.earlier()
@@ -79,7 +79,7 @@ public final class NextBase {
     for (ComparedObject object : plan.comparison().objects()) {
       ChangeAction action = applied.get(object.address());
       if (action == ChangeAction.DESTROY || (action != null && isOf(object, kinds))) {
-        base.objects().put(object.key(), object.next(true));
+        base.objects().put(object.key(), object.next(true, true));
       }
     }
     return this;

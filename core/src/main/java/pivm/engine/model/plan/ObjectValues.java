@@ -2,6 +2,7 @@ package pivm.engine.model.plan;
 
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,6 +28,8 @@ public final class ObjectValues {
   final Set<String> unread = new HashSet<>();
   final Set<String> pending = new HashSet<>();
   final Set<String> own = new HashSet<>();
+  Map<String, String> atCreation = Map.of();
+  Function<String, @Nullable String> whyAtCreation = _ -> null;
   private @Nullable Stamp stamp;
   @Nullable Agreement assumed;
 
@@ -116,6 +119,17 @@ public final class ObjectValues {
   /** Names a difference that is the manifest's whatever the base says, such as unfinished work. */
   public void own(String path) {
     own.add(path);
+  }
+
+  /**
+   * Names the declared values that the object only gets at its creation, and keeps no trace of.
+   *
+   * @param why see {@link EffectTable#atCreation}
+   */
+  public void atCreation(Map<String, String> values, Function<String, @Nullable String> why) {
+    atCreation = new LinkedHashMap<>(values);
+    atCreation.put("", "");
+    whyAtCreation = why;
   }
 
   /** Lets later plans skip the object for as long as it has this {@link Stamp}. */

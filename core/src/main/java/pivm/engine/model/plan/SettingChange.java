@@ -139,18 +139,22 @@ record SettingChange(
    * vmconfig_update_disk}).
    */
   boolean changesStoredDiskOption() {
-    return (key.apply() == ApplyRule.DISK || key.apply() == ApplyRule.FIXED_DISK)
+    return isVmDisk(key)
         && !differs("file")
-        && Stream.of(
-                "serial",
-                "wwn",
-                "model",
-                "werror",
-                "rerror",
-                "detect_zeroes",
-                "scsiblock",
-                "snapshot")
+        && storedParts(key).stream()
             .anyMatch(part -> !Objects.equals(part(from, part), part(to, part)));
+  }
+
+  /** Returns the parts of a card or a disk that Proxmox stores without applying them. */
+  static List<String> storedParts(GuestKey key) {
+    return isVmDisk(key)
+        ? List.of(
+            "serial", "wwn", "model", "werror", "rerror", "detect_zeroes", "scsiblock", "snapshot")
+        : key.base().equals("net") ? List.of("mtu", "trunks") : List.of();
+  }
+
+  private static boolean isVmDisk(GuestKey key) {
+    return key.apply() == ApplyRule.DISK || key.apply() == ApplyRule.FIXED_DISK;
   }
 
   boolean changesOnlyVendorData() {

@@ -2,11 +2,9 @@ package pivm.engine.rails.rule;
 
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import pivm.engine.model.boot.CloudInitInstance;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.FileRole;
-import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.DestructiveAction;
@@ -39,18 +37,10 @@ final class RepeatedFirstBoot {
             .anyMatch(one -> one.vmid() == step.vmid() && one.operation().makesGuest())) {
       return List.of();
     }
-    var after = new TreeMap<>(config.nextValues());
-    after.keySet().removeAll(change.delete());
-    // Even the same password gets another hash.
-    change
-        .set()
-        .forEach((key, value) ->
-            after.put(key, value instanceof Setting.Value(String text) ? text : "?"));
-    Map<String, String> from = CloudInitInstance.inputs(config.nextValues());
-    Map<String, String> to = CloudInitInstance.inputs(after);
-    if (from.isEmpty() || to.isEmpty() || from.equals(to)) {
+    if (!CloudInitInstance.isChangedBy(change, config)) {
       return List.of();
     }
+    Map<String, String> to = CloudInitInstance.inputsAfter(change, config);
     return List.of(
         new DestructiveAction(
             DestructiveAction.Kind.FIRST_BOOT,

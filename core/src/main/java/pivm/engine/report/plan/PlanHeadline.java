@@ -180,7 +180,7 @@ final class PlanHeadline {
     if (unseen > 0) {
       words.append(' ').append(unseen).append(" could not be checked.");
     }
-    return words.toString();
+    return words + SideText.tooLate(report.coverage().comparison());
   }
 
   private PlanHeadline() {}

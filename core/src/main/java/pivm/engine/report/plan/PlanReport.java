@@ -316,7 +316,7 @@ public record PlanReport(
 
   /** Returns a one-sentence summary of a plan that has no steps. */
   public String status() {
-    return PlanWords.statusSummary(this);
+    return PlanWords.statusSummary(this) + SideText.tooLate(coverage.comparison());
   }
 
   /**

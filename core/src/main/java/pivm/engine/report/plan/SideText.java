@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -129,6 +130,24 @@ public final class SideText {
                 : CountedNouns.of(open, "difference waits", "differences wait")
                     + " for a person to choose a side."))
         .strip();
+  }
+
+  /** Returns a sentence for each edited field that only counts for new guests, after a space. */
+  static String tooLate(Comparison comparison) {
+    var byField = new TreeMap<String, List<Comparison.TooLate>>();
+    comparison
+        .tooLate()
+        .forEach(one -> byField.computeIfAbsent(one.field(), _ -> new ArrayList<>()).add(one));
+    var text = new StringBuilder();
+    byField.forEach((field, all) ->
+        text.append(
+            " The new %s of %s%s %s."
+                .formatted(
+                    field,
+                    all.getFirst().about(),
+                    all.size() == 1 ? "" : " and " + (all.size() - 1) + " more",
+                    all.getFirst().why())));
+    return text.toString();
   }
 
   /** {@code lxc 101 wiki: memory (changed in: both)}. */

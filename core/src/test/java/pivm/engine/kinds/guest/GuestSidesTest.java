@@ -95,7 +95,7 @@ class GuestSidesTest {
             .with(same);
     base =
         new NextBase(base)
-            .compared(plan, GUESTS)
+            .compared(plan, GUESTS, false)
             .covered(plan, GUESTS)
             .identified(plan, seen, Instant.EPOCH, false)
             .base();
@@ -282,7 +282,7 @@ class GuestSidesTest {
             .offline("pve-01")
             .plan(entries);
 
-    assertThat(new NextBase(base).compared(unread, GUESTS).covered(unread, GUESTS).base())
+    assertThat(new NextBase(base).compared(unread, GUESTS, false).covered(unread, GUESTS).base())
         .isEqualTo(base);
   }
 }

@@ -367,6 +367,11 @@ public final class ClusterBooks {
     return new AppliedRecord(store, pools, observer, this::remark);
   }
 
+  /** Returns the record of the values that guests keep until they restart. */
+  public StartRecord starts() {
+    return new StartRecord(pools, observer, time, this::remark);
+  }
+
   private BooksVisit visit(boolean overSsh) {
     return new BooksVisit(own, pools, overSsh ? nodes() : null);
   }

@@ -61,7 +61,7 @@ public final class Leftovers {
     }
     return comments.get().keySet().stream()
         .filter(name -> name.startsWith(Cluster.LOCK_POOLS) && !name.contains("/"))
-        .filter(name -> !name.equals(AppliedRecord.POOL))
+        .filter(name -> !name.equals(AppliedRecord.POOL) && !name.equals(StartRecord.POOL))
         .sorted()
         .map(name ->
             "The pool "

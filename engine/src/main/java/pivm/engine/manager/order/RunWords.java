@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.DeclaredResources;
@@ -318,6 +319,7 @@ record RunWords(
     DelayedEffects delayed = DelayedEffects.of(outcome);
     return unmet.isEmpty() && result.succeeded() && !delayed.isEmpty()
         ? List.of(UnmetChanges.MARK + "a part of it. " + delayed.text())
-        : unmet;
+        : Stream.concat(unmet.stream(), delayed.lasting().stream().filter(_ -> !unmet.isEmpty()))
+            .toList();
   }
 }

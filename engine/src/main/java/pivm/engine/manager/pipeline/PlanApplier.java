@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.books.StartRecord;
 import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.memory.Run;
 import pivm.engine.rails.Hold;
@@ -169,7 +170,11 @@ public final class PlanApplier implements AutoCloseable {
       new DueSetups(pipelineContext.store()).expect(planned.reviewed().runnable());
       new FormerMemories(pipelineContext.store())
           .expect(planned.reviewed().runnable(), planned.inventory(), pipelineContext.time().now());
-      return new Executor(cause, history).run(planned.reviewed(), context, listener);
+      StartRecord starts = pipelineContext.books().starts();
+      starts.expect(planned.reviewed().runnable(), planned.inventory());
+      RunResult result = new Executor(cause, history).run(planned.reviewed(), context, listener);
+      starts.ended(planned.reviewed().runnable(), result.done(), planned.inventory());
+      return result;
     }
   }
 

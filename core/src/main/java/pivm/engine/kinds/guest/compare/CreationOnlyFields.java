@@ -1,9 +1,11 @@
 package pivm.engine.kinds.guest.compare;
 
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.GuestSetup;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.EffectTable;
@@ -17,28 +19,48 @@ public final class CreationOnlyFields {
 
   /** Returns those that have got a new value, which a guest that exists doesn't get. */
   public static List<String> changed(DesiredGuest was, DesiredGuest now) {
-    List<String> fields = new ArrayList<>();
-    if (!now.origin().equals(was.origin()) && !(now.origin() instanceof Origin.Existing)) {
-      fields.add("template");
-    }
-    if (isNew(was, now, KEYS)) {
-      fields.add("ssh_keys");
-    }
-    if (isNew(was, now, PASSWORD)) {
-      fields.add(PASSWORD);
-    }
-    if (now.setup() != null && !now.setup().equals(was.setup())) {
-      fields.add("setup");
-    }
+    Map<String, String> fields = values(now);
+    fields.entrySet().removeAll(values(was).entrySet());
     if (now.node() != null && !now.node().equals(was.node())) {
-      fields.add("node");
+      fields.put("node", now.node());
     }
-    fields.removeIf(field -> EffectTable.atCreation(now, field) == null);
-    return fields;
+    return fields.keySet().stream()
+        .filter(field -> EffectTable.atCreation(now, field) != null)
+        .toList();
   }
 
-  private static boolean isNew(DesiredGuest was, DesiredGuest now, String parameter) {
-    Setting value = now.creation().get(parameter);
-    return value != null && !Objects.equals(value, was.creation().get(parameter));
+  /** Returns a text for each one that an entry declares, in a fixed order. */
+  static Map<String, String> values(DesiredGuest entry) {
+    var values = new LinkedHashMap<String, String>();
+    String template = template(entry.writtenOrigin());
+    if (template != null) {
+      values.put("template", template);
+    }
+    if (entry.creation().get(KEYS) instanceof Setting.Value keys) {
+      values.put("ssh_keys", keys.text());
+    }
+    if (entry.creation().get(PASSWORD) instanceof Setting.Secret secret) {
+      values.put(PASSWORD, secret.reference().shown() + " " + secret.reference().version());
+    }
+    GuestSetup setup = entry.setup();
+    if (setup != null) {
+      values.put("setup", setup.packages() + " " + setup.digest());
+    }
+    return values;
+  }
+
+  /** Every plan asks this, and linking a switch over types takes longer than a thousand calls. */
+  @SuppressWarnings("IfChainToSwitch")
+  private static @Nullable String template(Origin origin) {
+    if (origin instanceof Origin.ContainerTemplate template) {
+      return template.volume();
+    } else if (origin instanceof Origin.DiskImage image) {
+      return image.volume();
+    } else if (origin instanceof Origin.Iso iso) {
+      return iso.volume();
+    } else if (origin instanceof Origin.Clone clone) {
+      return Integer.toString(clone.source());
+    }
+    return origin instanceof Origin.Named named ? named.name() : null;
   }
 }

@@ -3,10 +3,10 @@ package pivm.engine.kinds.guest.compare;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.EffectTable;
+import pivm.engine.model.plan.StoredChanges;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.HotplugFeatures;
-import pivm.proxmox.config.PendingRules;
 import pivm.proxmox.schema.ApplyRule;
 import pivm.proxmox.schema.GuestKey;
 
@@ -18,12 +18,16 @@ public final class EffectRules {
    */
   record Outcome(ChangeEffect effect, String why) {}
 
+  static final Outcome TAKEN_BACK = new Outcome(ChangeEffect.NONE, "cancels the pending change");
+
   private static final Outcome AT_REST = new Outcome(ChangeEffect.NONE, "");
 
   private final GuestConfig config;
   private final boolean running;
+  private final StoredChanges stored;
 
-  EffectRules(GuestConfig config, boolean running) {
+  EffectRules(GuestConfig config, boolean running, StoredChanges stored) {
+    this.stored = stored;
     this.config = config;
     this.running = running;
   }
@@ -40,14 +44,12 @@ public final class EffectRules {
     return switch (row.when()) {
       case AT_ONCE -> new Outcome(ChangeEffect.LIVE, "");
       case PENDING -> new Outcome(ChangeEffect.PENDING, why(key.apply()));
-      case STORED, WITHHELD -> new Outcome(ChangeEffect.PENDING, row.why());
-      case NEVER ->
-          new Outcome(
-              PendingRules.isPending(key, name, from, to, config)
-                  ? ChangeEffect.PENDING
-                  : ChangeEffect.NONE,
-              row.why());
-      case AT_CREATION -> new Outcome(ChangeEffect.NONE, row.why());
+      case STORED ->
+          stored.isCancelledBy(name, from, to)
+              ? TAKEN_BACK
+              : new Outcome(ChangeEffect.PENDING, row.why());
+      case WITHHELD -> new Outcome(ChangeEffect.PENDING, row.why());
+      case NEVER, AT_CREATION -> new Outcome(ChangeEffect.NONE, row.why());
     };
   }
 

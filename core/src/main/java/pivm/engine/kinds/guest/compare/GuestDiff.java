@@ -20,6 +20,8 @@ import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.StoredChanges;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
@@ -37,6 +39,7 @@ public final class GuestDiff {
 
   private final DesiredGuest desired;
   private final GuestConfig config;
+  private final StoredChanges stored;
   private final EffectRules effects;
   private final OmittedParts omitted;
   private final DiskComparison disks;
@@ -55,7 +58,8 @@ public final class GuestDiff {
     this.config = config;
     this.before = before;
     this.running = running;
-    this.effects = new EffectRules(config, running);
+    this.stored = StoredChanges.of(desired.type(), desired.vmid(), inventory);
+    this.effects = new EffectRules(config, running, stored);
     this.omitted = new OmittedParts(desired, before, config);
     this.disks = new DiskComparison(config, effects, new DiskFormats(inventory), omitted, running);
     this.settings = new SettingComparison(config, effects, omitted);
@@ -74,6 +78,7 @@ public final class GuestDiff {
     cloudInitDrive(found);
     CloudInitDrive.unwanted(desired, config)
         .forEach(key -> compare(key, new Setting.Unset(), found));
+    stored(found);
     if (found.isEmpty()) {
       return found;
     }
@@ -82,6 +87,19 @@ public final class GuestDiff {
     found.replaceAll(unused::checked);
     found.addAll(unused.toPurge(found));
     return new ArrayList<>(UnknownValueGuard.refused(found, desired.doubts()));
+  }
+
+  /** Adds what the guest lacks of its config, unless another difference replaces that. */
+  private void stored(List<KeyDifference> found) {
+    for (FieldChange field : running ? stored.lacked(config) : List.<FieldChange>of()) {
+      String key = FieldSelection.key(field.path());
+      if (!desired.ignored().contains(GuestValues.field(key))
+          && found.stream()
+              .flatMap(one -> one.fields().stream())
+              .noneMatch(one -> (field.path() + ".").startsWith(one.path() + "."))) {
+        found.add(new KeyDifference.Waiting(key, List.of(field)));
+      }
+    }
   }
 
   private void others(List<KeyDifference> found) {

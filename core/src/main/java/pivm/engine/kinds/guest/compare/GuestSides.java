@@ -27,6 +27,7 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.ComparedObject;
 import pivm.engine.model.plan.Difference;
 import pivm.engine.model.plan.DueWork;
+import pivm.engine.model.plan.EffectTable;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ObjectKind;
@@ -75,6 +76,8 @@ public final class GuestSides {
     copies.forEach(one -> actual.put(one.path(), "edited"));
     this.values = new ObjectValues(Base.key(entry.vmid()), guest.asSubject(), declared, actual);
     copies.forEach(values::differs);
+    values.atCreation(
+        CreationOnlyFields.values(entry), field -> EffectTable.atCreation(entry, field));
   }
 
   /**
@@ -162,6 +165,7 @@ public final class GuestSides {
     var stamp =
         new Stamp()
             .add(entry.settings())
+            .add(CreationOnlyFields.values(entry))
             .add(entry.hostname())
             .add(entry.pool())
             .add(entry.node())

@@ -91,7 +91,7 @@ public sealed interface KeyDifference {
   /** Permanently deletes an unused volume. */
   record Purge(String key, List<FieldChange> fields) implements KeyDifference {}
 
-  /** The value is already pending in Proxmox and will be applied at the guest's next stop. */
+  /** Proxmox has the value, pending or stored, and the guest gets it when it restarts. */
   record Waiting(String key, List<FieldChange> fields) implements KeyDifference {}
 
   /** The change is only possible while the guest is stopped, but the guest is currently running. */

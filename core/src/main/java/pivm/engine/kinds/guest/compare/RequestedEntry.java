@@ -24,6 +24,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ManualChanges;
 import pivm.engine.model.plan.PlanOptions;
+import pivm.engine.model.plan.StoredChanges;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.ProxmoxWrittenParts;
 import pivm.proxmox.config.WordList;
@@ -42,6 +43,7 @@ public final class RequestedEntry {
   private final Map<String, String> declared;
   private final Map<String, String> actual;
   private final FieldSelection requested;
+  private final List<FieldChange> lacked;
 
   /** The differences from the full entry, by config key. */
   private final Map<String, List<KeyDifference>> differences;
@@ -55,6 +57,7 @@ public final class RequestedEntry {
     this.full = full;
     this.observed = observed;
     this.config = config;
+    this.lacked = StoredChanges.lackedBy(full.vmid(), inventory);
     this.declared = GuestValues.declared(full);
     this.actual = GuestValues.actual(full, observed, ImageMark.without(config));
     this.requested = options.fields().ofGuest(full.vmid()).withoutWithdrawn(declared, actual);
@@ -175,7 +178,9 @@ public final class RequestedEntry {
     }
     String next = config.next(name);
     if (key == null
-        || (isMet(name, parts, next) && isMet(name, parts, config.value(name)))
+        || (isMet(name, parts, next)
+            && isMet(name, parts, config.value(name))
+            && !isLacked(name, parts))
         // Changing a part must not bring back a disk or a device that somebody has removed.
         || (next == null && (key.numbered() || key.holdsVolume()))) {
       return null;
@@ -184,6 +189,13 @@ public final class RequestedEntry {
     String mixed =
         new PartialValue(key, name, parts).of(text, Objects.requireNonNullElse(next, ""));
     return mixed.isEmpty() ? new Setting.Unset() : Setting.of(mixed);
+  }
+
+  private boolean isLacked(String name, Set<String> parts) {
+    return lacked.stream()
+        .map(FieldChange::path)
+        .anyMatch(path ->
+            parts.stream().anyMatch(part -> path.equals(name) || path.equals(name + "." + part)));
   }
 
   private boolean isMet(String name, Set<String> parts, @Nullable String text) {

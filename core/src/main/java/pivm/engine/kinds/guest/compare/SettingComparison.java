@@ -5,6 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.EffectTable;
 import pivm.engine.model.plan.FieldChange;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.schema.GuestKey;
@@ -12,8 +13,6 @@ import pivm.proxmox.schema.GuestKey;
 /** Compares a declared setting with a guest's config. Disks are compared separately. */
 final class SettingComparison {
   private static final String CUTS = "may interrupt its connections";
-  private static final EffectRules.Outcome TAKEN_BACK =
-      new EffectRules.Outcome(ChangeEffect.NONE, "cancels the pending change");
 
   private final GuestConfig config;
   private final EffectRules effects;
@@ -60,7 +59,9 @@ final class SettingComparison {
           outcome.effect(),
           List.of(KeyDifference.field(name, now == null ? next : now, null, outcome)));
     }
-    return now == null ? null : waiting(name, List.of(waitingField(name, now, null)));
+    return now == null || EffectTable.is(EffectTable.When.NEVER, config, name, new Setting.Unset())
+        ? null
+        : waiting(name, List.of(waitingField(name, now, null)));
   }
 
   private @Nullable KeyDifference literal(String name, String text) {
@@ -92,7 +93,7 @@ final class SettingComparison {
           name,
           Setting.of(merged),
           ChangeEffect.NONE,
-          fields(comparer, name, next, text, TAKEN_BACK));
+          fields(comparer, name, next, text, EffectRules.TAKEN_BACK));
     }
     EffectRules.Outcome outcome = outcome(key, name, now, merged);
     return new KeyDifference.Set(

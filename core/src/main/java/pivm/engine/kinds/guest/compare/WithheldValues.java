@@ -66,8 +66,8 @@ public final class WithheldValues {
    * no value is made pending in Proxmox: any restart would apply it without them, such as the
    * removal of a mount point that a line replaces.
    *
-   * @param awaitsWindow true if the restart is left to a later run, which could not tell that a
-   *     stored value waits for it
+   * @param awaitsWindow true if the restart is left to a later run, which then sends a stored value
+   *     too, so that the restart is due whatever becomes of the guest's uptime
    */
   public static List<KeyDifference> sentWhileRunning(
       List<KeyDifference> all, GuestConfig config, boolean awaitsWindow) {

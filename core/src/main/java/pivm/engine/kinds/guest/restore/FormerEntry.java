@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
+import pivm.proxmox.config.WordList;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
@@ -142,6 +144,13 @@ final class FormerEntry {
     String before = was.asText();
     Json after = left.get(path);
     String then = after == null ? null : after.asText();
+    if (key != null && key.base().equals("tags") && before != null && then != null) {
+      // Tags that the run left alone, such as a tool's, don't enter the entry.
+      SortedSet<String> tags = WordList.tags(before);
+      tags.removeIf(
+          tag -> WordList.tags(then).contains(tag) && !WordList.tags(declaredValue).contains(tag));
+      return tags.equals(WordList.tags(before)) ? was : Json.of(WordList.joinTags(tags));
+    }
     if (key == null || key.kind() != ValueKind.PROPERTY_STRING || before == null || then == null) {
       return was;
     }

@@ -481,7 +481,7 @@ public final class UndoPlanner {
     boolean waits =
         done.restarted()
             && done.fields().values().stream()
-                .anyMatch(one -> config.pending().containsKey(FieldSelection.key(one.path())));
+                .anyMatch(one -> waiting(now).contains(FieldSelection.key(one.path())));
     if (waits
         || !present.equals(former)
         || !was.attached().isEmpty()
@@ -554,11 +554,13 @@ public final class UndoPlanner {
   }
 
   /** The undo's entry declares these values too, but they are no reason for a restart. */
-  private static boolean hasOtherPending(ObservedGuest now, GuestRunChanges done) {
-    GuestConfig config = now.config();
+  private boolean hasOtherPending(ObservedGuest now, GuestRunChanges done) {
     List<String> own = done.fields().keySet().stream().map(FieldSelection::key).toList();
-    return config != null
-        && PendingChange.of(config).stream().anyMatch(one -> !own.contains(one.key()));
+    return !own.containsAll(waiting(now));
+  }
+
+  private List<String> waiting(ObservedGuest now) {
+    return PendingChange.keys(now, inventory);
   }
 
   private @Nullable DesiredGuest read(ObservedGuest now, String text) {

@@ -1,0 +1,58 @@
+package pivm.engine.model.inventory;
+
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The values that running guests started with, where a run has since stored others. Proxmox shows
+ * only the new ones, and doesn't list them as pending.
+ *
+ * @param now the nodes' time at the reading, in seconds since 1970
+ * @param guests by VMID, including those that have started again
+ */
+public record StartValues(long now, Map<Integer, Guest> guests) {
+  public static final StartValues NONE = new StartValues(0, Map.of());
+
+  /** The time and an uptime are both whole seconds, and aren't read at the same moment. */
+  private static final long BLUR = 2;
+
+  /** A listed uptime is at most this many seconds old. */
+  private static final long LAG = 120;
+
+  /**
+   * @param until the latest start that lacks the new values, by the nodes' clock
+   * @param values by path, {@code net0.mtu}; empty for one that wasn't set
+   */
+  public record Guest(long until, SortedMap<String, String> values) {}
+
+  public StartValues {
+    guests = Map.copyOf(guests);
+  }
+
+  /** Returns the record for values that a running guest loses now. */
+  public static Guest replacing(ObservedGuest guest, SortedMap<String, String> values, long now) {
+    return new Guest(Math.max(now - guest.uptime() + BLUR, now - BLUR), values);
+  }
+
+  /** Returns a guest's values; none once it has stopped or started again. */
+  public SortedMap<String, String> of(ObservedGuest guest) {
+    Guest known = guests.get(guest.vmid());
+    return known == null || hasEnded(guest, known) ? new TreeMap<>() : known.values();
+  }
+
+  private boolean hasEnded(ObservedGuest guest, Guest known) {
+    return guest.running()
+        ? now - guest.uptime() > known.until()
+        : guest.power() == PowerState.STOPPED;
+  }
+
+  /** True if a guest may only seem to have started again, because the cluster's list lags. */
+  public boolean needsFreshUptime(ObservedGuest guest) {
+    Guest known = guests.get(guest.vmid());
+    return known != null
+        && hasEnded(guest, known)
+        && (now - guest.uptime() <= known.until() + LAG
+            || (guest.running() && guest.uptime() == 0));
+  }
+}
