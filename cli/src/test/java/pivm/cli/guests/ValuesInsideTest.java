@@ -226,6 +226,7 @@ class ValuesInsideTest {
     String status = "/nodes/pve-1/" + (vmid == VM ? "qemu/" : "lxc/") + vmid + "/status/";
     scene.api("POST", status + "reboot");
     assertThat(scene.run("plan")).contains("in sync");
+    scene.simulation.cluster().advance(Duration.ofMinutes(1));
     scene.run("guest set 201 cores=2 --apply --yes");
     assertThat(pools()).isEmpty();
   }

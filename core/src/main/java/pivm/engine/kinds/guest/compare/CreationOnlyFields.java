@@ -59,8 +59,8 @@ public final class CreationOnlyFields {
     } else if (origin instanceof Origin.Iso iso) {
       return iso.volume();
     } else if (origin instanceof Origin.Clone clone) {
-      return Integer.toString(clone.source());
+      return clone.source() + " " + clone.linked();
     }
-    return origin instanceof Origin.Named named ? named.name() : null;
+    return origin instanceof Origin.Named named ? named.name() + " " + named.linked() : null;
   }
 }
