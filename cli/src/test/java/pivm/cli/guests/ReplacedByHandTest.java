@@ -164,7 +164,7 @@ class ReplacedByHandTest extends GuestsFixture {
     assertThat(said("apply --yes"))
         .contains("may be another guest: its name and MAC address differ");
     done("guest", "identify", "100", "--same");
-    done("apply", "--yes");
+    assertThat(said("apply --yes")).contains("waits for a restart");
     assertThat(value(100, "hostname")).isEqualTo("ct100");
 
     replace("ct100");

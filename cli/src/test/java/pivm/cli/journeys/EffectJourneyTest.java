@@ -1,10 +1,10 @@
 package pivm.cli.journeys;
 
-import pivm.cli.fixture.Launched.Ended;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import pivm.cli.fixture.Launched.Ended;
 
 /**
  * A running guest has a new value when PIVM says so, and is never cut off meanwhile. Together, the
@@ -31,16 +31,20 @@ class EffectJourneyTest extends Journey {
             + "grep -az ^SHOP= /proc/1/environ | tr -d \"\\\\0\"; "
             + NETWORK;
     waits(web, "hostname=journey-shop", late);
-    waits(web, "searchdomain=shop.example timezone=Asia/Tokyo mp0.mp=/srv/data env.SHOP=open", late);
+    waits(
+        web, "searchdomain=shop.example timezone=Asia/Tokyo mp0.mp=/srv/data env.SHOP=open", late);
     waits(web, "net1=name=eth1,bridge=vmbr0,ip=192.0.2.2/24,gw=192.0.2.1", late);
     reboot(web);
     assertThat(inside(web, late))
-        .contains("journey-shop\n", "shop.example", "JST", "/srv/data\n", "SHOP=open", "192.0.2.2/24");
+        .contains(
+            "journey-shop\n", "shop.example", "JST", "/srv/data\n", "SHOP=open", "192.0.2.2/24");
 
     waits(web, "net1.gw=", NETWORK);
     assertThat(set(web, "timezone=null").out()).contains("keeps its time zone");
     reboot(web);
-    assertThat(moved.booted().run("date +%Z; ip -4 route")).contains("JST").doesNotContain("192.0.2.1");
+    assertThat(moved.booted().run("date +%Z; ip -4 route"))
+        .contains("JST")
+        .doesNotContain("192.0.2.1");
   }
 
   @Test
@@ -54,7 +58,8 @@ class EffectJourneyTest extends Journey {
     type(
         "pivm guest set journey-web \"ssh_keys=$(cat ~/other.pub)\" password.secret=env:HOME"
             + " setup.script=setup.sh template=local:vztmpl/other.tar.zst --no-apply");
-    assertThat(words(type("pivm plan"))).contains("new ssh_keys", "new password", "new setup", "new template");
+    assertThat(words(type("pivm plan")))
+        .contains("new ssh_keys", "new password", "new setup", "new template");
     type("pivm apply");
     reboot(web);
 
@@ -150,7 +155,9 @@ class EffectJourneyTest extends Journey {
   void anUbuntuLikeVmLetsItsUserInAndHasEachValueWhenPivmSaysSo() throws Exception {
     Variables.need("DHCP");
     Guest db = ubuntuLike("journey-db");
-    assertThat(db.run("getent group admin; echo $SUDO_USER")).startsWith("admin:").endsWith("ubuntu");
+    assertThat(db.run("getent group admin; echo $SUDO_USER"))
+        .startsWith("admin:")
+        .endsWith("ubuntu");
     String key = db.run(HOST_KEY);
 
     atOnce(db, "scsi1=$VM_STORAGE:1 net1=virtio=02:00:00:00:4A:06,bridge=vmbr0");
@@ -167,7 +174,11 @@ class EffectJourneyTest extends Journey {
     assertThat(db.run(HOST_KEY)).isEqualTo(key);
 
     String names = "hostname; ls /home; resolvectl dns; cat /sys/class/net/*/address";
-    assertThat(waits(db, "hostname=journey-data cloud_init.user=ops cloud_init.nameserver=192.0.2.53", names))
+    assertThat(
+            waits(
+                db,
+                "hostname=journey-data cloud_init.user=ops cloud_init.nameserver=192.0.2.53",
+                names))
         .contains("the first boot", "the old login still works");
     waits(db, "net0.macaddr=02:00:00:00:4A:03", names);
     reboot(db);
@@ -189,7 +200,9 @@ class EffectJourneyTest extends Journey {
         .doesNotContain("192.0.2.5");
   }
 
-  /** Debian's image under Ubuntu's name, with the group that keeps a user "admin" from being made. */
+  /**
+   * Debian's image under Ubuntu's name, with the group that keeps a user "admin" from being made.
+   */
   private Guest ubuntuLike(String name) throws Exception {
     addFolder("import,snippets");
     node.run(
@@ -197,7 +210,8 @@ class EffectJourneyTest extends Journey {
             .formatted(Node.FOLDER, Variables.need("IMPORT")));
     laptop.export("IMPORT", "journey-folder:import/ubuntu-24.04.qcow2");
     laptop.write(
-        "vendor.yaml", "#cloud-config\nbootcmd:\n- groupadd -f admin\nruncmd:\n- touch /root/first\n");
+        "vendor.yaml",
+        "#cloud-config\nbootcmd:\n- groupadd -f admin\nruncmd:\n- touch /root/first\n");
     Guest vm = addVm(name, "cores=1", "cloud_init.vendor_data=vendor.yaml");
     return new Guest(laptop, vm.vmid(), name, vm.cidr(), "ubuntu").booted();
   }
