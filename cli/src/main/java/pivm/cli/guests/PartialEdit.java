@@ -51,11 +51,11 @@ public final class PartialEdit {
               0, setting(entry, CurrentValues.of(config, CurrentValues.missing(entry, fields))));
           changes.addAll(setting(entry, CurrentValues.otherDiskOptions(entry, config, fields)));
         } else if (seen != null) {
-          warnOfUnread(call, List.of(entry), fields);
+          refuseUnread(call, List.of(entry), fields);
         }
       }
     } catch (PivmException | ProxmoxException unread) {
-      warnOfUnread(call, entries, fields);
+      refuseUnread(call, entries, fields);
     }
     return changes;
   }
@@ -66,16 +66,19 @@ public final class PartialEdit {
         : List.of(new ManifestChange.SetFields(entry.vmid(), fields));
   }
 
-  /** Any other partial edit is refused without the current value. */
-  private static void warnOfUnread(
+  /** The manifest's editor refuses any other partial edit without the current value. */
+  private static void refuseUnread(
       CommandCall call, List<DesiredGuest> entries, List<String> fields) {
-    String warning =
-        "warning: the %s can't be read, so the next apply removes any that its entry lacks.";
-    if (fields.stream().anyMatch(field -> field.startsWith("options.tags="))) {
-      call.printReason(warning.formatted("guest's tags"));
-    }
-    if (entries.stream().anyMatch(entry -> CurrentValues.setsFirstDiskOption(entry, fields))) {
-      call.printReason(warning.formatted("guest's disk options"));
+    String reason =
+        "the %s of %s can't be read, so this would remove the others; name them all: %s";
+    for (DesiredGuest entry : entries) {
+      if (CurrentValues.missing(entry, fields).contains("tags")) {
+        throw call.parsed().usage(reason.formatted("tags", entry.subject(), "'tags=TAG;…'"));
+      }
+      if (CurrentValues.setsFirstDiskOption(entry, fields)) {
+        throw call.parsed()
+            .usage(reason.formatted("disk options", entry.subject(), "storage=STORAGE:SIZE,…"));
+      }
     }
   }
 }

@@ -417,11 +417,14 @@ class NounCommandsTest {
   }
 
   @Test
-  void aPartialEditWarnsIfTheOtherPartsCannotBeRead() {
+  void aPartialEditIsRefusedIfTheOtherPartsCannotBeRead() {
     done("import --minimal 101");
     failReadsOf("/101/");
-    assertThat(as("human").run("guest", "set", "101", "scsi0.discard=on").err())
-        .contains("disk options can't be read");
+    for (String field : List.of("scsi0.discard=on", "tags=+a")) {
+      InProcess.Result edit = as("human").run("guest", "set", "101", field);
+      assertThat(edit.exit()).isEqualTo(ExitCode.WRONG_USAGE);
+      assertThat(edit.err()).contains("so this would remove the others");
+    }
   }
 
   @Test
