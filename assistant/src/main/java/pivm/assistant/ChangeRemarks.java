@@ -235,9 +235,6 @@ record ChangeRemarks(PlanningResult planned) {
       return List.of();
     }
     List<String> remarks = new ArrayList<>();
-    if (!entry.settings().containsKey("onboot") && entry.ha() == null) {
-      remarks.add("without options.onboot=1 it won't start after a power cut");
-    }
     if (entry.type() == GuestType.QEMU && !entry.settings().containsKey("agent")) {
       remarks.add("without options.agent=1 and qemu-guest-agent in it, PIVM can't update it");
     }

@@ -67,6 +67,19 @@ class NewGuestTest {
   }
 
   @Test
+  void aNewGuestThatRunsComesBackAfterAPowerCut() throws IOException {
+    for (String field : List.of("state=stopped", "onboot=0", "ha.state=started")) {
+      here().run("guest", "add", "a" + field.charAt(0), "--image", "debian-13", field, "--yes");
+      assertThat(Files.readString(manifest()))
+          .contains("\"a" + field.charAt(0) + "\"")
+          .doesNotContainPattern("\"onboot\": (1|true)");
+    }
+    here().run("guest", "add", "web-1", "--image", "debian-13", "--yes");
+
+    assertThat(here().run("health", "--power-cut").out()).containsPattern("web-1 +starts");
+  }
+
+  @Test
   void aKnownImageGoesBeforeAGuestOfItsName() throws IOException {
     SafeFile.write(
         manifest(),

@@ -82,8 +82,8 @@ public final class NewGuestPage {
             "",
             new Html(" placeholder=\"automatic\""),
             "for a static address"),
-        option("onboot", "", "not set"),
         option("onboot", "1", "yes"),
+        option("onboot", "0", "no"),
         sent.getOrDefault("key", ""),
         password());
   }

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.boot.SystemImage;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -16,7 +17,7 @@ import pivm.proxmox.GuestType;
 
 /**
  * The values that a new guest gets if its request doesn't name them. A clone gets its source's
- * values instead.
+ * hardware instead.
  *
  * @param declared the defaults of the manifest by field, such as {@code options.onboot}; empty for
  *     lists and objects
@@ -89,6 +90,12 @@ public record NewGuestDefaults(Map<String, String> declared) {
           fields.put("cloud_init.user", SystemImage.of(template).user());
         }
       }
+    }
+    // Proxmox would leave it off after a power cut. HA starts its own guests.
+    if (Stream.concat(declared.keySet().stream(), requested.stream())
+        .noneMatch(one ->
+            one.matches("(ha|profiles?)([.=].*)?|(options\\.)?onboot=.*|state=(?!running).*"))) {
+      fields.put("options.onboot", "1");
     }
     fields.keySet().removeAll(declared.keySet());
     return fields;
