@@ -42,7 +42,7 @@ public final class GuestCommands {
         CommandEntry.of(
             "guest add",
             "create a guest, or only declare it",
-            "With a name or --image, this command adds an entry and creates the guest right away. With a VMID and fields, it adds the entry, and a terminal offers to create the guest.",
+            "With a name or --image, this command adds an entry and creates the guest right away; it runs, and starts whenever its node boots. With a VMID and fields, it adds the entry, and a terminal offers to create the guest.",
             () -> new GuestAddCommand(true, followed),
             "pivm guest add web-1 --image debian-13",
             "create and start a container with the next free VMID",
@@ -101,7 +101,7 @@ public final class GuestCommands {
         CommandEntry.of(
             "guest remove",
             "destroy a guest and remove its entry",
-            "",
+            "PIVM asks for approval and backs the guest up first. That backup stays until you delete it.",
             () -> new GuestRemoveCommand(followed),
             "pivm guest remove 210",
             "shows what will be lost, and asks you to type the guest's name"),

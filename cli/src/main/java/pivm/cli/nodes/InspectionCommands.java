@@ -146,7 +146,7 @@ public final class InspectionCommands {
             "",
             HistoryCommand::new,
             "pivm history",
-            "all runs, newest first",
+            "the last 50 runs, newest first",
             "pivm history 7f3c2a9b01de",
             "one run: commands, tasks, results"),
         CommandEntry.of(

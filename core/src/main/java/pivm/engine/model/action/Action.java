@@ -104,7 +104,7 @@ public enum Action {
           .command(
               "node reboot",
               "empty a node, reboot it and bring its guests back",
-              "Moves the guests as pivm node maintenance does, and always needs a person's approval. If the command is interrupted, run it again.",
+              "Moves the guests as pivm node maintenance does, and always needs a person's approval. A single node shuts its guests down instead. If the command is interrupted, run it again.",
               "pivm node reboot pve-2 --dry-run",
               "show where each guest would go",
               "pivm node reboot pve-2 --shutdown 102 --at \"Sat 22:00\"",

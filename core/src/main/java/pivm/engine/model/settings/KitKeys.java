@@ -15,7 +15,7 @@ public final class KitKeys {
           "keep",
           new SettingType.Whole(2, 100),
           "5",
-          "how many of the newest kits, and of the days' last kits, are kept");
+          "how many of the newest kits, and of the days' last kits, are kept; kits with other backup keys stay too");
   public static final SettingKey SCHEDULE =
       new SettingKey(
           "kit",

@@ -95,7 +95,7 @@ public final class SettingKeys {
           "requireBackupBeforeDestroy",
           new SettingType.Choice(List.of("warn", "block")),
           "warn",
-          "what to do if a guest has no recent backup before it is destroyed");
+          "block: a guest is only destroyed if it has a recent backup, besides the one that PIVM makes then");
   public static final SettingKey RECENT_BACKUP =
       key(
           "rails",
@@ -123,7 +123,7 @@ public final class SettingKeys {
           "keepUpdateSnapshot",
           new SettingType.Duration(),
           "7d",
-          "how long the snapshot or backup from before an update is kept, whatever changes follow");
+          "how long the snapshot or backup from before an update, a new OCI image or a setup is kept, whatever changes follow");
   public static final SettingKey EXPIRE_COPIES =
       key(
           "rails",
