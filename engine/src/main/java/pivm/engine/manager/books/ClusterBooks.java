@@ -283,7 +283,7 @@ public final class ClusterBooks {
 
   /** Like {@link #refusals()}, but sends no request if a fresh inventory shows none. */
   public List<Answer> refusals(Inventory seen) {
-    return refusals(seen.cluster().pools().stream().anyMatch(RefusalPools::isOwn));
+    return refusals(seen.cluster().pools().stream().anyMatch(RefusalPools.KIND::has));
   }
 
   private List<Answer> refusals(boolean expectsPools) {
@@ -293,7 +293,7 @@ public final class ClusterBooks {
     if (pools == null || (!expectsPools && agreed.isEmpty())) {
       return answers.refusals();
     }
-    var cluster = new RefusalPools(pools);
+    var cluster = new MarkerPools<>(pools, RefusalPools.KIND);
     List<Answer> added = cluster.all().stream().filter(one -> !agreed.contains(one.key())).toList();
     var gone = new HashSet<>(agreed.isEmpty() || cluster.isComplete() ? agreed : Set.of());
     cluster.all().forEach(one -> gone.remove(one.key()));
@@ -320,13 +320,14 @@ public final class ClusterBooks {
       return new Reach(null, null, false);
     }
     try {
-      RefusalPools cluster = pools == null ? null : new RefusalPools(pools);
+      MarkerPools<Answer> cluster =
+          pools == null ? null : new MarkerPools<>(pools, RefusalPools.KIND);
       if (cluster == null || !cluster.isComplete()) {
         return new Reach(cluster == null ? BooksVisit.NO_CONNECTION : Pools.RIGHTS, null, true);
       }
       cluster.add(added);
       answers.agree(added, Set.of());
-      cluster.remove(gone);
+      cluster.remove(one -> gone.contains(one.key()));
       answers.agree(List.of(), gone);
       return new Reach(null, null, false);
     } catch (ProxmoxException | PivmException | UncheckedIOException failed) {

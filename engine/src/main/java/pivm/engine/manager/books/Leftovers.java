@@ -68,7 +68,7 @@ public final class Leftovers {
                 + name
                 + (HoldPools.isOwn(name)
                     ? " stays, since its hold or emergency stop binds every machine. Deleting the pool ends that."
-                    : RefusalPools.isOwn(name)
+                    : RefusalPools.KIND.has(name)
                         ? " stays, since it keeps every machine from making declined changes. Deleting the pool ends that."
                         : " stays, since it is the lock of a run."))
         .toList();
