@@ -234,6 +234,9 @@ public final class GuestListCommand implements Command {
     for (int vmid : inventory.guests().keySet()) {
       if (!declared.contains(vmid)) {
         states.putIfAbsent(vmid, GuestState.FOREIGN);
+        if (planned != null && planned.request().activeHold(vmid) != null) {
+          states.put(vmid, GuestState.HELD);
+        }
       }
     }
     return states;

@@ -6,10 +6,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -28,6 +31,7 @@ import pivm.engine.model.inventory.Cluster;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimResponse;
 
 /** A person's "no" binds the changes that they saw, whoever comes to apply them next. */
 class RefusalsTest {
@@ -331,6 +335,53 @@ class RefusalsTest {
     edit("description=new", 100);
     run("timer", "nodes", APPLY);
     assertThat(described()).containsExactly(100);
+  }
+
+  @Test
+  void whatTheEmergencyStopEndsIsNotFinishedOnAnyMachine() {
+    run("timer", "node", APPLY);
+    edit("memory=640", 100);
+    type("approve " + id("pivm approve", run("assistant", "laptop", APPLY)), "yes\n");
+    var stopped = new AtomicBoolean();
+    var noticed = new AtomicBoolean();
+    Instant patience = Instant.now().plusSeconds(20);
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          if (request.isWrite()
+              && request.path().endsWith("/snapshot")
+              && !stopped.getAndSet(true)) {
+            run("human", "laptop", "assistant stop");
+          }
+          if (request.parameters().toString().contains(Cluster.REFUSAL_POOLS)) {
+            noticed.set(true);
+          }
+          return stopped.get()
+                  && !noticed.get()
+                  && Instant.now().isBefore(patience)
+                  && request.path().matches(".*/tasks/.*/status")
+              ? SimResponse.ok(Map.of("status", "running"))
+              : answer.apply(request);
+        });
+    run("assistant", "laptop", APPLY);
+    run("human", "laptop", "assistant resume");
+
+    assertThat(run("timer", "node", APPLY).screen()).contains("left out by the emergency stop");
+    timer();
+    assertThat(value(100, "memory")).isEqualTo("512");
+    type("apply", "y\n");
+    assertThat(value(100, "memory")).isEqualTo("640");
+  }
+
+  @Test
+  void theListShowsAHoldOfAnotherMachine() {
+    run("human", "laptop", "guest forget 102");
+    run("human", "node", "guest hold 100");
+    run("human", "node", "guest hold 102");
+
+    assertThat(run("human", "laptop", "guest list").out())
+        .containsPattern("ct100 .* held")
+        .containsPattern("ct102 .* held");
   }
 
   @Test

@@ -42,19 +42,13 @@ public record AssistantEdits(Store store) {
    * @param fields the hashes of the values that the assistant has set
    * @param earlier the entry after each of its earlier edits, which a timer may have read
    * @param original the entry before the first edit; null for a new entry
-   * @param stopped true if a run that was applying the entry has been stopped
    */
   private record Edited(
       String by,
       String entry,
       Map<String, String> fields,
       List<String> earlier,
-      @Nullable String original,
-      boolean stopped) {
-    Edited withStopped(boolean other) {
-      return new Edited(by, entry, fields, earlier, original, other);
-    }
-  }
+      @Nullable String original) {}
 
   /**
    * Records the entries that differ between two versions of the manifests.
@@ -87,14 +81,8 @@ public record AssistantEdits(Store store) {
                       ? null
                       : last != null && stands(last, was) ? last.original() : Hold.entry(was);
               return Hold.entry(guest).equals(original)
-                  ? new Edited(by.label(), "", Map.of(), earlier, original, false)
-                  : new Edited(
-                      by.label(),
-                      Hold.entry(guest),
-                      fields,
-                      earlier,
-                      original,
-                      last != null && last.stopped());
+                  ? new Edited(by.label(), "", Map.of(), earlier, original)
+                  : new Edited(by.label(), Hold.entry(guest), fields, earlier, original);
             });
       }
     }
@@ -118,13 +106,6 @@ public record AssistantEdits(Store store) {
     }
   }
 
-  /** Records an entry that an assistant's run was stopped from applying. */
-  void leave(Actor by, DesiredGuest guest) {
-    var fresh = new Edited(by.label(), Hold.entry(guest), Map.of(), List.of(), null, true);
-    change(
-        guest.vmid(), last -> last != null && stands(last, guest) ? last.withStopped(true) : fresh);
-  }
-
   /** True if a change is to an assistant's new entry, or takes all of its edits back. */
   boolean concernsOnlyOwn(EntryChange change) {
     Edited last = read().get(Integer.toString(change.before().vmid()));
@@ -142,16 +123,6 @@ public record AssistantEdits(Store store) {
         && stands(last, entry)
         && last.fields().keySet().stream()
             .anyMatch(own -> FieldSelection.key(own).equals(FieldSelection.key(path)));
-  }
-
-  boolean wasStopped(int vmid) {
-    Edited edited = read().get(Integer.toString(vmid));
-    return edited != null && edited.stopped();
-  }
-
-  /** Records that a stopped run has nothing left to do for a guest. */
-  void settle(int vmid) {
-    change(vmid, last -> last == null ? null : last.withStopped(false));
   }
 
   private Map<String, Edited> read() {
@@ -256,7 +227,6 @@ public record AssistantEdits(Store store) {
         ? edited
         : rest.isEmpty()
             ? null
-            : new Edited(
-                edited.by(), edited.entry(), rest, List.of(), edited.original(), edited.stopped());
+            : new Edited(edited.by(), edited.entry(), rest, List.of(), edited.original());
   }
 }

@@ -34,7 +34,6 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Obstacle;
-import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Actor;
@@ -58,6 +57,9 @@ public final class AssistantGate {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final Duration CLUSTER_POLL_INTERVAL = Duration.ofSeconds(2);
+
+  /** The emergency stop doesn't record who has pressed it. */
+  private static final Actor.Human EMERGENCY_STOP = new Actor.Human("the emergency stop");
 
   /** A person has to review each proposal, and they all stay in the repository. */
   private static final int PROPOSALS_AN_HOUR = 20;
@@ -278,18 +280,8 @@ public final class AssistantGate {
                       Collectors.mapping(Step::id, Collectors.toList())));
       List<String> theirs = own.getOrDefault(true, List.of());
       PreparedPlan alone = prepared.without(own.getOrDefault(false, List.of()));
-      boolean stopped = edits.wasStopped(edited.getKey());
-      Plan plan = prepared.planned().plan();
-      if (stopped
-          && plan.isEmpty()
-          && plan.coverage().complete()
-          && prepared.request() instanceof Request.Reconcile all
-          && all.guests().isEmpty()) {
-        edits.settle(edited.getKey());
-      }
       boolean allowed =
-          !stopped
-              && !changesNothing(alone)
+          !changesNothing(alone)
               && need(alone, fresh(alone, edited.getValue())).needs() == Needs.NOTHING;
       if (!theirs.isEmpty() && !allowed) {
         String why =
@@ -399,12 +391,6 @@ public final class AssistantGate {
     }
     SortedSet<Integer> planned = PreparedPlan.guests(approved.planned());
     SortedSet<Integer> guests = new ApplyOutcome(approved, result, null).wellDone(planned);
-    if (isAssistant() && result.interrupted() && approved.request() instanceof Request.Reconcile) {
-      // Otherwise the next timer would finish what the emergency stop has ended.
-      approved.planned().desired().guests().stream()
-          .filter(entry -> planned.contains(entry.vmid()) && !guests.contains(entry.vmid()))
-          .forEach(entry -> new AssistantEdits(context.store()).leave(context.actor(), entry));
-    }
     if (approved.request() instanceof Request.Reconcile all && all.fields() == null) {
       new AssistantEdits(context.store()).forget(guests, approved.planned().desired());
     }
@@ -441,7 +427,10 @@ public final class AssistantGate {
     }
   }
 
-  /** Stops an assistant's run at the emergency stop, until the result is closed. */
+  /**
+   * Stops an assistant's run at the emergency stop, until the result is closed. That counts as a
+   * person's stop, so no other run makes the rest.
+   */
   public Store.Held watch(StopSignal stop) {
     if (!isAssistant()) {
       return () -> {};
@@ -449,25 +438,28 @@ public final class AssistantGate {
     Thread watch =
         Thread.startVirtualThread(() -> {
           try {
-            long asked = System.nanoTime();
-            while (!AssistantPolicy.of(context.store()).stopped()) {
-              if (System.nanoTime() - asked > CLUSTER_POLL_INTERVAL.toNanos()) {
-                if (isStoppedElsewhere()) {
-                  break;
-                }
-                asked = System.nanoTime();
-              }
-              context.time().sleep(POLL_INTERVAL);
-            }
-            stop.ask();
+            awaitEmergencyStop();
           } catch (UncheckedIOException | PivmException unreadable) {
-            // The run would no longer notice an emergency stop.
-            stop.ask();
+            // The run would no longer notice an emergency stop, so this counts as one.
           } catch (InterruptedException ended) {
-            Thread.currentThread().interrupt();
+            return;
           }
+          stop.ask(EMERGENCY_STOP);
         });
     return watch::interrupt;
+  }
+
+  private void awaitEmergencyStop() throws InterruptedException {
+    long asked = System.nanoTime();
+    while (!AssistantPolicy.of(context.store()).stopped()) {
+      if (System.nanoTime() - asked > CLUSTER_POLL_INTERVAL.toNanos()) {
+        if (isStoppedElsewhere()) {
+          return;
+        }
+        asked = System.nanoTime();
+      }
+      context.time().sleep(POLL_INTERVAL);
+    }
   }
 
   private boolean isStoppedElsewhere() {
