@@ -89,6 +89,9 @@ final class Site implements AutoCloseable {
   private PageServer pages;
   private int port;
 
+  /** Has the agent of {@link #followWithAgent} look at its repository. */
+  Runnable poll = () -> {};
+
   Site(Path folder, String entries) throws Exception {
     this(folder, entries, Simulation.Options.standard().withSpeed(100), false);
   }
@@ -250,7 +253,12 @@ final class Site implements AutoCloseable {
       manager.follow(new GitSource("work", "main", "human:anna", Instant.EPOCH, null));
       var agent =
           new GitAgent(
-              own, manager.context().store(), "test", TimeSource.system(), this::hears, false);
+              own,
+              manager.context().store(),
+              "test",
+              TimeSource.system(),
+              ClusterApi.events(() -> desk),
+              false);
       Runnable look =
           () -> {
             try {
@@ -261,6 +269,7 @@ final class Site implements AutoCloseable {
           };
       look.run();
       onPush(look);
+      poll = look;
       followed = new Followed(own, manager.context().store());
     }
     desk.proposeBy(new GitProposals(own, "test", TimeSource.system()));

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
@@ -22,6 +25,7 @@ import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.RunObserver;
 import pivm.engine.manager.order.ScheduledPlans;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
@@ -43,6 +47,59 @@ class ScheduledPlansTest extends ScheduleScene {
 
     assertThat(run("approve", "--withdraw", id).out()).contains("Cancelled: shut down 100");
     assertThat(run("approve").out()).contains("No approved plan");
+  }
+
+  /** Approves an assistant's plan for an edit that the manifest may have already. */
+  private String approvedEdit(boolean written, Duration wait) throws InterruptedException {
+    run("import", "100");
+    if (written) {
+      run("guest", "set", "100", "memory=640");
+    }
+    String id =
+        plan(
+            "{'changes': [{'action': 'change', 'kind': 'guest', 'id': '100', 'set': ['memory=640']}],"
+                + " 'automatic': true, 'start': '%s'}".formatted(Instant.now().plus(wait)));
+    assertThat(typing("yes\n\n", "approve", id).out()).contains("Approved");
+    return id;
+  }
+
+  private String memoryAfterTimer() {
+    var timer = new HashMap<>(environment);
+    timer.put("PIVM_ACTOR", "timer");
+    InProcess.in(manifests).with(timer).run("apply", "guests", "--yes");
+    return simulation
+        .cluster()
+        .with(all -> Objects.requireNonNull(all.findGuest(100)).config().get("memory", ""));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTimerNeitherStartsNorMakesACancelledPlan(boolean written) throws Exception {
+    String id = approvedEdit(written, Duration.ofMinutes(-1));
+    assertThat(run("approve", "--withdraw", id).out()).contains("Cancelled");
+
+    assertThat(memoryAfterTimer()).isEqualTo("512");
+    assertThat(run("status").out()).doesNotContain("Scheduled");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTimerDoesNotFinishAPlanThatAPersonHasStopped(boolean written) throws Exception {
+    String id = approvedEdit(written, Duration.ofMinutes(-1));
+    var stop = new StopSignal();
+    var observer =
+        new RunObserver(
+            stop,
+            event -> {
+              if (event instanceof RunEvent.StepStarted) {
+                stop.ask(new Actor.Human("mara"));
+              }
+            });
+    try (ClusterManager manager = manager()) {
+      new ScheduledPlans(manager.context().store()).run(manager, find(manager, id), observer);
+    }
+
+    assertThat(memoryAfterTimer()).isEqualTo("512");
   }
 
   @Test

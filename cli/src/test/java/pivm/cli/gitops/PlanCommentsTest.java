@@ -149,6 +149,31 @@ class PlanCommentsTest {
     assertThat(gitea.comments).hasSize(1);
   }
 
+  @Test
+  void aCommentShowsNoPassword() throws Exception {
+    List<String> fields =
+        List.of(
+            "\"options\": {\"description\": \"root password: hunter2x\"}",
+            "\"options\": {\"description\": \""
+                + "a few words ".repeat(5)
+                + "the password is hunter2x\"}",
+            "\"options\": {\"env\": \"DB_PASSWORD=hunter2x\"}",
+            "\"lxc\": [\"lxc.environment: DB_PASSWORD=hunter2x\"]",
+            "\"password\": \"hunter2x\"",
+            "\"password\": hunter2x",
+            "\"options\": {\"cores\": \"password=hunter2x\"}");
+    push("notes", "768", "640");
+    gitea.pull("reviewer", "example/infra", "notes", "Notes");
+    for (String field : fields) {
+      String head = push("notes", "768, " + field, "640");
+      look();
+      assertThat(comment(1) + gitea.statuses)
+          .as(field)
+          .contains(head.substring(0, 7))
+          .doesNotContain("hunter2");
+    }
+  }
+
   /** The documentation shows such a comment; {@code -Dpivm.docs.write=true} updates the page. */
   @Test
   void thePageAboutPullRequestsShowsOne() throws Exception {

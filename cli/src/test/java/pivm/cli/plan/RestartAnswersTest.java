@@ -152,7 +152,9 @@ class RestartAnswersTest {
     openWindow();
 
     assertThat(answer("", "assistant", "run-scheduled").err()).contains("No approved plan is due");
+    answer("", "apply", "--yes");
     assertThat(memory()).isEqualTo("2048 false");
+    assertThat(answer("", "status").out()).doesNotContain("Scheduled");
   }
 
   @Test

@@ -174,7 +174,7 @@ record CommitRun(
         new ManagerCaller(new Actor.Timer("git agent"), version, NetworkConfirmation.NOBODY);
     try (ClusterManager manager =
         ClusterManager.open(FollowedManifests.shown(settings, scheduled.store()), caller)) {
-      scheduled.runDue(manager, new RunObserver(stop, events::on));
+      scheduled.runDue(manager, new RunObserver(stop, events::on, _ -> events.follows(stop)));
     } catch (PivmException | ProxmoxException later) {
       settings.remark("warning: a scheduled plan can't start yet: " + later.getMessage());
     } finally {

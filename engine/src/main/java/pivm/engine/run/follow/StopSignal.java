@@ -27,9 +27,16 @@ public final class StopSignal {
   /** Requests a stop for a person who doesn't want the rest, unlike a service that is ending. */
   public synchronized void ask(Actor.Human by) {
     ask();
+    refuse(by);
+  }
+
+  private synchronized void refuse(Actor.Human by) {
     if (person == null) {
       person = by;
       refusal.accept(by);
+    }
+    if (next != null) {
+      next.refuse(by);
     }
   }
 
@@ -50,6 +57,9 @@ public final class StopSignal {
     next = other;
     for (int i = 0; i < asked.get(); i++) {
       other.ask();
+    }
+    if (person != null) {
+      other.refuse(person);
     }
   }
 
