@@ -51,6 +51,8 @@ final class Laptop {
           }
         });
     export("HOME", home.toString());
+    // Root's state folder doesn't depend on its home.
+    export("PIVM_SETUP_STATE_DIR", home.resolve(".local/state/pivm").toString());
     export("PATH", programs + ":" + System.getenv("PATH"));
     export("SHELL", "/bin/sh");
     export("TERM", "dumb");
