@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import pivm.cli.terminal.Actors;
@@ -21,6 +22,7 @@ import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Hold;
@@ -135,6 +137,31 @@ public final class GitopsDisableCommand implements Command {
     try (ClusterManager manager =
         ClusterManager.open(
             FollowedManifests.confirmed(cluster.settings(), store), call.caller())) {
+      var held =
+          HeldUntilMerged.hold(
+              manager,
+              call.caller().actor(),
+              Hold.Cause.CHANGED,
+              "manual changes kept",
+              changed(manager, store));
+      if (!held.entries().isEmpty()) {
+        call.output()
+            .line(
+                "On hold, so that no timer reverts any manual changes: "
+                    + held.subjects()
+                    + ". Edit their entries, or run: pivm guest release GUEST");
+      }
+    } catch (PivmException | ProxmoxException unread) {
+      call.printReason(
+          "warning: the next apply reverts any manual changes, and PIVM can't check for them: "
+              + unread.getMessage());
+    }
+  }
+
+  /** Returns the guests that may have manual changes. */
+  private static SortedSet<Integer> changed(ClusterManager manager, Store store)
+      throws InterruptedException {
+    try {
       PlanningResult planned = manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS)).planned();
       RequestedFields waiting = FollowedManifests.waiting(store);
       var changed = new TreeSet<Integer>();
@@ -147,20 +174,11 @@ public final class GitopsDisableCommand implements Command {
           .map(unread -> unread.about().address())
           .filter(Address::isGuest)
           .forEach(guest -> changed.add(guest.vmid()));
-      var held =
-          HeldUntilMerged.hold(
-              manager, call.caller().actor(), Hold.Cause.CHANGED, "manual changes kept", changed);
-      if (!held.entries().isEmpty()) {
-        call.output()
-            .line(
-                "On hold, so that no timer reverts their manual changes: "
-                    + held.subjects()
-                    + ". Edit their entries, or run: pivm guest release GUEST");
-      }
-    } catch (PivmException | ProxmoxException unread) {
-      call.printReason(
-          "warning: the next apply reverts any manual changes, and PIVM can't check for them: "
-              + unread.getMessage());
+      return changed;
+    } catch (ProxmoxException unread) {
+      return manager.declared().guests().guests().stream()
+          .map(DesiredGuest::vmid)
+          .collect(Collectors.toCollection(TreeSet::new));
     }
   }
 }

@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,7 @@ import pivm.cli.plan.SharedMachine.Ended;
 import pivm.cli.plan.SharedMachine.Kill;
 import pivm.cli.plan.SharedMachine.Moment;
 import pivm.engine.workspace.SafeFile;
+import pivm.simulator.api.call.SimResponse;
 
 /** Single cases of what {@link TogetherTest} draws at random. */
 @Timeout(600)
@@ -205,6 +207,29 @@ class OverlappingCommandsTest {
     Files.writeString(manifest, valid);
 
     assertThat(machine.command("timer", "apply guests --yes", Kill.NEVER).caller().wrote).isEmpty();
+  }
+
+  @Test
+  void manualChangesOutliveAnEndOfGitopsThatCannotLookForThem() throws Exception {
+    followGit();
+    person("gitops run --once");
+    setManually(100, "memory", "700");
+    var away = new AtomicBoolean(true);
+    machine
+        .cluster()
+        .intercept((request, answer) ->
+            away.get() && request.path().contains("/cluster/resources")
+                ? SimResponse.empty(500, "got timeout")
+                : answer.apply(request));
+
+    String ended = person("gitops disable --yes").text();
+    away.set(false);
+    assertThat(ended).contains("On hold");
+    SafeFile.write(machine.manifests().resolve(MANIFEST), ENTRY);
+
+    assertThat(machine.command("timer", "apply guests --yes", Kill.NEVER).caller().wrote)
+        .as(ended)
+        .isEmpty();
   }
 
   @Test
