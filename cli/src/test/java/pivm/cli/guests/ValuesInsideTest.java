@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -253,6 +254,38 @@ class ValuesInsideTest {
     assertThat(inside(FIXED).hostname()).isEqualTo("new");
     assertThat(scene.runAs("timer", "plan")).contains("in sync");
     assertThat(pools()).isEmpty();
+  }
+
+  @Test
+  void guestsThatWaitCostAPlanTwoReadsInAll() {
+    scene.simulation.cluster().advance(Duration.ofHours(1));
+    scene.run("guest set 200,201 net0.mtu=1400 --apply --yes");
+    scene.run("guest set 202 scsi0.serial=data --apply --yes");
+    scene.simulation.cluster().advance(Duration.ofHours(1));
+    int waiting = requests("plan").size();
+    scene.api("DELETE", "/pools", "poolid=" + pools().getFirst());
+    assertThat(requests("plan")).hasSize(waiting - 2);
+  }
+
+  @Test
+  void onlyAnotherInstanceIdMakesAReviewReadAStoppedVmsTasks() {
+    scene.api("POST", "/nodes/pve-1/qemu/202/status/stop");
+    scene.run("guest set 202 state=stopped --apply --yes");
+    assertThat(requests("guest set 202 cores=3 --dry-run")).doesNotContain("/nodes/pve-1/tasks");
+    assertThat(requests("guest set 202 hostname=b --dry-run")).contains("/nodes/pve-1/tasks");
+  }
+
+  private List<String> requests(String line) {
+    var paths = new ConcurrentLinkedQueue<String>();
+    scene
+        .simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          paths.add(request.path());
+          return answer.apply(request);
+        });
+    scene.run(line);
+    return List.copyOf(paths);
   }
 
   @Test

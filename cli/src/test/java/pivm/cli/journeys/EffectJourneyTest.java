@@ -188,7 +188,8 @@ class EffectJourneyTest extends Journey {
 
     // The address stays beside the lease, so that the login finds the VM.
     db.run(
-        "mkdir -p /etc/systemd/network/10-netplan-eth0.network.d; cd /etc/systemd/network/*.d;"
+        "cd /etc/systemd/network; file=$(networkctl status eth0 | grep -o '[^/]*[.]network$' | head -1);"
+            + " mkdir $file.d; cd $file.d;"
             + " printf '[Network]\\nAddress=%s\\n' "
             + db.cidr()
             + " >own.conf");
