@@ -374,6 +374,16 @@ class RefusalsTest {
   }
 
   @Test
+  void aPlanNamesTheBackupBeforeADestructionThatIsNotApprovedYet() {
+    edit("state=absent", 100);
+
+    for (String line : List.of("plan", "plan --json", "plan --markdown")) {
+      assertThat(run("human", "laptop", line).out()).contains("is first backed up to local");
+    }
+    assertThat(run("human", "laptop", "plan 100").out()).doesNotContain("without a backup");
+  }
+
+  @Test
   void theListShowsAHoldOfAnotherMachine() {
     run("human", "laptop", "guest forget 102");
     run("human", "node", "guest hold 100");

@@ -46,6 +46,11 @@ public final class BackupFirst {
       return refusal.isEmpty();
     }
 
+    /** Says it briefly, for the guest's line in a plan. */
+    public String note() {
+      return possible() ? "it is first backed up to " + briefly : "no backup can be made first";
+    }
+
     /** States the terms of a possible backup that has been requested already. */
     public String statement() {
       return STATEMENT + terms.substring(TO.length());

@@ -346,6 +346,13 @@ public final class RailChecks {
         destroyed.add(step.vmid());
       }
     }
+    reviewed
+        .backupsOnApproval()
+        .forEach((vmid, offer) -> {
+          if (offer.possible() && steps.stream().anyMatch(step -> step.vmid() == vmid)) {
+            backups.add(vmid);
+          }
+        });
     destroyed.removeAll(backups);
     long without = allowed(Substitute.NONE);
     long recent = allowed(Substitute.RECENT_BACKUP);
@@ -376,7 +383,7 @@ public final class RailChecks {
     if (!destroyed.isEmpty()) {
       parts.add(
           CountedNouns.of(destroyed.size(), "guest is", "guests are")
-              + " destroyed, with no backup unless you request one");
+              + " destroyed without a backup");
     }
     if (without > 0) {
       parts.add(

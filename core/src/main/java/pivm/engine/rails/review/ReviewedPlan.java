@@ -26,6 +26,7 @@ import pivm.engine.rails.QuestionBinding;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.backup.BackupFirst;
 import pivm.engine.rails.consequence.Consequence;
 import pivm.engine.rails.rule.RamRail;
 
@@ -153,6 +154,19 @@ public final class ReviewedPlan {
                 .orElseGet(() -> questions.change(unit)))
         .distinct()
         .toList();
+  }
+
+  /** Returns the backups that come with the approval of open questions, by VMID. */
+  public Map<Integer, BackupFirst.Offer> backupsOnApproval() {
+    var offers = new TreeMap<Integer, BackupFirst.Offer>();
+    for (Question question : open) {
+      QuestionBinding binding = question.binding();
+      BackupFirst.Offer offer = BackupFirst.offer(question, request);
+      if (binding != null && offer != null) {
+        offers.put(binding.vmid(), offer);
+      }
+    }
+    return offers;
   }
 
   /** Returns the {@link Question#changes} of the steps that can run now. */

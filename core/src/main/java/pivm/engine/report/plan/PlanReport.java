@@ -30,6 +30,7 @@ import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.backup.BackupFirst;
 import pivm.engine.rails.consequence.Consequence;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.proxmox.config.GuestConfig;
@@ -149,7 +150,7 @@ public record PlanReport(
       Inventory inventory,
       SortedMap<Integer, Preflight> preflights,
       @Nullable Duration took) {
-    List<Change> changes = PartialApproval.noted(reviewed);
+    List<Change> changes = withBackups(PartialApproval.noted(reviewed), reviewed);
     List<StepLine> steps =
         reviewed.plan().steps().stream()
             .map(step ->
@@ -194,6 +195,17 @@ public record PlanReport(
         reviewed.grant(),
         reviewed.consequences(),
         reviewed.plan().guests().removable());
+  }
+
+  /** The backup before a loss only becomes a step with its approval, which may go without it. */
+  private static List<Change> withBackups(List<Change> changes, ReviewedPlan reviewed) {
+    Map<Integer, BackupFirst.Offer> offers = reviewed.backupsOnApproval();
+    return changes.stream()
+        .map(change -> {
+          BackupFirst.Offer offer = change.vmid() == null ? null : offers.get(change.vmid());
+          return offer == null ? change : change.withMomentary(offer.note());
+        })
+        .toList();
   }
 
   private static StepState status(Step step, ReviewedPlan reviewed) {

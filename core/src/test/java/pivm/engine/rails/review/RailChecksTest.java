@@ -103,7 +103,7 @@ class RailChecksTest {
     World world = world();
     world.step("destroy", new Operation.Destroy(LXC, 210));
     assertThat(said(checks(world), Rail.SNAPSHOT))
-        .isEqualTo("OPEN: 1 guest is destroyed, with no backup unless you request one");
+        .isEqualTo("OPEN: 1 guest is destroyed without a backup");
   }
 
   @Test
