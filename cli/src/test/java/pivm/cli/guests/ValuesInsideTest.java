@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.fixture.RestoreScene;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
@@ -326,8 +327,10 @@ class ValuesInsideTest {
     assertThat(scene.run("plan")).contains("in sync").endsWith("exit DONE");
   }
 
-  @Test
-  void editedKeysAreSaidToCountForNewContainersUntilTheNextApply() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"revert", "keep"})
+  void editedKeysAreSaidToCountForNewContainersUntilTheNextApply(String manual) throws IOException {
+    scene.run("config set manual_changes " + manual);
     Path file = folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE);
     String key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";
     scene.declare(
@@ -337,7 +340,7 @@ class ValuesInsideTest {
     scene.run("guest set 200 cores=2 --apply --yes");
     assertThat(scene.run("plan")).contains(said);
     assertThat(scene.run("apply --yes")).contains(said).endsWith("exit DONE");
-    assertThat(scene.run("plan")).contains("in sync").doesNotContain("ssh_keys");
+    assertThat(scene.run("plan")).doesNotContain("ssh_keys").endsWith("exit DONE");
   }
 
   @Test

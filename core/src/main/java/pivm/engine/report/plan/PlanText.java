@@ -80,7 +80,7 @@ public final class PlanText {
   /** Formats the plan for a folder's edits, together with the changes in Proxmox that it keeps. */
   public static String beside(KeptText kept, PlanReport edits, @Nullable Instant applied) {
     if (edits.inSync() && edits.changes().isEmpty() && edits.consequences().isEmpty()) {
-      return kept.headline() + "\n" + kept.sections();
+      return withTooLate(kept.headline(), edits) + "\n" + kept.sections();
     }
     var text = new PlanText(edits, kept.screen(), true, "Your edits");
     text.kept = kept;
@@ -89,9 +89,17 @@ public final class PlanText {
 
   private String headline(List<PlanLine> lines) {
     String own = PlanHeadline.of(report, lines);
-    return kept == null
-        ? own
-        : report.inSync() ? kept.headline() : own.replaceFirst("\\.$", "") + "; " + kept.headline();
+    if (kept == null) {
+      return own;
+    }
+    String edits = own.replace(SideText.tooLate(report.coverage().comparison()), "");
+    return withTooLate(
+        (report.inSync() ? "" : edits.replaceFirst("\\.$", "") + "; ") + kept.headline(), report);
+  }
+
+  private static String withTooLate(String headline, PlanReport report) {
+    String sentences = SideText.tooLate(report.coverage().comparison());
+    return sentences.isEmpty() ? headline : headline + "." + sentences;
   }
 
   /** Formats only the sections with consequences; empty if there are none. */
