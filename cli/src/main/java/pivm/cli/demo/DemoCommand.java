@@ -22,7 +22,6 @@ import pivm.simulator.Simulation;
 public final class DemoCommand implements Command {
   private static final int LONGEST_SECONDS = 30;
 
-  /** The default port of {@code pivm serve}. */
   @Override
   public void declare(CommandOptions options) {
     options
