@@ -75,10 +75,10 @@ class MountedStorageTest extends NodeSystemFixture {
 
   @Test
   void aShareThatProxmoxMountsIsKnownWithoutRoot() throws IOException {
-    declare("storages", NAS + "," + storage("weekly", "/mnt/pve/nas/weekly", ""));
+    declare("storages", storage("daily", "/mnt/pve/nas/daily", "") + "," + NAS);
 
     applied(withoutRoot().run("apply", "--yes"));
 
-    assertThat(mountPoint("weekly")).isEqualTo("/mnt/pve/nas");
+    assertThat(mountPoint("daily")).isEqualTo("/mnt/pve/nas");
   }
 }

@@ -30,8 +30,8 @@ final class ApiLog {
   /**
    * Prints the newest lines of changes, including those in rotated, compressed logs. Any client
    * that can reach the port can insert bytes that make grep treat the log as binary. Once logrotate
-   * has begun to delete files (pve-manager, bin/pve.logrotate), the oldest line that is left comes
-   * first.
+   * has begun to delete files (pve-manager, configs/pve.logrotate), the oldest line that is left
+   * comes first.
    */
   static final String SCRIPT =
       """

@@ -110,12 +110,30 @@ final class StorageConfigApi {
       throw ApiError.die(CREATE + "missing password");
     }
     added(call.cluster(), type, options);
+    checkMounted(call, id, options);
     var answer = new Doc().put("storage", id).put("type", type);
     options.putAll(kept(CREATE, call, secrets, answer));
     call.cluster().storages().define(id, type, options, StorageApi.NEW_CAPACITY);
     activate(call.cluster(), call.cluster().storages().get(id));
     written(call.cluster());
     return answer;
+  }
+
+  /**
+   * The node that answers activates a new storage (DirPlugin.pm, {@code activate_storage}). Only
+   * the mounts below /mnt/pve that other storages make are known here.
+   */
+  private static void checkMounted(Call call, String id, Map<String, String> options) {
+    String mount = options.getOrDefault("is_mountpoint", "");
+    if (mount.matches("/mnt/pve/[^/]+")
+        && !mount.equals(options.get("path"))
+        && call.cluster().storages().find(mount.substring("/mnt/pve/".length())) == null
+        && call.cluster().nodes().stream()
+            .noneMatch(node -> node.host().mounts().mounted().containsKey(mount))) {
+      throw ApiError.die(
+          "%sunable to activate storage '%s' - directory is expected to be a mount point but is not mounted: '%s'"
+              .formatted(CREATE, id, mount));
+    }
   }
 
   /** Makes the folder for a storage's content, as {@code activate_storage} does. */
