@@ -558,6 +558,58 @@ class ValuesInsideTest {
   }
 
   @Test
+  void aVmMovesToAnotherNetworkTogetherWithItsAddress() {
+    String before = scene.config(VM);
+    waitsForARestart(VM, "net0.tag=20 net0.ip=10.20.0.5/24 net0.gw=10.20.0.1");
+    assertThat(scene.config(VM)).isEqualTo(before);
+
+    reboot(VM);
+    assertThat(scene.config(VM)).contains("tag=20");
+    assertThat(inside(VM).addresses()).containsEntry("net0", List.of("10.20.0.5/24"));
+
+    assertThat(scene.approved("undo")).endsWith("exit DONE");
+    assertThat(scene.config(VM).split("\\[")[0]).doesNotContain("tag=20");
+    assertThat(inside(VM).addresses()).containsEntry("net0", List.of("10.213.8.202/24"));
+    assertThat(scene.run("guest set 202 net0.tag=30 --apply --yes")).contains("Verified");
+  }
+
+  @Test
+  void aVmsCardAlsoWaitsForAnAddressThatIsAlreadyStored() {
+    scene.approved("guest set 202 net0.ip=10.20.0.5/24 net0.gw=10.20.0.1 --apply --yes");
+    waitsForARestart(VM, "net0.tag=20");
+    assertThat(scene.config(VM)).doesNotContain("tag=20");
+  }
+
+  @Test
+  void aLiveMigrationIsNoRestartForCloudInit() {
+    scene.approved("guest set 202 hostname=new scsi0.serial=data --apply --yes");
+    scene.simulation.cluster().advance(Duration.ofHours(1));
+    scene.api("DELETE", "/nodes/pve-1/qemu/202/snapshot/pre_automation_backup");
+    scene.api(
+        "POST", "/nodes/pve-1/qemu/202/migrate", "target=pve-2", "online=1", "with-local-disks=1");
+    scene.simulation.cluster().advance(Duration.ofHours(1));
+
+    assertThat(scene.run("plan")).contains("waits for a restart", "name").doesNotContain("serial");
+    assertThat(scene.run("guest set 201 cores=2 --apply --yes")).contains("Verified");
+    assertThat(scene.api("GET", "/pools")).contains("name=app").doesNotContain("serial");
+    assertThat(scene.run("plan")).contains("waits for a restart");
+
+    scene.api("POST", "/nodes/pve-2/qemu/202/status/reboot");
+    assertThat(scene.run("plan")).doesNotContain("waits for a restart");
+  }
+
+  @Test
+  void aStartAfterAnOfflineMigrationIsARestart() {
+    scene.approved("guest set 202 hostname=new --apply --yes");
+    scene.simulation.cluster().advance(Duration.ofHours(1));
+    scene.api("POST", "/nodes/pve-1/qemu/202/status/stop");
+    scene.api("POST", "/nodes/pve-1/qemu/202/migrate", "target=pve-2");
+    scene.api("POST", "/nodes/pve-2/qemu/202/status/start");
+
+    assertThat(scene.run("plan")).doesNotContain("waits for a restart");
+  }
+
+  @Test
   void aVmsNewMacAddressWaitsForCloudInit() {
     waitsForARestart(VM, "net0.macaddr=BC:24:11:00:09:09");
 

@@ -127,6 +127,22 @@ class EffectTableTest {
     assertThat(Objects.requireNonNull(row).why().contains("still works")).isEqualTo(keeps);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "meta=local:snippets/m.yaml, ipconfig0, NEVER",
+    "meta=local:snippets/m.yaml, cipassword, NEVER",
+    "meta=local:snippets/m.yaml, name, STORED",
+    "meta=local:snippets/m.yaml, cicustom, STORED",
+    "vendor=local:snippets/v.yaml, ipconfig0, STORED"
+  })
+  void customMetaDataKeepTheInstanceId(String files, String key, When when) {
+    var values =
+        new TreeMap<>(Map.of("ide2", "local-lvm:vm-100-cloudinit,media=cdrom", "cicustom", files));
+
+    assertThat(when(GuestConfig.of(GuestType.QEMU, values), key, "meta=a", "meta=b"))
+        .isEqualTo(when);
+  }
+
   private static When when(
       GuestConfig config, String key, @Nullable String from, @Nullable String to) {
     return Objects.requireNonNull(EffectTable.row(config, key, from, to)).when();

@@ -415,10 +415,12 @@ public final class Cluster {
     changed();
   }
 
-  /** Assigns a migrated guest a process ID on its new node, without resetting its uptime. */
-  public void startProcessKeepingTime(Guest guest) {
+  /**
+   * Gives a migrated guest a process on its new node. Its system runs on, but its uptime is new.
+   */
+  public void replaceProcess(Guest guest) {
     guest.plugCards(firewall().runsNftables(guest.node()));
-    guest.pid(node(guest.node()).nextPid());
+    guest.replaceProcess(time.millis(), node(guest.node()).nextPid());
   }
 
   /** Notifies the listeners that keep a copy of the cluster's state. */

@@ -15,6 +15,7 @@ public final class Guest {
   private final GuestConfig config;
   private String node;
   private long startedMillis = -1;
+  private long processMillis;
   private int pid;
   private Map<String, String> startedUnderNftables = Map.of();
   private int memoryPercent;
@@ -70,6 +71,11 @@ public final class Guest {
 
   public boolean isRunning() {
     return startedMillis >= 0;
+  }
+
+  /** The start time of its process, which a live migration replaces; negative if it has none. */
+  long processMillis() {
+    return isRunning() ? processMillis : -1;
   }
 
   /** The start time; negative if the guest isn't running. */
@@ -128,6 +134,7 @@ public final class Guest {
 
   public void started(long nowMillis, int newPid) {
     startedMillis = nowMillis;
+    processMillis = nowMillis;
     pid = newPid;
     paused = false;
     running.boot();
@@ -154,13 +161,14 @@ public final class Guest {
     return pid;
   }
 
-  void pid(int newPid) {
+  void replaceProcess(long nowMillis, int newPid) {
+    processMillis = nowMillis;
     pid = newPid;
   }
 
-  /** Seconds since the start. */
+  /** The age of its process in seconds (qemu-server, src/PVE/QemuServer.pm {@code vmstatus}). */
   public long uptime(long nowMillis) {
-    return isRunning() ? (nowMillis - startedMillis) / 1000 : 0;
+    return isRunning() ? (nowMillis - processMillis) / 1000 : 0;
   }
 
   /**

@@ -23,7 +23,7 @@ public final class Statistics {
    * The recorded state of a guest.
    *
    * @param atMillis time of the record
-   * @param startedMillis start time of the guest; negative if it wasn't running
+   * @param startedMillis start time of the guest's process; negative if it wasn't running
    * @param maxMemory configured memory in bytes
    * @param cpus the displayed number of CPUs
    */
@@ -83,7 +83,7 @@ public final class Statistics {
     return new Report(
         now,
         guest.name(),
-        guest.startedMillis(),
+        guest.processMillis(),
         guest.isPaused() && guest.kind() == Kind.QEMU,
         guest.isTemplate(),
         guest.memory(),

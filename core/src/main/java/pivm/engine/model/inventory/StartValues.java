@@ -1,8 +1,10 @@
 package pivm.engine.model.inventory;
 
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import pivm.proxmox.GuestType;
 
 /**
  * The values that running guests started with, where a run has since stored others. Proxmox shows
@@ -45,6 +47,38 @@ public record StartValues(long now, Map<Integer, Guest> guests) {
     return guest.running()
         ? now - guest.uptime() > known.until()
         : guest.power() == PowerState.STOPPED;
+  }
+
+  /**
+   * Returns the values that a VM which seems to have started again still runs with if it was only
+   * migrated live. Its new process has the options of its disks, but cloud-init hasn't run
+   * (qemu-server, src/PVE/QemuServer.pm {@code vm_start_nolock}).
+   */
+  public SortedMap<String, String> ifMigrated(ObservedGuest guest) {
+    Guest known = guests.get(guest.vmid());
+    var values = new TreeMap<String, String>();
+    if (known != null
+        && guest.type() == GuestType.QEMU
+        && guest.running()
+        && hasEnded(guest, known)) {
+      values.putAll(known.values());
+      values.keySet().removeIf(path -> path.contains("."));
+    }
+    return values;
+  }
+
+  /** True if a VM's tasks have a migration, and no start but those on a migration's target. */
+  public static boolean wasOnlyMigrated(List<NodeTask> tasks) {
+    List<NodeTask> moves =
+        tasks.stream().filter(task -> task.upid().type().equals("qmigrate")).toList();
+    return !moves.isEmpty()
+        && tasks.stream()
+            .filter(task -> task.upid().type().equals("qmstart"))
+            .allMatch(start ->
+                moves.stream()
+                    .anyMatch(move ->
+                        !start.start().isBefore(move.start().minusSeconds(BLUR))
+                            && (move.end() == null || start.start().isBefore(move.time()))));
   }
 
   /** True if a guest may only seem to have started again, because the cluster's list lags. */

@@ -66,6 +66,17 @@ public final class EffectTable {
 
   private static final String LINK = "Proxmox only sets mtu and trunks when it starts";
 
+  /**
+   * The row that depends on two keys at once. Proxmox would move the card at once, while cloud-init
+   * keeps its addresses from the old network.
+   */
+  public static final Row NEW_NETWORK =
+      new Row(
+          QEMU,
+          "another bridge or VLAN together with another `ipconfig`",
+          When.WITHHELD,
+          "it only gets its addresses for the new network when it starts");
+
   /** The first that fits counts. */
   private static final List<Rule> RULES =
       List.of(
@@ -131,6 +142,7 @@ public final class EffectTable {
               When.AT_ONCE,
               "",
               _ -> true),
+          new Rule(NEW_NETWORK, _ -> false),
           new Rule(
               QEMU,
               "the MAC address of a card with an `ipconfig`",
@@ -143,6 +155,14 @@ public final class EffectTable {
               When.AT_CREATION,
               "cloud-init runs most of it at a first boot only",
               SettingChange::changesOnlyVendorData),
+          new Rule(
+              new Row(
+                  QEMU,
+                  "cloud-init's settings, if it has its own meta data",
+                  When.NEVER,
+                  "cloud-init ignores it, even after a restart, until the meta data have another instance-id",
+                  true),
+              SettingChange::keepsInstanceId),
           new Rule(
               new Row(
                   QEMU,

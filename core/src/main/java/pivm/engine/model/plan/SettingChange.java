@@ -20,7 +20,7 @@ import pivm.proxmox.schema.GuestKey;
 /**
  * A new value for a key of a running guest, with the questions that the {@link EffectTable} asks.
  * Of a container's card, Proxmox only changes the link, static addresses and routes. It never
- * starts or tells a DHCP client (pve-container, src/PVE/LXC.pm {@code update_net}).
+ * starts or tells a DHCP client inside (pve-container, src/PVE/LXC.pm {@code update_net}).
  *
  * @param name the key with its number, {@code net0}
  * @param from null if the key isn't set
@@ -102,6 +102,14 @@ record SettingChange(
     return from != null
         && differs("macaddr")
         && config.value(name.replace("net", "ipconfig")) != null
+        && hasCloudInit();
+  }
+
+  /** Cloud-init applies users, keys and the network once for each instance id. */
+  boolean keepsInstanceId() {
+    return key.apply() == ApplyRule.CLOUD_INIT
+        && !name.equals(FileRole.CLOUD_INIT_KEY)
+        && FileRole.META.volumeIn(config.value(FileRole.CLOUD_INIT_KEY)) != null
         && hasCloudInit();
   }
 

@@ -13,12 +13,14 @@ import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.NodeTask;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.StartValues;
 import pivm.engine.model.operation.Operation;
@@ -27,6 +29,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StoredChanges;
 import pivm.engine.observe.NodeClock;
 import pivm.engine.observe.Observer;
+import pivm.engine.observe.trouble.TaskLists;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 
@@ -72,7 +75,28 @@ public final class StartRecord {
         .forEach(guest -> doubtful.add(guest.vmid()));
     Inventory fresh =
         doubtful.isEmpty() ? seen : observer.details(seen, PlanningNeeds.power(doubtful));
-    return fresh.withCluster(fresh.cluster().with(known));
+    return fresh.withCluster(fresh.cluster().with(withMigrated(pools, known, fresh)));
+  }
+
+  /** A live migration resets a VM's uptime too, so the tasks have to tell it from a start. */
+  private static StartValues withMigrated(Pools pools, StartValues known, Inventory seen) {
+    var all = new TreeMap<>(known.guests());
+    known
+        .guests()
+        .forEach((vmid, record) -> {
+          ObservedGuest vm = seen.guest(vmid);
+          if (vm == null || seen.nodes().size() == 1 || known.ifMigrated(vm).isEmpty()) {
+            return;
+          }
+          var unread = new AtomicBoolean();
+          List<NodeTask> tasks =
+              new TaskLists(pools.proxmox(), seen, _ -> unread.set(true))
+                  .read(call -> call.with("vmid", vmid).with("since", record.until() + 1));
+          if (!unread.get() && StartValues.wasOnlyMigrated(tasks)) {
+            all.put(vmid, StartValues.replacing(vm, known.ifMigrated(vm), known.now()));
+          }
+        });
+    return new StartValues(known.now(), all);
   }
 
   /** Call this before the steps run, so that it outlasts a kill. */
@@ -86,6 +110,11 @@ public final class StartRecord {
     change(
         pools,
         all -> {
+          // The nodes soon forget a migration.
+          all.replaceAll((vmid, stored) -> {
+            StartValues.Guest read = known.guests().getOrDefault(vmid, stored);
+            return read.until() > stored.until() ? read : stored;
+          });
           all.entrySet()
               .removeIf(one ->
                   one.getValue().equals(known.guests().get(one.getKey()))

@@ -329,7 +329,7 @@ final class Migration {
             throw problems(t, "resume failed - VM " + guest.vmid() + " not running");
           }
           if (guest.isRunning()) {
-            cluster.startProcessKeepingTime(guest);
+            cluster.replaceProcess(guest);
           }
           if (restarts) {
             log(t, "start container on target node");

@@ -82,6 +82,9 @@ public final class GuestDiff {
     if (found.isEmpty()) {
       return found;
     }
+    if (running) {
+      WithheldValues.joinCardsAndAddresses(found, config, stored);
+    }
     bootDevices(found);
     var unused = new UnusedDiskForecast(desired, config, found);
     found.replaceAll(unused::checked);

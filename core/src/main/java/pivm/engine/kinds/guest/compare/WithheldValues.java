@@ -1,7 +1,9 @@
 package pivm.engine.kinds.guest.compare;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.TreeSet;
+import pivm.engine.model.boot.CloudInitInstance;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -11,8 +13,10 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.EffectTable;
+import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.StoredChanges;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -24,7 +28,48 @@ public final class WithheldValues {
 
   /** True for a card that a running guest would only get in part. */
   public static boolean isCard(KeyDifference difference, GuestConfig config) {
-    return is(EffectTable.When.WITHHELD, difference, config);
+    return is(EffectTable.When.WITHHELD, difference, config)
+        || difference.fields().stream()
+            .anyMatch(field -> field.why().equals(EffectTable.NEW_NETWORK.why()));
+  }
+
+  /**
+   * Lets a running VM's card and its addresses wait for each other, if the card moves to another
+   * network. Either of them alone would cut the VM off, now or at any restart.
+   */
+  static void joinCardsAndAddresses(
+      List<KeyDifference> all, GuestConfig config, StoredChanges stored) {
+    var keys = new HashSet<String>();
+    for (KeyDifference card : all) {
+      String addresses = card.key().replace("net", "ipconfig");
+      if (card instanceof KeyDifference.Set
+          && card.fields().stream().anyMatch(one -> one.path().matches("net\\d+\\.(bridge|tag)"))
+          && config.value(card.key()) != null
+          && all.stream()
+              .filter(one -> one.key().equals(addresses))
+              .findFirst()
+              .map(WithheldValues::isDelayed)
+              .orElseGet(() ->
+                  stored.lacked(config).stream().anyMatch(one -> one.path().equals(addresses)))
+          && CloudInitInstance.hasDrive(config.values())) {
+        keys.addAll(List.of(card.key(), addresses));
+      }
+    }
+    all.replaceAll(one -> keys.contains(one.key()) ? joined(one) : one);
+  }
+
+  private static KeyDifference joined(KeyDifference one) {
+    ChangeEffect later = ChangeEffect.PENDING;
+    String why = EffectTable.NEW_NETWORK.why();
+    List<FieldChange> fields =
+        one.fields().stream()
+            .map(field -> new FieldChange(field.path(), field.from(), field.to(), later, why))
+            .toList();
+    return switch (one) {
+      case KeyDifference.Set set -> new KeyDifference.Set(set.key(), set.setting(), later, fields);
+      case KeyDifference.Delete _ -> new KeyDifference.Delete(one.key(), later, fields);
+      default -> one;
+    };
   }
 
   private static boolean is(EffectTable.When when, KeyDifference one, GuestConfig config) {
@@ -100,6 +145,10 @@ public final class WithheldValues {
 
   private static boolean waits(KeyDifference one) {
     return (one instanceof KeyDifference.Set || one instanceof KeyDifference.Delete)
-        && one.fields().stream().anyMatch(field -> field.effect() == ChangeEffect.PENDING);
+        && isDelayed(one);
+  }
+
+  private static boolean isDelayed(KeyDifference one) {
+    return one.fields().stream().anyMatch(field -> field.effect() == ChangeEffect.PENDING);
   }
 }
