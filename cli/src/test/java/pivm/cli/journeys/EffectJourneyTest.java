@@ -145,7 +145,7 @@ class EffectJourneyTest extends Journey {
     waits(web, "hostname=journey-store", "hostname");
     type("pivm config set rails.maintenanceWindow '*:*'");
     type("pivm guest set journey-store restart=window --no-apply");
-    type("PIVM_ACTOR=timer pivm apply --yes " + web.vmid());
+    type("pivm apply --yes " + web.vmid());
     assertThat(inside(web, "hostname")).isEqualTo("journey-store");
     assertThat(type("pivm plan " + web.vmid())).contains("in sync");
   }

@@ -154,7 +154,7 @@ class NounCommandsTest {
 
   @Test
   void aScriptStillTakesASnapshotOfAGuestNamedList() {
-    done("guest set 100 name=list --direct --yes");
+    as("human").confirmed("guest set 100 name=list --direct --yes".split(" "));
     // The list of guests shows a new name after the node's next report.
     simulation.cluster().advance(Duration.ofMinutes(1));
     done("snapshot list nightly --yes");
