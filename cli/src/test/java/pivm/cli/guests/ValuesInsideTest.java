@@ -320,6 +320,15 @@ class ValuesInsideTest {
   }
 
   @Test
+  void anMtuThatDebianResetsIsNotVerified() {
+    scene.set(FIXED, "ostype", "debian");
+    scene.run("import 200");
+    assertThat(scene.run("guest set 200 restart=allowed net0.mtu=1400 --apply --yes"))
+        .containsSubsequence("Despite the change", "sets the MTU back")
+        .doesNotContain("Verified");
+  }
+
+  @Test
   void aRemovedTimeZoneWaitsForNothing() {
     scene.run("guest set 200 timezone=Europe/Berlin restart=allowed --apply --yes");
     assertThat(scene.run("guest set 200 timezone=null --apply --yes"))

@@ -78,16 +78,14 @@ class EffectJourneyTest extends Journey {
     reboot(web);
     assertThat(inside(web, card)).startsWith("1400\n02:00:00:00:4a:05");
 
-    waits(web, "net1.mtu=1300 net1.ip=192.0.2.2/24", card);
+    assertThat(waits(web, "net1.mtu=1300 net1.ip=192.0.2.2/24", card)).contains("MTU back");
     reboot(web);
-    Await.until("it has the address", () -> inside(web, NETWORK).contains("192.0.2.2/24"));
-    assertThat(node.run("cat /sys/class/net/veth" + web.vmid() + "i1/mtu")).isEqualTo("1300");
+    assertThat(inside(web, card)).startsWith("1500").contains("192.0.2.2/24");
 
-    type("pivm guest set journey-web net1=null net0.ip= restart=allowed --apply");
-    type("pivm guest set journey-web restart=never --apply");
-    waits(web, "net0.ip=$IP", NETWORK);
+    type("pivm guest set journey-web net2=name=eth2,bridge=vmbr0,gw6=2001:db8::1 --apply");
+    waits(web, "net2.ip6=2001:db8::2/64", "ip -6 route | grep db8 || true");
     reboot(web);
-    assertThat(web.booted().run(NETWORK)).contains("default via " + Variables.need("GATEWAY"));
+    assertThat(inside(web, "ip -6 route")).contains("default via 2001:db8::1");
   }
 
   @Test

@@ -77,6 +77,9 @@ public final class EffectTable {
           When.WITHHELD,
           "it only gets its addresses for the new network when it starts");
 
+  private static final String RESET =
+      "Debian's template sets the MTU back to 1500 at each start, unless the container's own files set it too";
+
   /** The first that fits counts. */
   private static final List<Rule> RULES =
       List.of(
@@ -104,6 +107,18 @@ public final class EffectTable {
               When.WITHHELD,
               "its cards share one default route",
               one -> one.setsCard() && one.disturbsRoute()),
+          new Rule(
+              new Row(
+                  LXC,
+                  "in Debian, the `mtu` alone of a card with an address",
+                  When.STORED,
+                  RESET,
+                  true),
+              one -> one.setsCard() && one.changesOnly("mtu", "trunks") && one.losesMtu()),
+          new Rule(
+              new Row(
+                  LXC, "that together with another change of the card", When.WITHHELD, RESET, true),
+              one -> one.setsCard() && one.losesMtu()),
           new Rule(
               LXC,
               "a card's `mtu` or `trunks` alone",

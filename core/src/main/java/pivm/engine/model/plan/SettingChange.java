@@ -84,6 +84,14 @@ record SettingChange(
                         || isAutomatic(part(card, "ip" + family))));
   }
 
+  /** Proxmox leaves the MTU out of the files that it writes, so ifupdown2 applies its default. */
+  boolean losesMtu() {
+    return needs("mtu")
+        && "debian".equals(config.value("ostype"))
+        && !Objects.toString(part(to, "mtu"), "1500").equals("1500")
+        && Stream.of("ip", "ip6").anyMatch(ip -> isStatic(to, ip) || isAutomatic(part(to, ip)));
+  }
+
   boolean changesOnly(String... parts) {
     List<String> changed =
         key.parts().keySet().stream()
