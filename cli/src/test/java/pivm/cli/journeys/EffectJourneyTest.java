@@ -69,7 +69,11 @@ class EffectJourneyTest extends Journey {
 
   @Test
   void aContainersCardGetsItsMtuAndKeepsAddressesOfItsOwnUntilItsRestart() throws Exception {
-    Guest web = container("journey-web", "net1=name=eth1,bridge=vmbr0,hwaddr=02:00:00:00:4A:04");
+    Guest web =
+        container(
+            "journey-web",
+            "net1=name=eth1,bridge=vmbr0,hwaddr=02:00:00:00:4A:04",
+            "net2=name=eth2,bridge=vmbr0,gw6=2001:db8::1");
     String card = "cat /sys/class/net/eth1/mtu /sys/class/net/eth1/address; " + NETWORK;
     inside(web, "ip link set eth1 up; ip address add 192.0.2.9/24 dev eth1");
 
@@ -82,7 +86,6 @@ class EffectJourneyTest extends Journey {
     reboot(web);
     assertThat(inside(web, card)).startsWith("1500").contains("192.0.2.2/24");
 
-    type("pivm guest set journey-web net2=name=eth2,bridge=vmbr0,gw6=2001:db8::1 --apply");
     waits(web, "net2.ip6=2001:db8::2/64", "ip -6 route | grep db8 || true");
     reboot(web);
     assertThat(inside(web, "ip -6 route")).contains("default via 2001:db8::1");
