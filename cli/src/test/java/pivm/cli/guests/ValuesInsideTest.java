@@ -608,6 +608,49 @@ class ValuesInsideTest {
   }
 
   @Test
+  void aHibernationIsNoRestartForCloudInit() {
+    scene.approved("guest set 202 hostname=new --apply --yes");
+    for (String wake : List.of("resume", "start")) {
+      scene.simulation.cluster().advance(Duration.ofHours(1));
+      scene.api("POST", "/nodes/pve-1/qemu/202/status/suspend", "todisk=1");
+      scene.api("POST", "/nodes/pve-1/qemu/202/status/" + wake);
+      scene.simulation.cluster().advance(Duration.ofHours(1));
+
+      assertThat(inside(VM).hostname()).isEqualTo("app");
+      assertThat(scene.run("plan")).contains("waits for a restart");
+    }
+
+    scene.api("POST", "/nodes/pve-1/qemu/202/status/reboot");
+    assertThat(inside(VM).hostname()).isEqualTo("new");
+    assertThat(scene.run("plan")).doesNotContain("waits for a restart");
+  }
+
+  @Test
+  void aStartAfterAResumeAndAStopIsARestart() {
+    scene.approved("guest set 202 hostname=new --apply --yes");
+    scene.simulation.cluster().advance(Duration.ofHours(1));
+    scene.api("POST", "/nodes/pve-1/qemu/202/status/suspend", "todisk=1");
+    for (String action : List.of("resume", "stop", "start")) {
+      scene.api("POST", "/nodes/pve-1/qemu/202/status/" + action);
+    }
+
+    assertThat(scene.run("plan")).doesNotContain("waits for a restart");
+  }
+
+  @Test
+  void anIpv6PrefixLengthAndALinkLocalGatewayWaitForARestart() {
+    assertThat(scene.run("guest set 200 net0.ip6=fd00::5/64 --apply --yes")).contains("Verified");
+
+    waitsForARestart(FIXED, "net0.ip6=fd00::5/56");
+    reboot(FIXED);
+    assertThat(inside(FIXED).addresses().get("net0")).contains("fd00::5/56");
+
+    waitsForARestart(FIXED, "net0.ip6=fd00::6/56 net0.gw6=fe80::1");
+    reboot(FIXED);
+    assertThat(inside(FIXED).addresses().get("net0")).contains("fd00::6/56");
+  }
+
+  @Test
   void aStartAfterAnOfflineMigrationIsARestart() {
     scene.approved("guest set 202 hostname=new --apply --yes");
     scene.simulation.cluster().advance(Duration.ofHours(1));

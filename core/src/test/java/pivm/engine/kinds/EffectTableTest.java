@@ -34,6 +34,12 @@ class EffectTableTest {
           net0 | ip=dhcp | ip=dhcp,firewall=1,link_down=1,ip6=fd00::5/64 | AT_ONCE
           net0 | ip=dhcp | | AT_ONCE
           net1 | | ip=10.1.0.5/24 | AT_ONCE
+          net0 | ip=10.0.0.5/24 | ip=10.0.0.5/25 | AT_ONCE
+          net0 | ip6=fd00::5/64 | ip6=fd00::6/56,gw6=fd00::1 | AT_ONCE
+          net0 | ip6=fd00::5/64,gw6=fe80::1 | ip6=fd00::6/64,gw6=fe80::1 | AT_ONCE
+          net0 | ip6=fd00::5/64 | ip6=fd00:0::5/56 | WITHHELD
+          net0 | ip6=fd00::5/64 | ip6=fd00::5/64,gw6=FE80::1 | WITHHELD
+          net0 | ip6=fd00::5/64,gw6=fe80::1 | ip6=fd00::5/64,gw6=fe80::1,name=b | WITHHELD
           net0 | ip=10.0.0.5/24 | ip=dhcp | WITHHELD
           net0 | ip=dhcp | ip=10.0.0.5/24 | WITHHELD
           net0 | ip=dhcp | ip=manual | WITHHELD
@@ -93,10 +99,10 @@ class EffectTableTest {
           ip=dhcp | '' | ,gw=10.1.0.1 | WITHHELD
           ip=10.0.0.5/24,gw=10.0.0.1 | ,gw=10.1.0.1 | ,gw=10.1.0.2 | WITHHELD
           ip=dhcp | ,gw=10.1.0.1 | ,gw=10.1.0.1,name=b | WITHHELD
-          ip6=auto | '' | ,gw6=fe80::1 | WITHHELD
+          ip6=auto | '' | ,gw6=fd00::1 | WITHHELD
           ip=10.0.0.5/24 | ,gw=10.1.0.1 | '' | WITHHELD
           ip=10.0.0.5/24 | ,gw=10.1.0.1 | ,gw=10.1.0.2 | AT_ONCE
-          ip=dhcp | '' | ,gw6=fe80::1 | AT_ONCE
+          ip=dhcp | '' | ,gw6=fd00::1 | AT_ONCE
           ip=dhcp | ,gw=10.1.0.1 | ,gw=10.1.0.1,firewall=1 | AT_ONCE
           """)
   void aGatewayBesideAnotherCard(String other, String from, String to, When when) {

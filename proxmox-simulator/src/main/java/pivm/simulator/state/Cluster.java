@@ -423,6 +423,13 @@ public final class Cluster {
     guest.replaceProcess(time.millis(), node(guest.node()).nextPid());
   }
 
+  /** Gives a hibernated VM a process. Its system doesn't boot. */
+  public void resumeProcess(Guest guest) {
+    guest.resumed(time.millis());
+    replaceProcess(guest);
+    changed();
+  }
+
   /** Notifies the listeners that keep a copy of the cluster's state. */
   public void changed() {
     changes++;

@@ -161,6 +161,10 @@ public final class Guest {
     return pid;
   }
 
+  void resumed(long nowMillis) {
+    startedMillis = nowMillis;
+  }
+
   void replaceProcess(long nowMillis, int newPid) {
     processMillis = nowMillis;
     pid = newPid;

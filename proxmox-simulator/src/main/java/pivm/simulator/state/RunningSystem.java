@@ -81,7 +81,8 @@ public final class RunningSystem {
       card = new Card();
     }
     for (String family : List.of("ip", "ip6")) {
-      if (differs(card.parts, next, family)) {
+      if (differs(card.parts, next, family)
+          && !(family.equals("ip6") && refusesIpv6(card.parts, next))) {
         card.fixed.remove(card.parts.getOrDefault(family, ""));
         if (next.getOrDefault(family, "").contains("/")) {
           card.fixed.add(next.get(family));
@@ -103,6 +104,16 @@ public final class RunningSystem {
     card.text = text;
     card.parts = next;
     cards.put(key, card);
+  }
+
+  /**
+   * The kernel refuses an IPv6 address that a card has with another prefix length, and a link-local
+   * gateway without its card. Proxmox only warns, and leaves the old address.
+   */
+  private static boolean refusesIpv6(Map<String, String> old, Map<String, String> next) {
+    String address = old.getOrDefault("ip6", "").replaceFirst("/.*", "/");
+    return (address.endsWith("/") && next.getOrDefault("ip6", "").startsWith(address))
+        || (differs(old, next, "gw6") && next.getOrDefault("gw6", "").startsWith("fe80:"));
   }
 
   Inside inside() {

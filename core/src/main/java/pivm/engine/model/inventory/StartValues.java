@@ -51,10 +51,10 @@ public record StartValues(long now, Map<Integer, Guest> guests) {
 
   /**
    * Returns the values that a VM which seems to have started again still runs with if it was only
-   * migrated live. Its new process has the options of its disks, but cloud-init hasn't run
-   * (qemu-server, src/PVE/QemuServer.pm {@code vm_start_nolock}).
+   * migrated live or hibernated. Its new process has the options of its disks, but cloud-init
+   * hasn't run (qemu-server, src/PVE/QemuServer.pm {@code vm_start_nolock}).
    */
-  public SortedMap<String, String> ifMigrated(ObservedGuest guest) {
+  public SortedMap<String, String> ifContinued(ObservedGuest guest) {
     Guest known = guests.get(guest.vmid());
     var values = new TreeMap<String, String>();
     if (known != null
@@ -67,18 +67,33 @@ public record StartValues(long now, Map<Integer, Guest> guests) {
     return values;
   }
 
-  /** True if a VM's tasks have a migration, and no start but those on a migration's target. */
-  public static boolean wasOnlyMigrated(List<NodeTask> tasks) {
+  /**
+   * True if a VM's tasks have a migration or a hibernation, and no start but those that end one.
+   * Proxmox resumes a hibernated VM with either of two tasks (qemu-server, src/PVE/API2/Qemu.pm).
+   */
+  public static boolean hasOnlyContinued(List<NodeTask> tasks) {
     List<NodeTask> moves =
         tasks.stream().filter(task -> task.upid().type().equals("qmigrate")).toList();
-    return !moves.isEmpty()
-        && tasks.stream()
-            .filter(task -> task.upid().type().equals("qmstart"))
-            .allMatch(start ->
-                moves.stream()
-                    .anyMatch(move ->
-                        !start.start().isBefore(move.start().minusSeconds(BLUR))
-                            && (move.end() == null || start.start().isBefore(move.time()))));
+    boolean continued = !moves.isEmpty();
+    boolean hibernates = false;
+    for (NodeTask task : tasks.stream().sorted(NodeTask.NEWEST_FIRST.reversed()).toList()) {
+      String type = task.hasFailed() ? "" : task.upid().type();
+      if (type.equals("qmsuspend")) {
+        hibernates = true;
+      } else if (hibernates && type.matches("qm(start|resume)")) {
+        hibernates = false;
+        continued = true;
+      } else if (type.equals("qmreboot")
+          || (type.equals("qmstart") && moves.stream().noneMatch(move -> isPartOf(task, move)))) {
+        return false;
+      }
+    }
+    return continued;
+  }
+
+  private static boolean isPartOf(NodeTask start, NodeTask move) {
+    return !start.start().isBefore(move.start().minusSeconds(BLUR))
+        && (move.end() == null || start.start().isBefore(move.time()));
   }
 
   /** True if a guest may only seem to have started again, because the cluster's list lags. */

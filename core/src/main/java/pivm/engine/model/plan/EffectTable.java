@@ -121,6 +121,12 @@ public final class EffectTable {
               one -> one.setsCard() && one.losesMtu()),
           new Rule(
               LXC,
+              "another prefix length for the same IPv6 address; setting a link-local `gw6`, such as `fe80::1`",
+              When.WITHHELD,
+              "Proxmox can only set this for IPv6 when it starts",
+              one -> one.setsCard() && one.failsForIpv6()),
+          new Rule(
+              LXC,
               "a card's `mtu` or `trunks` alone",
               When.STORED,
               LINK,

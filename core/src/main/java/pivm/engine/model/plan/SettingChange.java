@@ -14,6 +14,7 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PendingRules;
 import pivm.proxmox.config.PercentEscapes;
 import pivm.proxmox.config.PropertyString;
+import pivm.proxmox.config.Subnet;
 import pivm.proxmox.schema.ApplyRule;
 import pivm.proxmox.schema.GuestKey;
 
@@ -29,6 +30,7 @@ import pivm.proxmox.schema.GuestKey;
 record SettingChange(
     GuestKey key, String name, @Nullable String from, @Nullable String to, GuestConfig config) {
   private static final Pattern SSH_KEY = Pattern.compile("AAAA[A-Za-z0-9+/]+");
+  private static final Subnet LINK_LOCAL = Objects.requireNonNull(Subnet.parse("fe80::/10"));
 
   boolean isPending() {
     return PendingRules.isPending(key, name, from, to, config);
@@ -90,6 +92,22 @@ record SettingChange(
         && "debian".equals(config.value("ostype"))
         && !Objects.toString(part(to, "mtu"), "1500").equals("1500")
         && Stream.of("ip", "ip6").anyMatch(ip -> isStatic(to, ip) || isAutomatic(part(to, ip)));
+  }
+
+  /**
+   * The kernel refuses an IPv6 address that the card has with another prefix length, and a
+   * link-local gateway without its card. Proxmox only warns, and stores the value (pve-container,
+   * src/PVE/LXC.pm {@code update_ipconfig}).
+   */
+  boolean failsForIpv6() {
+    Subnet had = Subnet.parse(String.valueOf(part(from, "ip6")));
+    Subnet gets = Subnet.parse(String.valueOf(part(to, "ip6")));
+    return (needs("gw6") && LINK_LOCAL.holds(String.valueOf(part(to, "gw6"))))
+        || (!isNewDevice()
+            && differs("ip6")
+            && had != null
+            && gets != null
+            && had.address().equals(gets.address()));
   }
 
   boolean changesOnly(String... parts) {

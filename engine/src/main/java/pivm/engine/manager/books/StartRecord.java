@@ -75,25 +75,25 @@ public final class StartRecord {
         .forEach(guest -> doubtful.add(guest.vmid()));
     Inventory fresh =
         doubtful.isEmpty() ? seen : observer.details(seen, PlanningNeeds.power(doubtful));
-    return fresh.withCluster(fresh.cluster().with(withMigrated(pools, known, fresh)));
+    return fresh.withCluster(fresh.cluster().with(withContinued(pools, known, fresh)));
   }
 
-  /** A live migration resets a VM's uptime too, so the tasks have to tell it from a start. */
-  private static StartValues withMigrated(Pools pools, StartValues known, Inventory seen) {
+  /** A live migration or a hibernation resets a VM's uptime too; only the tasks tell. */
+  private static StartValues withContinued(Pools pools, StartValues known, Inventory seen) {
     var all = new TreeMap<>(known.guests());
     known
         .guests()
         .forEach((vmid, record) -> {
           ObservedGuest vm = seen.guest(vmid);
-          if (vm == null || seen.nodes().size() == 1 || known.ifMigrated(vm).isEmpty()) {
+          if (vm == null || known.ifContinued(vm).isEmpty()) {
             return;
           }
           var unread = new AtomicBoolean();
           List<NodeTask> tasks =
               new TaskLists(pools.proxmox(), seen, _ -> unread.set(true))
                   .read(call -> call.with("vmid", vmid).with("since", record.until() + 1));
-          if (!unread.get() && StartValues.wasOnlyMigrated(tasks)) {
-            all.put(vmid, StartValues.replacing(vm, known.ifMigrated(vm), known.now()));
+          if (!unread.get() && StartValues.hasOnlyContinued(tasks)) {
+            all.put(vmid, StartValues.replacing(vm, known.ifContinued(vm), known.now()));
           }
         });
     return new StartValues(known.now(), all);
@@ -110,7 +110,7 @@ public final class StartRecord {
     change(
         pools,
         all -> {
-          // The nodes soon forget a migration.
+          // The nodes soon forget their tasks.
           all.replaceAll((vmid, stored) -> {
             StartValues.Guest read = known.guests().getOrDefault(vmid, stored);
             return read.until() > stored.until() ? read : stored;

@@ -86,8 +86,10 @@ public final class Power {
         t -> {
           if (hibernated) {
             Hibernation.wake(cluster, guest, t);
+            cluster.resumeProcess(guest);
+          } else {
+            cluster.startProcess(guest);
           }
-          cluster.startProcess(guest);
         });
   }
 
