@@ -48,6 +48,19 @@ class EffectJourneyTest extends Journey {
   }
 
   @Test
+  void aContainerOnlyLosesItsAddressForGoodIfItsCardIsManual() throws Exception {
+    Guest web = container("journey-web", "net1=name=eth1,bridge=vmbr0,ip=192.0.2.2/24");
+
+    assertThat(words(set(web, "net1.ip=").out())).contains("ip=manual").doesNotContain("Verified");
+    reboot(web);
+    assertThat(inside(web, NETWORK)).contains("192.0.2.2");
+
+    set(web, "net1.ip=manual");
+    reboot(web);
+    assertThat(inside(web, NETWORK)).doesNotContain("192.0.2.2");
+  }
+
+  @Test
   void aContainerOnlyGetsItsLoginAndSetupAtItsCreation() throws Exception {
     Guest web = container("journey-web");
     String script = "cat /root/.ssh/authorized_keys; grep ^root: /etc/shadow; ls /root";

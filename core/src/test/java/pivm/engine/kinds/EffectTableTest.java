@@ -66,6 +66,25 @@ class EffectTableTest {
       delimiter = '|',
       textBlock =
           """
+          debian | ip=10.0.0.5/24 | name=b | NEVER
+          alpine | ip=dhcp | name=b | NEVER
+          debian | ip=10.0.0.5/24,gw=10.0.0.1 | name=b | WITHHELD
+          debian | ip=10.0.0.5/24 | name=b,ip=manual | AT_ONCE
+          ubuntu | ip=10.0.0.5/24 | name=b | AT_ONCE
+          """)
+  void aCardWithoutAddressesMayKeepThemInItsOwnFiles(String system, String from, String to, When when) {
+    var config =
+        GuestConfig.of(
+            GuestType.LXC, new TreeMap<>(Map.of("ostype", system, "net0", "name=a,ip=dhcp")));
+
+    assertThat(when(config, "net1", "name=b," + from, to)).isEqualTo(when);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
           name | a | b | STORED | AT_ONCE
           ipconfig0 | ip=dhcp | ip=10.0.0.5/24 | STORED | STORED
           net0 | virtio=BC:24:11:00:00:01 | virtio=BC:24:11:00:00:02 | WITHHELD | AT_ONCE

@@ -80,9 +80,19 @@ public final class EffectTable {
   private static final String RESET =
       "Debian's template sets the MTU back to 1500 at each start, unless the container's own files set it too";
 
+  private static final String KEPT =
+      "its own files bring the old addresses back at each start, unless the card has ip=manual";
+
   /** The first that fits counts. */
   private static final List<Rule> RULES =
       List.of(
+          new Rule(
+              new Row(
+                  LXC, "in Debian and Alpine, removing all of a card's addresses", When.NEVER, KEPT, true),
+              one -> one.setsCard() && one.staysInOwnFiles() && !one.disturbsRoute()),
+          new Rule(
+              new Row(LXC, "that with its gateway, if there are several cards", When.WITHHELD, KEPT, true),
+              one -> one.setsCard() && one.staysInOwnFiles()),
           new Rule(
               LXC,
               "a card with `dhcp` or `auto`: adding it, switching to or from that, or another bridge, VLAN, MAC address or name",

@@ -55,6 +55,17 @@ record SettingChange(
     return from != null && isNewDevice() && !isStatic(to, "ip") && !isStatic(to, "ip6");
   }
 
+  /**
+   * Proxmox leaves a card's lines in /etc/network/interfaces alone if it has nothing to write there
+   * (pve-container, src/PVE/LXC/Setup/Debian.pm {@code setup_network}).
+   */
+  boolean staysInOwnFiles() {
+    return String.valueOf(config.value("ostype")).matches("debian|devuan|alpine")
+        && !differs("name")
+        && Stream.of("ip", "ip6").anyMatch(ip -> isStatic(from, ip) || isAutomatic(part(from, ip)))
+        && Stream.of("ip", "ip6", "gw", "gw6").allMatch(part -> part(to, part) == null);
+  }
+
   /** Proxmox only adds a route if the gateway changes. */
   boolean missesRoute() {
     return Stream.of("", "6")
