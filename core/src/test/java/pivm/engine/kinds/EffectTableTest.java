@@ -72,7 +72,8 @@ class EffectTableTest {
           debian | ip=10.0.0.5/24 | name=b,ip=manual | AT_ONCE
           ubuntu | ip=10.0.0.5/24 | name=b | AT_ONCE
           """)
-  void aCardWithoutAddressesMayKeepThemInItsOwnFiles(String system, String from, String to, When when) {
+  void aCardWithoutAddressesMayKeepThemInItsOwnFiles(
+      String system, String from, String to, When when) {
     var config =
         GuestConfig.of(
             GuestType.LXC, new TreeMap<>(Map.of("ostype", system, "net0", "name=a,ip=dhcp")));

@@ -88,10 +88,19 @@ public final class EffectTable {
       List.of(
           new Rule(
               new Row(
-                  LXC, "in Debian and Alpine, removing all of a card's addresses", When.NEVER, KEPT, true),
+                  LXC,
+                  "in Debian and Alpine, removing all of a card's addresses",
+                  When.NEVER,
+                  KEPT,
+                  true),
               one -> one.setsCard() && one.staysInOwnFiles() && !one.disturbsRoute()),
           new Rule(
-              new Row(LXC, "that with its gateway, if there are several cards", When.WITHHELD, KEPT, true),
+              new Row(
+                  LXC,
+                  "that with its gateway, if there are several cards",
+                  When.WITHHELD,
+                  KEPT,
+                  true),
               one -> one.setsCard() && one.staysInOwnFiles()),
           new Rule(
               LXC,
