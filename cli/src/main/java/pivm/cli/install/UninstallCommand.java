@@ -54,7 +54,7 @@ public final class UninstallCommand implements Command {
       call.printProgress("There is nothing to remove: pivm setup has not been run here.");
       return ExitCode.DONE;
     }
-    show(call, plan);
+    show(call, remover.preview(plan));
     var purging = new PurgePreflight(machine);
     if (purge) {
       call.output().text("\n" + purging.text());
@@ -75,9 +75,15 @@ public final class UninstallCommand implements Command {
     return carryOut(call, machine, remover, plan, purge ? purging.folders() : List.of());
   }
 
-  private static void show(CommandCall call, List<SetupRecord.Entry> plan) {
+  private static void show(CommandCall call, List<PartRemover.Removal> plan) {
     TextTable.Builder table = TextTable.of("Step", "What", "Name");
-    plan.forEach(entry -> table.row("remove", entry.what(), entry.name()));
+    for (PartRemover.Removal one : plan) {
+      boolean stays = !one.stayed().isEmpty();
+      table.row(
+          stays ? "keep" : "remove",
+          one.entry().what(),
+          one.entry().name() + (stays ? " (" + one.stayed() + ")" : ""));
+    }
     call.output().table(table.build());
   }
 

@@ -24,7 +24,9 @@ import pivm.engine.ExitCode;
 import pivm.engine.install.UnitFiles;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.testing.DirectApi;
+import pivm.engine.testing.SimulatedProxmox;
 import pivm.engine.workspace.SafeFile;
+import pivm.proxmox.ApiCall;
 import pivm.simulator.Simulation;
 import pivm.simulator.json.Doc;
 
@@ -313,6 +315,16 @@ class SetupCommandTest {
           "[{\"os\": \"x\", \"url\": \"https://h.invalid/x.iso\"}]\n");
       InProcess.Result again = root.run("setup", "--yes", "--root", "machine");
       assertThat(again.out() + again.err()).contains("it lacks Sys.AccessNetwork");
+
+      assertThat(root.run("uninstall", "--dry-run", "--root", "machine").out())
+          .containsPattern("remove\\s+role\\s+PIVM")
+          .doesNotContain("keep");
+      new SimulatedProxmox(simulation.cluster(), null)
+          .call(ApiCall.post("/access/users/pivm@pve/token/laptop"));
+      assertThat(root.run("uninstall", "--dry-run", "--root", "machine").out())
+          .containsPattern("keep\\s+user\\s+pivm@pve .it has other tokens: laptop")
+          .containsPattern("keep\\s+role\\s+PIVM")
+          .containsPattern("remove\\s+token");
 
       InProcess.Result gone = root.run("uninstall", "--yes", "--root", "machine");
       assertThat(gone.exit()).as(gone.toString()).isEqualTo(ExitCode.DONE);

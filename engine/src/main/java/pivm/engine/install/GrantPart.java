@@ -1,7 +1,8 @@
 package pivm.engine.install;
 
 import java.io.IOException;
-import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import pivm.proxmox.Proxmox;
 
 /** Grants a user a role on the path {@code /}. */
@@ -23,7 +24,17 @@ public final class GrantPart implements InstallPart {
 
   @Override
   public String name() {
-    return role + " on / to " + user;
+    return name(new ProxmoxAccess.Grant("/", "user", user, role));
+  }
+
+  static String name(ProxmoxAccess.Grant grant) {
+    return grant.role() + " on " + grant.path() + " to " + grant.principal();
+  }
+
+  /** Returns the grants that are left once these objects have gone, with those of their tokens. */
+  static Stream<ProxmoxAccess.Grant> left(ProxmoxAccess access, Set<String> gone) {
+    return access.grants().stream()
+        .filter(grant -> !gone.contains(name(grant)) && !gone.contains(grant.principal()));
   }
 
   @Override
@@ -52,13 +63,19 @@ public final class GrantPart implements InstallPart {
   }
 
   @Override
+  public String neededBy(Set<String> gone) {
+    String tokens = UserPart.otherTokens(access, user, gone);
+    return tokens.isEmpty() ? "" : "other tokens of " + user + " use it: " + tokens;
+  }
+
+  @Override
   public String remove() throws IOException {
     if (inspect().state() == State.MISSING) {
       return "";
     }
-    List<String> tokens = access.tokens(user);
-    if (!tokens.isEmpty()) {
-      return "other tokens of " + user + " use it: " + String.join(", ", tokens);
+    String needed = neededBy(Set.of());
+    if (!needed.isEmpty()) {
+      return needed;
     }
     ProxmoxAccess.attempt(
         "the role " + role + " can't be removed from " + user,

@@ -1,6 +1,7 @@
 package pivm.engine.install;
 
 import java.io.IOException;
+import java.util.Set;
 
 /**
  * An object that set-up creates.
@@ -65,6 +66,15 @@ public interface InstallPart {
 
   /** Creates or corrects the object. */
   void make() throws IOException;
+
+  /**
+   * Says why others still need the object; empty if nobody does.
+   *
+   * @param gone the names of the objects that are removed before it
+   */
+  default String neededBy(Set<String> gone) {
+    return "";
+  }
 
   /**
    * Removes what {@link #make} created; does nothing if the object no longer exists.

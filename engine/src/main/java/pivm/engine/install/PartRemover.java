@@ -2,11 +2,14 @@ package pivm.engine.install;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.install.SetupRecord.Progress;
+import pivm.engine.model.inventory.Reading;
 
 /** Removes the objects in the set-up record, in reverse order. */
 public final class PartRemover {
@@ -40,6 +43,21 @@ public final class PartRemover {
     int grant = planned.stream().map(SetupRecord.Entry::what).toList().lastIndexOf("grant");
     planned.addAll(grant + 1, limits);
     return planned;
+  }
+
+  /** Returns what {@link #carryOut} would do if nothing failed. */
+  public List<Removal> preview(List<SetupRecord.Entry> planned) {
+    Set<String> gone = new HashSet<>();
+    List<Removal> all = new ArrayList<>();
+    for (SetupRecord.Entry entry : planned) {
+      InstallPart part = parts.apply(entry);
+      String needed = part == null ? "" : Reading.attempt(() -> part.neededBy(gone)).orElse("");
+      if (needed.isEmpty()) {
+        gone.add(entry.name());
+      }
+      all.add(new Removal(entry, needed, false));
+    }
+    return all;
   }
 
   /**

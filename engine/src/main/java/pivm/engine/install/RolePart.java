@@ -3,6 +3,7 @@ package pivm.engine.install;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import pivm.engine.kinds.datacenter.access.AccessRows;
 import pivm.proxmox.Proxmox;
 
@@ -75,14 +76,22 @@ public final class RolePart implements InstallPart {
   }
 
   @Override
+  public String neededBy(Set<String> gone) {
+    return GrantPart.left(access, gone)
+        .filter(grant -> grant.role().equals(name))
+        .map(grant -> grant.principal() + " has it on " + grant.path())
+        .findFirst()
+        .orElse("");
+  }
+
+  @Override
   public String remove() throws IOException {
     if (access.role(name) == null) {
       return "";
     }
-    for (ProxmoxAccess.Grant grant : access.grants()) {
-      if (grant.role().equals(name)) {
-        return grant.principal() + " has it on " + grant.path();
-      }
+    String needed = neededBy(Set.of());
+    if (!needed.isEmpty()) {
+      return needed;
     }
     ProxmoxAccess.attempt(
         "the role " + name + " can't be removed", () -> access.remove(AccessRows.ROLES, name));

@@ -1,7 +1,8 @@
 package pivm.engine.install;
 
 import java.io.IOException;
-import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.datacenter.access.AccessNames;
 import pivm.engine.kinds.datacenter.access.AccessRows;
@@ -56,18 +57,31 @@ public final class UserPart implements InstallPart {
   }
 
   @Override
+  public String neededBy(Set<String> gone) {
+    String tokens = otherTokens(access, id, gone);
+    return !tokens.isEmpty()
+        ? "it has other tokens: " + tokens
+        : GrantPart.left(access, gone)
+            .filter(grant -> grant.principal().equals(id) && !AccessLimitPart.isLimit(grant))
+            .map(grant -> "it has the role " + grant.role() + " on " + grant.path())
+            .findFirst()
+            .orElse("");
+  }
+
+  static String otherTokens(ProxmoxAccess access, String user, Set<String> gone) {
+    return access.tokens(user).stream()
+        .filter(token -> !gone.contains(user + "!" + token))
+        .collect(Collectors.joining(", "));
+  }
+
+  @Override
   public String remove() throws IOException {
     if (access.user(id) == null) {
       return "";
     }
-    List<String> tokens = access.tokens(id);
-    if (!tokens.isEmpty()) {
-      return "it has other tokens: " + String.join(", ", tokens);
-    }
-    for (ProxmoxAccess.Grant grant : access.grants()) {
-      if (grant.principal().equals(id) && !AccessLimitPart.isLimit(grant)) {
-        return "it has the role " + grant.role() + " on " + grant.path();
-      }
+    String needed = neededBy(Set.of());
+    if (!needed.isEmpty()) {
+      return needed;
     }
     ProxmoxAccess.attempt(
         "the user " + id + " can't be removed", () -> access.remove(AccessRows.USERS, id));
