@@ -96,6 +96,7 @@ class ScreensTest {
               - destroy     ct104               rootfs, 8 GiB         lxc 104, pve-2
                               No backup was found.
                               Up for N minutes. Services can't be read: no shell on pve-2.
+                              It is first backed up to local.
 
             No approval needed
               ~ live        ct100               memory 512 → 768 MiB  lxc 100, pve-1
