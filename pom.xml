@@ -58,6 +58,7 @@
     <angus-mail.version>2.0.5</angus-mail.version>
     <jackson.version>3.2.4</jackson.version>
     <snakeyaml.version>3.0.1</snakeyaml.version>
+    <jagged.version>1.0.0</jagged.version>
     <httpcore.version>5.4.3</httpcore.version>
     <hikaricp.version>7.1.0</hikaricp.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>
@@ -144,6 +145,11 @@
         <groupId>org.apache.httpcomponents.core5</groupId>
         <artifactId>httpcore5</artifactId>
         <version>${httpcore.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.exceptionfactory.jagged</groupId>
+        <artifactId>jagged-x25519</artifactId>
+        <version>${jagged.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

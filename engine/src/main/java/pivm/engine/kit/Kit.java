@@ -109,7 +109,7 @@ public record Kit(KitSummary summary, KitFiles files) {
     }
     for (AgeKey key : keys) {
       try {
-        return AgeFile.decryptLarge(encrypted, key);
+        return AgeFile.decrypt(encrypted, key);
       } catch (AgeFile.OtherKeys other) {
         // The next key may fit.
       } catch (IllegalArgumentException damaged) {
@@ -133,7 +133,7 @@ public record Kit(KitSummary summary, KitFiles files) {
   byte[] encrypt() {
     files.put(KitFiles.SUMMARY, RecordCodec.COMMON.write(summary));
     byte[] encrypted =
-        AgeFile.encryptLarge(TarFile.write(files, summary.written()), List.of(summary.recipient()));
+        AgeFile.encrypt(TarFile.write(files, summary.written()), List.of(summary.recipient()));
     if (encrypted.length > KitFiles.MOST_BYTES) {
       throw refused(
           "The kit would be larger than 128 MiB.",

@@ -1,102 +1,51 @@
 package pivm.engine.secret;
 
-import java.math.BigInteger;
+import com.exceptionfactory.jagged.x25519.X25519KeyFactory;
+import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
-import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.SecureRandom;
-import java.security.spec.NamedParameterSpec;
-import java.security.spec.XECPrivateKeySpec;
-import java.security.spec.XECPublicKeySpec;
+import java.security.KeyPair;
 import java.util.Locale;
-import javax.crypto.KeyAgreement;
+import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /** An X25519 key pair in the format of {@code age-keygen}. */
 public final class AgeKey {
-  private static final String PUBLIC = "age";
-  private static final String SECRET = "age-secret-key-";
-  private static final int BYTES = 32;
+  private final String secret;
+  private final String recipient;
 
-  private final byte[] scalar;
-  private final byte[] point;
-
-  private AgeKey(byte[] scalar) {
-    this.scalar = scalar;
-    byte[] base = new byte[BYTES];
-    base[0] = 9;
-    this.point = sharedSecret(scalar, base);
+  private AgeKey(String secret, String recipient) {
+    this.secret = secret;
+    this.recipient = recipient;
   }
 
   public static AgeKey fresh() {
-    byte[] scalar = new byte[BYTES];
-    new SecureRandom().nextBytes(scalar);
-    return new AgeKey(scalar);
+    try {
+      KeyPair pair = new X25519KeyPairGenerator().generateKeyPair();
+      return new AgeKey(pair.getPrivate().toString(), pair.getPublic().toString());
+    } catch (GeneralSecurityException missing) {
+      throw new IllegalStateException("this Java runtime has no X25519", missing);
+    }
   }
 
-  /**
-   * Parses {@code AGE-SECRET-KEY-1…}, which may be part of a key file that also contains comments.
-   *
-   * @return null if there is no key
-   */
+  /** Parses {@code AGE-SECRET-KEY-1…}; returns null if it is invalid. */
   public static @Nullable AgeKey read(String text) {
-    return text.lines()
-        .map(line -> Bech32.decode(SECRET, line.strip()))
-        .filter(bytes -> bytes != null && bytes.length == BYTES)
-        .map(AgeKey::new)
-        .findFirst()
-        .orElse(null);
+    String secret = text.strip().toUpperCase(Locale.ROOT);
+    try {
+      var key = new SecretKeySpec(secret.getBytes(StandardCharsets.US_ASCII), "X25519");
+      return new AgeKey(secret, new X25519KeyFactory().translateKey(key).toString());
+    } catch (GeneralSecurityException | IllegalArgumentException invalid) {
+      return null;
+    }
   }
 
   /** The private key, {@code AGE-SECRET-KEY-1…}. */
   public String secret() {
-    return Bech32.encode(SECRET, scalar).toUpperCase(Locale.ROOT);
+    return secret;
   }
 
   /** The public key, {@code age1…}. */
   public String recipient() {
-    return Bech32.encode(PUBLIC, point);
-  }
-
-  byte[] point() {
-    return point.clone();
-  }
-
-  /** Decodes a public key; returns null if it is invalid. */
-  static byte @Nullable [] point(String recipient) {
-    byte[] point = Bech32.decode(PUBLIC, recipient);
-    return point == null || point.length != BYTES ? null : point;
-  }
-
-  /** Returns the shared secret of this key and another public key. */
-  byte[] sharedSecret(byte[] other) {
-    return sharedSecret(scalar, other);
-  }
-
-  private static byte[] sharedSecret(byte[] scalar, byte[] point) {
-    try {
-      KeyFactory keys = KeyFactory.getInstance("X25519");
-      PrivateKey own =
-          keys.generatePrivate(new XECPrivateKeySpec(NamedParameterSpec.X25519, scalar));
-      PublicKey other =
-          keys.generatePublic(new XECPublicKeySpec(NamedParameterSpec.X25519, number(point)));
-      KeyAgreement agreement = KeyAgreement.getInstance("X25519");
-      agreement.init(own);
-      agreement.doPhase(other, true);
-      return agreement.generateSecret();
-    } catch (GeneralSecurityException weak) {
-      throw new IllegalArgumentException("it is not an age key", weak);
-    }
-  }
-
-  /** Coordinates are little-endian, and their highest bit is ignored. */
-  private static BigInteger number(byte[] point) {
-    byte[] reversed = new byte[BYTES];
-    for (int at = 0; at < BYTES; at++) {
-      reversed[at] = point[BYTES - 1 - at];
-    }
-    reversed[0] &= 0x7f;
-    return new BigInteger(1, reversed);
+    return recipient;
   }
 }

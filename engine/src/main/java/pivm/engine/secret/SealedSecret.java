@@ -22,6 +22,8 @@ import pivm.proxmox.json.JsonText;
  * @param key the configuration key; without guests, the text of an {@link ObjectSecret}
  */
 public record SealedSecret(SortedSet<Integer> vmids, String key, String value) {
+  private static final int MOST_BYTES = 64 * 1024;
+
   /** Only a JSON number counts as a VMID; any other element grants nothing. */
   private static final RecordCodec CODEC =
       RecordCodec.COMMON.with(
@@ -47,13 +49,13 @@ public record SealedSecret(SortedSet<Integer> vmids, String key, String value) {
   /**
    * Encrypts the secret.
    *
-   * @throws IllegalArgumentException if a recipient is invalid
+   * @throws IllegalArgumentException if a recipient is invalid, or the secret is too long
    */
   public SecretReference seal(List<String> recipients) {
     byte[] content = JsonText.write(CODEC.write(this)).getBytes(StandardCharsets.UTF_8);
     return new SecretReference(
         SecretReference.Source.AGE,
-        Base64.getEncoder().encodeToString(AgeFile.encrypt(content, recipients)));
+        Base64.getEncoder().encodeToString(AgeFile.encrypt(limited(content), recipients)));
   }
 
   /**
@@ -62,7 +64,7 @@ public record SealedSecret(SortedSet<Integer> vmids, String key, String value) {
    * @throws IllegalArgumentException if this fails; the message is a sentence fragment
    */
   static SealedSecret open(SecretReference sealed, AgeKey key) {
-    byte[] content = AgeFile.decrypt(Base64.getDecoder().decode(sealed.locator()), key);
+    byte[] content = limited(AgeFile.decrypt(Base64.getDecoder().decode(sealed.locator()), key));
     Json.Obj form;
     try {
       form = JsonText.read(new String(content, StandardCharsets.UTF_8)).asObject();
@@ -71,6 +73,13 @@ public record SealedSecret(SortedSet<Integer> vmids, String key, String value) {
           "it doesn't specify the guests and the field that it was encrypted for");
     }
     return CODEC.read(SealedSecret.class, form);
+  }
+
+  private static byte[] limited(byte[] content) {
+    if (content.length > MOST_BYTES) {
+      throw new IllegalArgumentException("it is too long for a secret");
+    }
+    return content;
   }
 
   private static @Nullable Integer vmid(Json json) {

@@ -55,10 +55,11 @@ class KitFileTest {
 
   @Test
   void contentOfAnyLengthComesBack() {
-    for (int size : List.of(0, 1, 65535, 65536, 65537, 131072)) {
+    // 65352 bytes make a file that is as long as one encrypted chunk.
+    for (int size : List.of(0, 1, 65351, 65352, 65353, 65535, 65536, 65537, 131072)) {
       byte[] content = new byte[size];
       new Random(size).nextBytes(content);
-      assertThat(AgeFile.decryptLarge(AgeFile.encryptLarge(content, List.of(KEY.recipient())), KEY))
+      assertThat(AgeFile.decrypt(AgeFile.encrypt(content, List.of(KEY.recipient())), KEY))
           .isEqualTo(content);
     }
   }

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -29,11 +30,35 @@ class AgeFileTest {
   @Test
   void keysAreSpelledAsAgeSpellsThem() {
     String secret = "AGE-SECRET-KEY-1GFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPQ4EGAEX";
-    AgeKey known = Objects.requireNonNull(AgeKey.read("# created: 2026-12-23\n" + secret + "\n"));
+    AgeKey known = Objects.requireNonNull(AgeKey.read(secret));
     assertThat(known.secret()).isEqualTo(secret);
     assertThat(known.recipient())
         .isEqualTo("age1zvkyg2lqzraa2lnjvqej32nkuu0ues2s82hzrye869xeexvn73equnujwj");
     assertThat(AgeKey.read(secret.replace("GFPYY", "GFPYX"))).isNull();
+    for (int end = 0; end < secret.length(); end++) {
+      assertThat(AgeKey.read(secret.substring(0, end))).isNull();
+    }
+    assertThat(AgeKey.read(known.recipient())).isNull();
+  }
+
+  @Test
+  void anInvalidRecipientIsNamed() {
+    for (String wrong : List.of("", "age1", "ssh-ed25519 AAAA", "äge1ü", manager.recipient() + "q")) {
+      assertThatThrownBy(() -> AgeFile.encrypt(CONTENT, List.of(wrong)))
+          .hasMessage(wrong + " is not an age recipient");
+    }
+  }
+
+  @Test
+  void aFileThatEndsEarlyIsNotTakenForAnotherKeys() {
+    byte[] file = AgeFile.encrypt(CONTENT, recipients);
+    for (int end = 0; end < file.length; end++) {
+      byte[] part = Arrays.copyOf(file, end);
+      assertThatThrownBy(() -> AgeFile.decrypt(part, offline))
+          .as("%d bytes", end)
+          .isExactlyInstanceOf(IllegalArgumentException.class)
+          .hasMessageStartingWith("it ");
+    }
   }
 
   @Test
