@@ -66,7 +66,6 @@ public final class JsonTreeReader {
       JsonTree tree =
           JsonTokens.read(
               plain,
-              JsonTokens.Syntax.LENIENT,
               tokens -> new JsonTreeReader(plain, tokens).whole());
       ReadValues.report(() -> texts(tree));
       return tree;

@@ -2,17 +2,21 @@ package pivm.proxmox.json;
 
 import java.io.InputStream;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.Supplier;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Parses and writes {@link Json}. */
 public final class JsonText {
+  private static final JsonFactory STRICT = new JsonFactory();
 
   private JsonText() {}
 
@@ -29,11 +33,7 @@ public final class JsonText {
    * @throws Malformed if the text is not valid JSON
    */
   public static Json read(String text) {
-    try {
-      return JsonTokens.read(text, JsonTokens.Syntax.STRICT, JsonText::first);
-    } catch (JacksonException malformed) {
-      throw new Malformed(malformed);
-    }
+    return first(() -> STRICT.createParser(ObjectReadContext.empty(), text));
   }
 
   /**
@@ -42,23 +42,7 @@ public final class JsonText {
    * @throws Malformed if the text is not valid JSON
    */
   public static Json read(byte[] utf8) {
-    String text = new String(utf8, StandardCharsets.UTF_8);
-    try {
-      // Decoding replaces invalid bytes, which must be reported.
-      return text.indexOf('\uFFFD') < 0
-          ? first(new QuickTokens(text, JsonTokens.Syntax.STRICT))
-          : readUnusual(utf8);
-    } catch (QuickTokens.Unusual unusual) {
-      return readUnusual(utf8);
-    }
-  }
-
-  private static Json readUnusual(byte[] utf8) {
-    try (var tokens = new JacksonTokens(utf8)) {
-      return first(tokens);
-    } catch (JacksonException malformed) {
-      throw new Malformed(malformed);
-    }
+    return first(() -> STRICT.createParser(ObjectReadContext.empty(), utf8));
   }
 
   /**
@@ -67,18 +51,18 @@ public final class JsonText {
    * @throws Malformed if the text is not valid JSON, or the stream fails
    */
   public static Json read(InputStream utf8) {
-    try (var tokens = new JacksonTokens(utf8)) {
-      return first(tokens);
+    return first(() -> STRICT.createParser(ObjectReadContext.empty(), utf8));
+  }
+
+  private static Json first(Supplier<JsonParser> source) {
+    try (JsonParser parser = source.get()) {
+      var tokens = new JsonTokens(parser);
+      Json value = value(tokens, tokens.next());
+      ReadValues.report(() -> value);
+      return value;
     } catch (JacksonException malformed) {
       throw new Malformed(malformed);
     }
-  }
-
-  private static Json first(JsonTokens tokens) {
-    JsonToken token = tokens.next();
-    Json value = value(tokens, token);
-    ReadValues.report(() -> value);
-    return value;
   }
 
   private static Json value(JsonTokens tokens, JsonToken token) {
@@ -109,7 +93,7 @@ public final class JsonText {
   public static String write(Json json) {
     var text = new StringWriter();
     try (JsonGenerator generator =
-        JacksonTokens.STRICT.createGenerator(ObjectWriteContext.empty(), text)) {
+        STRICT.createGenerator(ObjectWriteContext.empty(), text)) {
       write(generator, json);
     }
     return InvisibleCharacters.escaped(text.toString());

@@ -2,61 +2,70 @@ package pivm.proxmox.json;
 
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
 
-/**
- * The tokens of a JSON text. Starting Jackson takes a tenth of a short command's time, so {@link
- * QuickTokens} tries first. Jackson decides about every unusual text, and reports all errors.
- */
-public abstract sealed class JsonTokens permits QuickTokens, JacksonTokens {
+/** The tokens of a JSON text, with their places. */
+public final class JsonTokens {
+  private static final JsonFactory LENIENT =
+      JsonFactory.builder()
+          .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
+          .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
+          .build();
 
-  /** What a text may contain. */
-  public enum Syntax {
-    STRICT,
-    /** Also comments and trailing commas. */
-    LENIENT
+  private final JsonParser parser;
+
+  JsonTokens(JsonParser parser) {
+    this.parser = parser;
   }
 
-  JsonTokens() {}
-
   /**
-   * Passes a text's tokens to a reader.
+   * Passes a text's tokens to a reader. The text may have comments and trailing commas.
    *
-   * @param reader may be abandoned and called again, so it must start afresh each time
    * @throws tools.jackson.core.JacksonException if the reader reaches invalid JSON
    */
-  public static <T> T read(String text, Syntax syntax, Function<JsonTokens, T> reader) {
-    try {
-      return reader.apply(new QuickTokens(text, syntax));
-    } catch (QuickTokens.Unusual unusual) {
-      try (var tokens = new JacksonTokens(text, syntax)) {
-        return reader.apply(tokens);
-      }
+  public static <T> T read(String text, Function<JsonTokens, T> reader) {
+    try (JsonParser parser = LENIENT.createParser(ObjectReadContext.empty(), text.toCharArray())) {
+      return reader.apply(new JsonTokens(parser));
     }
   }
 
   /** Moves to the next token; returns {@link JsonToken#NOT_AVAILABLE} at the end of the text. */
-  public abstract JsonToken next();
+  public JsonToken next() {
+    JsonToken token = parser.nextToken();
+    return token == null ? JsonToken.NOT_AVAILABLE : token;
+  }
 
   /** The current name or scalar; a number is returned as it is written. */
-  public abstract String text();
+  public String text() {
+    return parser.getString();
+  }
 
   /** The offset of the current token's first character. */
-  public abstract int start();
+  public int start() {
+    return (int) parser.currentTokenLocation().getCharOffset();
+  }
 
   /** The current token's line, from 1. */
-  public abstract int line();
+  public int line() {
+    return parser.currentTokenLocation().getLineNr();
+  }
 
   /** The current token's column, from 1. */
-  public abstract int column();
+  public int column() {
+    return parser.currentTokenLocation().getColumnNr();
+  }
 
   /** Moves to the next member and returns its name; null at the end of the object. */
-  public final @Nullable String nextName() {
+  public @Nullable String nextName() {
     return next() == JsonToken.PROPERTY_NAME ? text() : null;
   }
 
   /** Moves to the last token of the value that starts with the current token. */
-  public final void skip(JsonToken current) {
+  public void skip(JsonToken current) {
     for (int open = current.isStructStart() ? 1 : 0; open > 0; ) {
       JsonToken token = next();
       if (token.isStructStart()) {

@@ -42,7 +42,7 @@ public record VariablesFile(
 
   /** Parses the file. Accepts comments and trailing commas. */
   public static VariablesFile read(String file, String text) {
-    return JsonTokens.read(text, JsonTokens.Syntax.LENIENT, tokens -> of(file, tokens));
+    return JsonTokens.read(text, tokens -> of(file, tokens));
   }
 
   private static VariablesFile of(String file, JsonTokens tokens) {
