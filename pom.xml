@@ -59,6 +59,7 @@
     <jackson.version>3.2.4</jackson.version>
     <snakeyaml.version>3.0.1</snakeyaml.version>
     <jagged.version>1.0.0</jagged.version>
+    <diff-utils.version>4.18</diff-utils.version>
     <httpcore.version>5.4.3</httpcore.version>
     <hikaricp.version>7.1.0</hikaricp.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>
@@ -150,6 +151,11 @@
         <groupId>com.exceptionfactory.jagged</groupId>
         <artifactId>jagged-x25519</artifactId>
         <version>${jagged.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>${diff-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -21,7 +21,9 @@ class LineDiffTest {
     "'', ab, +a+b",
     "ab, '', -a-b",
     "xaybz, xaybxz, +x",
-    "axb, bxa, +b+x-x-b",
+    "axb, bxa, -a-x+x+a",
+    "abc, bca, -a+a",
+    "a}], 'a,{[}]x}]', '+,+{+[+}+]+x'",
     "abcd, aBcd, -b+B",
   })
   void eachLineThatGoesOrComesIsSaidInOrder(String old, String fresh, String said) {
