@@ -60,6 +60,8 @@
     <snakeyaml.version>3.0.1</snakeyaml.version>
     <jagged.version>1.0.0</jagged.version>
     <diff-utils.version>4.18</diff-utils.version>
+    <commons-compress.version>1.28.0</commons-compress.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <httpcore.version>5.4.3</httpcore.version>
     <hikaricp.version>7.1.0</hikaricp.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>
@@ -156,6 +158,23 @@
         <groupId>io.github.java-diff-utils</groupId>
         <artifactId>java-diff-utils</artifactId>
         <version>${diff-utils.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>${commons-compress.version}</version>
+        <exclusions>
+          <!-- Tar needs no codecs. -->
+          <exclusion>
+            <groupId>commons-codec</groupId>
+            <artifactId>commons-codec</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

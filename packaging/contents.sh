@@ -45,8 +45,9 @@ add_program() {
 add_runtime() {
   local jars modules bare
   # The modules that the jars use, and those that are only found at run time.
-  # The mail library would add java.desktop, for attached pictures.
-  mapfile -t jars < <(find "$1/lib" -maxdepth 1 -name '*.jar' ! -name 'angus-*' ! -name 'jakarta.*' | sort)
+  # The mail library would add java.desktop, for attached pictures, and Apache Commons for beans.
+  mapfile -t jars < <(find "$1/lib" -maxdepth 1 -name '*.jar' ! -name 'angus-*' ! -name 'jakarta.*' \
+    ! -name 'commons-*' | sort)
   modules=$("$jdk/bin/jdeps" --multi-release 25 --ignore-missing-deps --print-module-deps \
     "${jars[@]}" 2>/dev/null | tail -n 1),java.logging,java.naming,java.management,java.security.jgss,java.sql,java.xml
   # Stripping native libraries as well takes objcopy, of the package binutils.

@@ -63,10 +63,7 @@ public final class JsonTreeReader {
     // Replaces a byte order mark with a space, which preserves all positions.
     String plain = text.startsWith("\uFEFF") ? " " + text.substring(1) : text;
     try {
-      JsonTree tree =
-          JsonTokens.read(
-              plain,
-              tokens -> new JsonTreeReader(plain, tokens).whole());
+      JsonTree tree = JsonTokens.read(plain, tokens -> new JsonTreeReader(plain, tokens).whole());
       ReadValues.report(() -> texts(tree));
       return tree;
     } catch (JacksonException malformed) {

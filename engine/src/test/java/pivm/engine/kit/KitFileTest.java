@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -69,7 +70,11 @@ class KitFileTest {
     Kit kit = kit(1, Instant.EPOCH);
     String name = "manifests/" + "long name/".repeat(30) + "file";
     kit.files().put(name, "line\n".repeat(40_000));
-    assertThat(open(kit.encrypt()).files().text(name)).hasSize(200_000);
+    String script = "manifests/" + "ü".repeat(50) + ".sh";
+    kit.files().put(script, new byte[0], true);
+    KitFiles read = open(kit.encrypt()).files();
+    assertThat(read.text(name)).hasSize(200_000);
+    assertThat(List.of(name, script)).filteredOn(read::isExecutable).containsExactly(script);
     assumeTrue(Files.isExecutable(Path.of("/usr/bin/age")), "age isn't installed");
     Files.write(folder.resolve("kit"), kit.encrypt());
     Files.writeString(folder.resolve("key"), KEY.secret());
@@ -80,6 +85,10 @@ class KitFileTest {
                 .waitFor())
         .isZero();
     assertThat(folder.resolve(name)).hasContent(kit.files().text(name));
+    assertThat(List.of(name, script))
+        .map(one ->
+            PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve(one))))
+        .containsExactly("rw-------", "rwx------");
   }
 
   @Test

@@ -43,7 +43,8 @@ class AgeFileTest {
 
   @Test
   void anInvalidRecipientIsNamed() {
-    for (String wrong : List.of("", "age1", "ssh-ed25519 AAAA", "äge1ü", manager.recipient() + "q")) {
+    for (String wrong :
+        List.of("", "age1", "ssh-ed25519 AAAA", "äge1ü", manager.recipient() + "q")) {
       assertThatThrownBy(() -> AgeFile.encrypt(CONTENT, List.of(wrong)))
           .hasMessage(wrong + " is not an age recipient");
     }

@@ -92,8 +92,7 @@ public final class JsonText {
   /** Writes the value on one line. */
   public static String write(Json json) {
     var text = new StringWriter();
-    try (JsonGenerator generator =
-        STRICT.createGenerator(ObjectWriteContext.empty(), text)) {
+    try (JsonGenerator generator = STRICT.createGenerator(ObjectWriteContext.empty(), text)) {
       write(generator, json);
     }
     return InvisibleCharacters.escaped(text.toString());

@@ -18,7 +18,9 @@ class JsonTokensTest {
             text,
             tokens -> {
               int found = 0;
-              for (var next = tokens.next(); next != JsonToken.NOT_AVAILABLE; next = tokens.next()) {
+              for (var next = tokens.next();
+                  next != JsonToken.NOT_AVAILABLE;
+                  next = tokens.next()) {
                 boolean quoted = next == JsonToken.PROPERTY_NAME || next == JsonToken.VALUE_STRING;
                 String written = quoted ? '"' + tokens.text() + '"' : tokens.text();
                 assertThat(text.startsWith(written, tokens.start())).as(written).isTrue();
