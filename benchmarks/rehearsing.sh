@@ -25,7 +25,7 @@ done
 
 work=$(mktemp -d)
 cd "$work"
-export PIVM_SETUP_STATE_DIR=$work/state PIVM_STANDBY=off
+export PIVM_SETUP_STATE_DIR=$work/state
 touch archives
 watcher=
 finish() {

@@ -34,7 +34,7 @@ find_engine() {
 
 add_program() {
   mkdir -p "$1"
-  cp -r cli/target/pivm/lib cli/src/launcher/{start.sh,manager.pl} "$1/"
+  cp -r cli/target/pivm/lib cli/src/launcher/start.sh "$1/"
   install -m 755 packaging/make-cache "$1/"
   # A commit that changes no code doesn't cause a new build.
   packaging/commit.sh >"$1/lib/commit"

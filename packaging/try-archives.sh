@@ -14,7 +14,6 @@ for kind in linux portable; do
 done
 linux="$work/the linux"
 portable="$work/the portable"
-export PIVM_STANDBY=off
 
 as_anna() {
   runuser -u anna -- env HOME="$work/anna" "$@"

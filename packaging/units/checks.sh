@@ -4,7 +4,6 @@
 # shellcheck disable=SC2317,SC2329 # check calls the functions by name.
 set -u
 [[ $(systemd-detect-virt --container) != none && $0 == /opt/units/checks.sh ]] || exit 64
-export PIVM_STANDBY=off
 # shellcheck source=packaging/units/node.sh
 . /opt/units/node.sh
 # shellcheck source=packaging/units/work.sh

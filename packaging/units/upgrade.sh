@@ -3,6 +3,7 @@
 # shellcheck disable=SC2317,SC2329 # check calls the functions by name.
 set -u
 [[ $(systemd-detect-virt --container) != none && $0 == /opt/units/upgrade.sh ]] || exit 64
+# Release 1.3.0 would leave a background process behind.
 export PIVM_STANDBY=off
 # The upgrade must not replace the simulator's files.
 dpkg-deb --extract /root/new.deb /opt/new

@@ -100,22 +100,4 @@ case "$* " in
   apply\ * | resume\ *) declares_images || flags+=("${quick[@]}") ;;
   *) flags+=("${quick[@]}") ;;
 esac
-call=("$java" "${flags[@]}" -cp "$classes" pivm.cli.Main "$@")
-
-# A running process answers read-only commands, which saves the start of Java: see manager.pl. Timers
-# don't use it, because their units confine what they run. It needs Linux's /proc.
-case "${1-status} ${2-}" in
-  status\ * | plan\ * | drift\ * | nodes\ * | storages\ * | health\ * | history\ * | changes\ * | why\ * | reach\ * | \
-    backups\ * | guest\ list | guest\ show | gitops\ status)
-    state=/var/lib/pivm
-    ((EUID == 0)) || state=${XDG_STATE_HOME:-${HOME-}/.local/state}/pivm
-    manager=${PIVM_SETUP_STATE_DIR:-$state}/serve/commands
-    client=${BASH_SOURCE[0]%/*}/manager.pl
-    if [[ ${PIVM_ACTOR-} != timer* && (${PIVM_STANDBY-} != off || -S $manager) &&
-      -r $client && -x /usr/bin/perl && -d /proc/self &&
-      -e /dev/stdin && -e /dev/stdout && -e /dev/stderr ]]; then
-      PERL_BADLANG=0 exec /usr/bin/perl "$client" "$manager" "$dist/lib/pivm.jar" "${call[@]}"
-    fi
-    ;;
-esac
-exec "${call[@]}"
+exec "$java" "${flags[@]}" -cp "$classes" pivm.cli.Main "$@"

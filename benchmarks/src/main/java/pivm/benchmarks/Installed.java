@@ -25,10 +25,8 @@ final class Installed {
     for (String part : new String[] {"lib", "pivm.aot", "quick.aot", "mcp.aot"}) {
       Files.createSymbolicLink(program.resolve(part), built.resolve(part));
     }
-    for (String part : new String[] {"start.sh", "manager.pl"}) {
-      Files.createSymbolicLink(
-          program.resolve(part), sources.resolve("cli/src/launcher").resolve(part));
-    }
+    Files.createSymbolicLink(
+        program.resolve("start.sh"), sources.resolve("cli/src/launcher/start.sh"));
     Files.createSymbolicLink(program.resolve("runtime"), Path.of(System.getProperty("java.home")));
     Path start = Files.createDirectories(folder.resolve("usr/bin")).resolve("pivm");
     return Files.copy(sources.resolve("packaging/pivm"), start);

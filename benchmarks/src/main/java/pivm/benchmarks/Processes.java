@@ -157,6 +157,7 @@ final class Processes {
             .redirectOutput(output.toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("PIVM_"));
     builder.environment().put("PIVM_SETUP_STATE_DIR", work.resolve("state").toString());
+    // Otherwise release 1.3.0 would answer from a background process, which is no fair comparison.
     builder.environment().put("PIVM_STANDBY", "off");
     builder.environment().putAll(environment);
     double before = busyOfEnded();

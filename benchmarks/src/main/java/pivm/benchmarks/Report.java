@@ -148,13 +148,6 @@ public final class Report {
           time(folder, small.environment(), "plan"),
           "12 ×",
           "6 ×");
-      try (var standby = new StandbyPlans(processes, folder, small.environment())) {
-        var seconds = new ArrayList<Double>();
-        for (int i = 0; i < rounds; i++) {
-          seconds.add(standby.plan().seconds());
-        }
-        row("the same as one of several commands in a row", byStart(median(seconds)), "6 ×", "3 ×");
-      }
     }
     ratio("a real node's pace", "--paced");
     tenThousand(ratio("the simulator's own pace"));
@@ -172,13 +165,9 @@ public final class Report {
       tool.read(paths, 4);
       var raws = new ArrayList<Double>();
       var plans = new ArrayList<Processes.Run>();
-      var warms = new ArrayList<Processes.Run>();
-      try (var standby = new StandbyPlans(processes, folder, cluster.environment())) {
-        for (int i = 0; i < rounds; i++) {
-          raws.add(Math.min(tool.read(paths, 4), tool.read(paths, 8)));
-          plans.add(processes.run(folder, cluster.environment(), "plan"));
-          warms.add(standby.plan());
-        }
+      for (int i = 0; i < rounds; i++) {
+        raws.add(Math.min(tool.read(paths, 4), tool.read(paths, 8)));
+        plans.add(processes.run(folder, cluster.environment(), "plan"));
       }
       boolean bound = how.length > 0;
       row(
@@ -188,11 +177,6 @@ public final class Report {
           byReads(plans, raws),
           bound ? "1.7 ×" : "",
           bound ? "1.2 ×" : "");
-      row(
-          "the same as one of several commands in a row",
-          byReads(warms, raws),
-          bound ? "1.2 ×" : "",
-          bound ? "1.05 ×" : "");
       return median(plans.stream().map(Processes.Run::seconds).toList());
     }
   }

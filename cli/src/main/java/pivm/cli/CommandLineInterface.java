@@ -33,32 +33,6 @@ public final class CommandLineInterface {
     System.setProperty("picocli.converters.excludes", "java.*");
   }
 
-  /** This list must match the one in the launcher, {@code start.sh}. */
-  private static final Set<String> READ_ONLY_COMMANDS =
-      Set.of(
-          "status",
-          "plan",
-          "drift",
-          "nodes",
-          "storages",
-          "health",
-          "history",
-          "changes",
-          "why",
-          "reach",
-          "backups",
-          "guest list",
-          "guest show",
-          "gitops status");
-
-  /**
-   * The first two options write files; {@code --debug} needs its own process for meaningful stack
-   * traces, and {@code --all-clusters} may leave behind threads that are still waiting for a
-   * cluster.
-   */
-  private static final Set<String> NON_READ_ONLY_OPTIONS =
-      Set.of("--html", "--save", "--debug", CommandOptions.ALL_CLUSTERS);
-
   /** The servers mark text themselves, and the others show nothing from a real cluster. */
   private static final Set<String> UNMARKED_COMMANDS =
       Set.of("mcp", "serve", "demo", "sim", "schema", "completion", "help");
@@ -268,35 +242,5 @@ public final class CommandLineInterface {
     List<String> words = new ArrayList<>(List.of(Workspace.CLUSTER, cluster));
     args.stream().filter(word -> !word.equals(CommandOptions.ALL_CLUSTERS)).forEach(words::add);
     return new CommandParser(entry).parse(words);
-  }
-
-  /**
-   * Parses the command line of a read-only command, which changes nothing, asks no questions and
-   * writes no files. Returns null for other commands and invalid arguments.
-   */
-  public @Nullable CommandCall parseReadOnly(String... args) {
-    List<String> words = namesFirst(Arrays.asList(args));
-    boolean named = !words.isEmpty() && !words.getFirst().startsWith("-");
-    CommandEntry entry = named ? catalogue.find(words) : catalogue.entry("status");
-    if (entry == null
-        || !READ_ONLY_COMMANDS.contains(entry.name())
-        || asksForHelp(words)
-        || GuessedCommand.mayMeanOther(entry, words)) {
-      return null;
-    }
-    // A process with warm caches wouldn't read, and so wouldn't notice, all of others' text.
-    if (marksOthersText(args)) {
-      return null;
-    }
-
-    List<String> rest = named ? entry.arguments(words) : words;
-    try {
-      ParsedArguments parsed = new CommandParser(entry).parse(rest);
-      return NON_READ_ONLY_OPTIONS.stream().anyMatch(parsed::has)
-          ? null
-          : new CommandCall(shell, parsed);
-    } catch (PivmException wrong) {
-      return null;
-    }
   }
 }

@@ -9,7 +9,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.EventLines;
 import pivm.cli.plan.PlanPrinter;
-import pivm.cli.serve.CommandSocket;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -85,9 +84,7 @@ public final class GitopsRunCommand implements Command {
         outputByCluster.values().forEach(lines -> lines.forEach(Runnable::run));
         return ExitCode.of(ends.stream().map(ClusterSelection::exit).toList());
       }
-      try (var _ = CommandSocket.open(call)) {
-        AgentReporter.run(call, agents, fleet, "");
-      }
+      AgentReporter.run(call, agents, fleet, "");
       return ExitCode.DONE;
     } finally {
       ended.countDown();

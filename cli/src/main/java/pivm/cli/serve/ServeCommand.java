@@ -93,9 +93,7 @@ public final class ServeCommand implements Command {
       String address = address(call);
       var certificate = ShownCertificate.of(call);
       try (PageListener pages =
-              PageListener.start(
-                  place, address, certificate.first(), call.parsed().texts("--name"));
-          var _ = CommandSocket.open(call)) {
+          PageListener.start(place, address, certificate.first(), call.parsed().texts("--name"))) {
         String scheme = certificate.isSecure() ? "https://" : "http://";
         String host = host(call);
         call.output().line(scheme + host + ":" + pages.port() + "/");

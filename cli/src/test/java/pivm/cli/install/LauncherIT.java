@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.fixture.Launched;
 import pivm.engine.ExitCode;
-import pivm.engine.workspace.Folders;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
@@ -157,68 +156,16 @@ class LauncherIT {
   }
 
   @Test
-  void theSecondCommandInARowStartsOneStandbyThatAnswersTheNext() throws Exception {
-    Path runtime = Files.createDirectory(folder.resolve("run"));
-    try (Simulation simulation = Simulation.start(Simulation.Options.standard())) {
-      Launched alone = Launched.in(folder).over(simulation);
-      Launched pivm = alone.with("PIVM_STANDBY", "").with("XDG_RUNTIME_DIR", runtime.toString());
-      Launched.Ended first = pivm.run(Launched.launcher(), "storages").ends(ExitCode.DONE);
-      assertThat(standbys(runtime)).isEmpty();
-      // On a busy machine, two commands may be too far apart to count as in a row.
-      for (int i = 0; i < 20 && standbys(runtime).isEmpty(); i++) {
-        // The pipe only ends if the standby doesn't hold it.
-        assertThat(pivm.run("sh", "-c", "\"$0\" storages 7>&1 | cat", Launched.launcher()))
-            .isEqualTo(first);
-      }
-      assertThat(standbys(runtime)).hasSize(1);
-      ProcessHandle standby = standbys(runtime).getFirst();
-      try {
-        assertThat(Files.readString(Path.of("/proc/" + standby.pid() + "/environ")))
-            .doesNotContain("PIVM_TOKEN");
-        // With this variable, Java prints its state when it starts.
-        Launched warm = pivm.with("_JAVA_LAUNCHER_DEBUG", "1");
-        Launched.Ended third = warm.run(Launched.launcher(), "storages");
-        for (int i = 0; i < 20 && !third.equals(first); i++) {
-          third = warm.run(Launched.launcher(), "storages");
-        }
-        assertThat(third).isEqualTo(first);
-        assertThat(warm.with("PIVM_TOKEN", "a@pve!b=c").run(Launched.launcher(), "storages").said())
-            .as("each command has its own token")
-            .contains("a@pve!b");
-        for (Launched other :
-            List.of(
-                warm.with("PIVM_STANDBY", "Off"),
-                warm.with("HOME", "/"),
-                warm.with("JAVA_TOOL_OPTIONS", "-Duser.timezone=Asia/Tokyo"))) {
-          assertThat(other.run(Launched.launcher(), "storages").said()).contains("Launcher state");
-        }
-        assertThat(warm.run(Launched.launcher(), "apply").said()).contains("Launcher state");
-        assertThat(standbys(runtime)).containsExactly(standby);
-
-        Folders.delete(runtime);
-        // Not onExit: where no init process reaps orphans, it remains as a zombie.
-        for (int i = 0; i < 3000 && !standbys(runtime).isEmpty(); i++) {
-          TimeUnit.MILLISECONDS.sleep(50);
-        }
-        assertThat(standbys(runtime)).isEmpty();
-      } finally {
-        standby.destroy();
-      }
-    }
-  }
-
-  private static List<ProcessHandle> standbys(Path runtime) {
-    return ProcessHandle.allProcesses()
-        .filter(one -> one.info().commandLine().orElse("").contains("Standby " + runtime))
-        .toList();
+  void theVariableOfTheRemovedStandbyProcessIsIgnored() throws Exception {
+    Launched pivm = Launched.in(folder);
+    assertThat(pivm.with("PIVM_STANDBY", "off").run(Launched.launcher(), "config"))
+        .isEqualTo(pivm.run(Launched.launcher(), "config").ends(ExitCode.DONE));
   }
 
   @Test
-  void aManagerThatRunsAnswersWhatOnlyLooks() throws Exception {
+  void theManagerServesItsPageFromAProcessWithoutRights() throws Exception {
     try (Simulation simulation = Simulation.start(Simulation.Options.standard())) {
       Launched pivm = Launched.in(folder).over(simulation);
-      Launched.Ended itself = pivm.run(Launched.launcher(), "nodes");
-      assertThat(itself.out()).contains("pve-1");
       Launched.Begun manager = pivm.begin(Launched.launcher(), "serve", "--listen", "127.0.0.1:0");
       try {
         String address = address(manager);
@@ -234,17 +181,10 @@ class LauncherIT {
           assertThat(people.send(page, HttpResponse.BodyHandlers.ofString()).body())
               .contains("<form", "password");
         }
-        // Java can't start with this option.
-        Launched withoutJava = pivm.with("JAVA_TOOL_OPTIONS", "-Xnonsense");
-        assertThat(withoutJava.run(Launched.launcher(), "nodes"))
-            .as(manager.said())
-            .isEqualTo(itself);
-        assertThat(withoutJava.run(Launched.launcher(), "version").code()).isNotZero();
       } finally {
         manager.process().destroy();
       }
       assertThat(manager.process().waitFor(5, TimeUnit.MINUTES)).isTrue();
-      assertThat(folder.resolve("state/serve/commands")).doesNotExist();
     }
   }
 

@@ -35,7 +35,6 @@ class StartScriptTest {
                 "/home",
                 "cached",
                 cached));
-    call.environment().put("PIVM_STANDBY", "off");
     Process process = call.start();
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(said).isZero();

@@ -56,7 +56,6 @@ final class Laptop {
     export("PATH", programs + ":" + System.getenv("PATH"));
     export("SHELL", "/bin/sh");
     export("TERM", "dumb");
-    export("PIVM_STANDBY", "off");
   }
 
   String transcript() throws IOException {
