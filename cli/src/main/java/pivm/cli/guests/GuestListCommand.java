@@ -144,9 +144,7 @@ public final class GuestListCommand implements Command {
           one -> table.row(Integer.toString(one.vmid()), one.name(), one.node(), aspect.text(one)));
       call.output().table(table.build());
     } else {
-      // Scripts look for the states by their released words.
-      DeclaredIn source = call.output().terminal() ? followed.declaredIn(call) : DeclaredIn.GIT;
-      show(call.output(), source, guests, addresses, states);
+      show(call.output(), followed.declaredIn(call), guests, addresses, states);
     }
     return ExitCode.DONE;
   }

@@ -62,7 +62,7 @@ public final class SetupCommand implements Command {
         .flag(
             UpdateRestarts.OPTION,
             "let updates restart containers and reboot nodes if the new packages need that")
-        .flag("--upgrade", "only update units and scripts that an earlier version installed")
+        .flag("--upgrade", "only update the units that an earlier version installed")
         .flag(
             "--token-only",
             "only log in and create two API tokens: one read-only and one read-write");
@@ -140,7 +140,7 @@ public final class SetupCommand implements Command {
   private static ExitCode upgrade(CommandCall call, Machine machine, SetupParts parts)
       throws IOException {
     var installer = new PartInstaller(machine.setupRecord());
-    List<Intent> all = installer.plan(parts.outdated());
+    List<Intent> all = installer.plan(parts.written());
     noteNewTimers(call, all);
     EditorFiles.noteOutdated(call, machine.layout().at(machine.layout().install()));
     List<Intent> plan = all.stream().filter(intent -> intent.action() == Action.CHANGE).toList();

@@ -24,7 +24,6 @@ import pivm.engine.install.InstallPart;
 import pivm.engine.install.InstalledTimers;
 import pivm.engine.install.LinkPart;
 import pivm.engine.install.ScheduledJob;
-import pivm.engine.install.ScriptPart;
 import pivm.engine.install.SettingsPart;
 import pivm.engine.install.SetupRecord;
 import pivm.engine.install.TimerPart;
@@ -179,9 +178,6 @@ final class SetupParts {
       files.add(
           new FilePart(
               layout.at(path), path, item.text(), item.executable() ? PROGRAM : OF_ROOT, "", true));
-      if (item.executable()) {
-        files.add(new ScriptPart(layout.at(path), path, item.text()));
-      }
     }
     folders.stream()
         .sorted()
@@ -288,18 +284,6 @@ final class SetupParts {
       }
     }
     return cluster;
-  }
-
-  /** Returns the files that an earlier version installed and that have changed in this version. */
-  List<InstallPart> outdated() throws IOException {
-    List<InstallPart> parts = new ArrayList<>(written());
-    for (ManifestTree.Item item : ManifestTree.items(call.shell(), null)) {
-      String path = layout.install() + "/" + item.name();
-      if (item.executable()) {
-        parts.add(new ScriptPart(layout.at(path), path, item.text()));
-      }
-    }
-    return parts;
   }
 
   /** Returns the current versions of the systemd units and the log rotation settings. */

@@ -63,8 +63,6 @@ public final class ApproveCommand implements Command {
             "withdraw an unused approval or a decline, or cancel a scheduled plan")
         .former(Prompt.BACKUP_FIRST)
         .flag("--diff", "also compare files with what the nodes have, with any passwords in them")
-        // This option isn't needed any more: the plan is stored with its manifests.
-        .former("--updates", "FILE", "the update manifest that the plan was made from")
         .manifest()
         .dryRun()
         .connection();

@@ -70,16 +70,7 @@ public final class CommandOptions {
     return this;
   }
 
-  /**
-   * Adds an option that only earlier versions needed. It is still accepted, but not shown in the
-   * help.
-   */
-  public CommandOptions former(String names, String label, String help) {
-    common(valueSpec(names, label, help));
-    return this;
-  }
-
-  /** The same for a switch. */
+  /** Adds a switch that the last release documents, but that has no effect. Help omits it. */
   public CommandOptions former(String name) {
     spec.addOption(OptionSpec.builder(flagSpec(name, "")).hidden(true).build());
     return this;

@@ -22,7 +22,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Everything that scripts, manifests and assistants use from earlier releases still exists:
+ * Everything that the last release's docs offer to scripts, manifests and assistants still exists:
  * options, settings, exit codes, manifest fields and values, and tools with their arguments. {@link
  * ReleasedJsonTest} checks the JSON output.
  */
@@ -85,13 +85,6 @@ class ReleasedInterfaceTest {
     released.values().stream()
         .filter(options -> !options.isEmpty())
         .forEach(options -> options.remove("--backup-first"));
-    // Still accepted, but the plan's record now names the file.
-    released.computeIfPresent(
-        "approve",
-        (_, options) -> {
-          options.remove("--updates");
-          return options;
-        });
     released.forEach((name, options) -> {
       InProcess.Result help = InProcess.in(folder).run((name + " --help").split(" "));
       assertThat(help.out()).as(name).contains("pivm " + name);

@@ -20,16 +20,6 @@ class ManualLinksTest {
   private static final Pattern LINK = Pattern.compile("]\\((?![a-z]+:)([^)#\\s]*)#?([^)\\s]*)\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
 
-  /** The pages that the messages of earlier releases name, and that now point to their guides. */
-  private static final List<String> RELEASED =
-      List.of(
-          "docs/images.md",
-          "docs/kit.md",
-          "docs/monitoring.md",
-          "docs/network.md",
-          "docs/oci.md",
-          "docs/shutdown.md");
-
   private record Link(Path from, Path to, String anchor) {}
 
   @Test
@@ -50,18 +40,7 @@ class ManualLinksTest {
     assertThat(targets(ROOT.resolve("README.md"))).contains(index);
     List<Path> pages = new ArrayList<>(pages(DOCS, 2));
     pages.remove(index);
-    RELEASED.forEach(path -> pages.remove(ROOT.resolve(path)));
     assertThat(pages).isNotEmpty().isSubsetOf(targets(index));
-  }
-
-  @Test
-  void thePathsInReleasedMessagesLeadToTheirGuides() throws IOException {
-    for (String path : RELEASED) {
-      assertThat(targets(ROOT.resolve(path)))
-          .as(path)
-          .singleElement()
-          .matches(Files::isRegularFile);
-    }
   }
 
   @Test

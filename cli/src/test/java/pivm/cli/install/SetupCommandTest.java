@@ -226,24 +226,16 @@ class SetupCommandTest {
   }
 
   @Test
-  void anUpgradeHasTheUnitsAndScriptsOfAnEarlierVersionAgree() throws IOException {
+  void anUpgradeRewritesTheUnitsThatNobodyHasEdited() throws IOException {
     Path machine = machine();
-    Path shipped = folder.resolve("compute/guest/proxmox_dsc.sh");
-    Files.createDirectories(shipped.resolveSibling(""));
-    Files.copy(Path.of("../compute/guest/proxmox_dsc.sh"), shipped);
-    Files.copy(Path.of("../uninstall.sh"), folder.resolve("uninstall.sh"));
     elsewhere().run("setup", "--yes", "--root", "machine");
     Path unit = machine.resolve("etc/systemd/system/pivm-guests.service");
     Path edited = machine.resolve("etc/systemd/system/pivm-images.service");
-    Path script = machine.resolve("etc/pivm/compute/guest/proxmox_dsc.sh");
     String now = Files.readString(unit);
-    String ours = Files.readString(script);
     assertThat(now).contains("apply guests cluster/ --yes");
-    assertThat(ours).contains("apply guests --yes");
     String then = now.replace(" --yes", "");
     Files.writeString(unit, then);
     Files.writeString(edited, Files.readString(edited).replace(" --yes", " --skip-blocked"));
-    Files.writeString(script, "# mine\n" + ours.replace(" --yes", ""));
     wrote(machine, unit, then);
     Path agent = machine.resolve("etc/systemd/system/pivm-gitops.service");
     String watching = "[Service]\nExecStart=/usr/bin/pivm gitops watch\n";
@@ -252,18 +244,13 @@ class SetupCommandTest {
     Files.delete(machine.resolve("etc/systemd/system/pivm-rehearse.timer"));
     Files.writeString(machine.resolve("etc/pivm/schemas/guest.json"), "{}");
 
-    Path uninstall = folder.resolve("machine/etc/pivm/uninstall.sh");
-    Files.setPosixFilePermissions(uninstall, PosixFilePermissions.fromString("rw-r-----"));
     InProcess.Result upgrade = elsewhere().run("setup", "--upgrade", "--yes", "--root", "machine");
-    assertThat(uninstall).isExecutable();
     assertThat(upgrade.exit()).as(upgrade.toString()).isEqualTo(ExitCode.DONE);
     assertThat(Files.readString(unit)).isEqualTo(now);
     assertThat(upgrade.err())
         .contains("aren't installed: pivm-rehearse.timer. ", "pivm schema --write");
     assertThat(Files.readString(agent)).contains("pivm gitops run");
     assertThat(Files.readString(edited)).contains(" --skip-blocked");
-    assertThat(Files.readString(script)).isEqualTo("# mine\n" + ours);
-    assertThat(Files.isExecutable(script)).isTrue();
   }
 
   @Test

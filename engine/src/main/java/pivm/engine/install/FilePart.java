@@ -70,7 +70,8 @@ public record FilePart(
   }
 
   /** Replaces the file atomically: readers see the old or the new text, never a part of it. */
-  static void replace(Path place, String text, Set<PosixFilePermission> mode) throws IOException {
+  private static void replace(Path place, String text, Set<PosixFilePermission> mode)
+      throws IOException {
     Path folder = place.toAbsolutePath().getParent();
     if (folder == null) {
       throw new IOException(place + " is not a file");

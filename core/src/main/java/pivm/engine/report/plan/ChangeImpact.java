@@ -60,9 +60,9 @@ public enum ChangeImpact {
     return sign;
   }
 
-  /** The first word of a line in a pipe. Scripts look for it, so it can't be reworded. */
+  /** The first word of a line in a pipe: {@code destroyed}. */
   public String word() {
-    return this == RESTORED ? RECREATED.word : word;
+    return word;
   }
 
   /** The words before a name: {@code destroy}. */
