@@ -6,62 +6,60 @@ import java.net.URI;
 import java.net.URL;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import pivm.proxmox.https.MachineTrust;
 
 /**
  * Sets up HTTP connections to servers other than Proxmox VE: proxy, trusted certificates and
  * timeouts.
  *
  * <p>Redirects are never followed, because the new address would receive the caller's credentials.
- * A caller that accepts redirects checks each address and opens it itself. Unless the caller
- * chooses otherwise, Java's own certificate authorities are trusted.
+ * A caller that accepts redirects checks each address and opens it itself. Unless the caller pins a
+ * certificate, the authorities of {@link MachineTrust} are trusted.
  */
 public final class OutgoingHttp {
   private final Duration connectTimeout;
   private final Duration responseTimeout;
   private final @Nullable WebProxies proxies;
-  private final @Nullable SSLContext trust;
+  private final MachineTrust machine;
+  private final @Nullable SSLContext pinned;
 
   private OutgoingHttp(
       Duration connectTimeout,
       Duration responseTimeout,
       @Nullable WebProxies proxies,
-      @Nullable SSLContext trust) {
+      MachineTrust machine,
+      @Nullable SSLContext pinned) {
     this.connectTimeout = connectTimeout;
     this.responseTimeout = responseTimeout;
     this.proxies = proxies;
-    this.trust = trust;
+    this.machine = machine;
+    this.pinned = pinned;
   }
 
   /** Ignores the proxy variables. Use this for servers that may be on the local network. */
   public static OutgoingHttp direct(Duration connectTimeout, Duration responseTimeout) {
-    return new OutgoingHttp(connectTimeout, responseTimeout, null, null);
+    return new OutgoingHttp(connectTimeout, responseTimeout, null, MachineTrust.ofProcess(), null);
   }
 
   /** Follows the variables {@code http_proxy}, {@code https_proxy} and {@code no_proxy}. */
   public static OutgoingHttp proxied(
       Map<String, String> environment, Duration connectTimeout, Duration responseTimeout) {
-    return new OutgoingHttp(connectTimeout, responseTimeout, new WebProxies(environment), null);
+    return new OutgoingHttp(
+        connectTimeout,
+        responseTimeout,
+        new WebProxies(environment),
+        MachineTrust.of(environment),
+        null);
   }
 
   /** Returns a copy that only trusts the certificates that the given context accepts. */
   public OutgoingHttp trusting(SSLContext context) {
-    return new OutgoingHttp(connectTimeout, responseTimeout, proxies, context);
-  }
-
-  /** Returns a copy that trusts this machine's certificate authorities, as git does. */
-  public OutgoingHttp trustingSystem() {
-    return trusting(CertificateAuthorities.context());
-  }
-
-  /** Returns a copy that only trusts the certificate authorities in a PEM file. */
-  public OutgoingHttp trustingFile(Path bundle) {
-    return trusting(CertificateAuthorities.context(bundle));
+    return new OutgoingHttp(connectTimeout, responseTimeout, proxies, machine, context);
   }
 
   /**
@@ -76,8 +74,8 @@ public final class OutgoingHttp {
     connection.setInstanceFollowRedirects(false);
     connection.setConnectTimeout(Math.toIntExact(connectTimeout.toMillis()));
     connection.setReadTimeout(Math.toIntExact(responseTimeout.toMillis()));
-    if (trust != null && connection instanceof HttpsURLConnection secure) {
-      secure.setSSLSocketFactory(trust.getSocketFactory());
+    if (connection instanceof HttpsURLConnection secure) {
+      secure.setSSLSocketFactory(pinned == null ? machine.sockets() : pinned.getSocketFactory());
     }
     return connection;
   }
@@ -94,7 +92,7 @@ public final class OutgoingHttp {
     if (proxies != null) {
       client.proxy(proxies);
     }
-    return trust == null ? client : client.sslContext(trust);
+    return client.sslContext(pinned == null ? machine.context() : pinned);
   }
 
   /** Prepares a request for a {@link #client}, with the response timeout. */

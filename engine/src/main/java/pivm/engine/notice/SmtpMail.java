@@ -13,6 +13,7 @@ import java.util.Properties;
 import org.eclipse.angus.mail.smtp.SMTPAddressFailedException;
 import org.eclipse.angus.mail.smtp.SMTPTransport;
 import org.jspecify.annotations.Nullable;
+import pivm.proxmox.https.MachineTrust;
 
 /**
  * Sends mail through a configured SMTP server (RFC 5321).
@@ -112,6 +113,11 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
             password != null && !secure)
         .forEach((name, value) -> settings.setProperty("mail.smtp." + name, value.toString()));
     settings.setProperty("mail.smtp.auth.mechanisms", "PLAIN LOGIN");
+    if (secure || password != null) {
+      settings.put("mail.smtp.ssl.socketFactory", MachineTrust.ofProcess().sockets());
+      // After a failure, the library would connect again with Java's own authorities.
+      settings.setProperty("mail.smtp.socketFactory.fallback", "false");
+    }
     return Session.getInstance(settings);
   }
 

@@ -48,13 +48,9 @@ final class ForgeApi {
   private final URI base;
   private final Map<String, String> headers;
 
-  /**
-   * All forges share one HTTP client, because each client starts threads and reads the certificate
-   * authorities.
-   */
+  /** All forges share one HTTP client, because each client starts threads. */
   private static final class SharedClient {
-    static final OutgoingHttp HTTP =
-        OutgoingHttp.direct(Duration.ofSeconds(10), TIMEOUT).trustingSystem();
+    static final OutgoingHttp HTTP = OutgoingHttp.direct(Duration.ofSeconds(10), TIMEOUT);
     static final HttpClient CLIENT = HTTP.client().version(HttpClient.Version.HTTP_1_1).build();
   }
 

@@ -31,7 +31,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
         renewals != null
             ? renewals
             : new Renewals(
-                null, pinned.isEmpty() ? MachineTrust.of(System.getenv()) : null, Set.of(), null);
+                null, pinned.isEmpty() ? MachineTrust.ofProcess() : null, Set.of(), null);
   }
 
   private void check(X509Certificate[] chain, String type, MachineTrust.Check forHost)

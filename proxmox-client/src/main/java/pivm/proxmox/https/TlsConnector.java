@@ -152,7 +152,7 @@ public final class TlsConnector {
     return context(new ServerTrust(pinned, null, null));
   }
 
-  private static SSLContext context(ServerTrust trust) {
+  static SSLContext context(TrustManager trust) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
 

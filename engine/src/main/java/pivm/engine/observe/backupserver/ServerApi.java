@@ -103,7 +103,7 @@ record ServerApi(Storage storage, Datastore place, Credentials.ApiToken token) {
     OutgoingHttp http = OutgoingHttp.direct(CONNECT, answer);
     String fingerprint = storage.fields().get("fingerprint");
     return fingerprint == null
-        ? http.trustingSystem()
+        ? http
         : http.trusting(TlsConnector.context(Set.of(CertificateFingerprint.parse(fingerprint))));
   }
 

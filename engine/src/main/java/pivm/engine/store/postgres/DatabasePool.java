@@ -19,9 +19,11 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
 import javax.sql.DataSource;
 import pivm.engine.model.settings.DatabaseAddress;
 import pivm.engine.store.StoreUnavailable;
+import pivm.proxmox.https.MachineTrust;
 
 /**
  * Connections from pgjdbc and HikariCP. Their jars are in {@code lib/database} and not on the class
@@ -68,6 +70,8 @@ final class DatabasePool {
     var all = new TreeMap<String, Object>(address.parameters());
     all.putIfAbsent("ApplicationName", "pivm");
     if (all.remove("sslrootcert", "system")) {
+      // The driver takes no context, only the name of a class. This one uses the default.
+      SSLContext.setDefault(MachineTrust.ofProcess().context());
       all.put("sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory");
       all.put("sslmode", "verify-full");
     }

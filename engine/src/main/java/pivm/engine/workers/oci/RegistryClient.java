@@ -6,7 +6,6 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +34,6 @@ public final class RegistryClient {
   private static final int TOO_MANY_REQUESTS = 429;
 
   private final Map<String, String> environment;
-  private @Nullable OutgoingHttp https;
 
   /** The last accepted {@code Authorization} header, by repository. */
   private final Map<String, String> grants = new ConcurrentHashMap<>();
@@ -235,24 +233,11 @@ public final class RegistryClient {
 
   private HttpURLConnection open(URI address) throws IOException {
     if ("https".equals(address.getScheme())) {
-      return secure().open(address);
+      return OutgoingHttp.proxied(environment, WebClient.TIMEOUT, WebClient.TIMEOUT).open(address);
     }
     if ("http".equals(address.getScheme()) && isLoopback(address.getAuthority())) {
       return OutgoingHttp.direct(WebClient.TIMEOUT, WebClient.TIMEOUT).open(address);
     }
     throw new IOException("the registry refers to an unencrypted address");
-  }
-
-  private synchronized OutgoingHttp secure() throws IOException {
-    if (https == null) {
-      OutgoingHttp http = OutgoingHttp.proxied(environment, WebClient.TIMEOUT, WebClient.TIMEOUT);
-      String bundle = environment.get("SSL_CERT_FILE");
-      try {
-        https = bundle == null ? http.trustingSystem() : http.trustingFile(Path.of(bundle));
-      } catch (IllegalStateException unusable) {
-        throw new IOException(unusable.getMessage(), unusable);
-      }
-    }
-    return https;
   }
 }
