@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.zip.CRC32;
+import pivm.proxmox.files.AtomicFile;
 
 /**
  * A file to install.
@@ -77,14 +77,13 @@ public record FilePart(
       throw new IOException(place + " is not a file");
     }
     Files.createDirectories(folder);
-    Path fresh = Files.createTempFile(folder, ".pivm-", ".tmp");
-    try {
-      Files.writeString(fresh, text);
-      Files.setPosixFilePermissions(fresh, mode);
-      Files.move(fresh, place, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    } finally {
-      Files.deleteIfExists(fresh);
-    }
+    AtomicFile.replace(
+        place,
+        text.getBytes(StandardCharsets.UTF_8),
+        fresh -> {
+          Files.setPosixFilePermissions(fresh, mode);
+          return true;
+        });
   }
 
   @Override

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import pivm.proxmox.files.AtomicFile;
 
 /** Appends lines to a file that only its owner can read, such as a journal. */
 public final class FileLines implements Store.Lines {
@@ -27,7 +28,7 @@ public final class FileLines implements Store.Lines {
     file.position(size);
     ByteBuffer last = ByteBuffer.allocate(1);
     if (fresh) {
-      OwnerOnly.sync(path.resolveSibling(""));
+      AtomicFile.sync(path.resolveSibling(""));
     } else if (size > 0 && file.read(last, size - 1) == 1 && last.get(0) != '\n') {
       OwnerOnly.write(file, "\n");
     }

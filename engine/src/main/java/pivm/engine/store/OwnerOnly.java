@@ -2,16 +2,15 @@ package pivm.engine.store;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
+import pivm.proxmox.files.AtomicFile;
 
 /** Creates files and folders that only their owner can read, if the file system supports this. */
 public final class OwnerOnly {
@@ -76,32 +75,10 @@ public final class OwnerOnly {
   /** Variant for binary content. */
   public static void replace(Path file, byte[] content) throws IOException {
     try {
-      put(file, content);
+      makeFolder(file.toAbsolutePath().resolveSibling(""));
+      AtomicFile.replace(file, content);
     } catch (IOException failed) {
       throw FileFailure.of(file, failed);
-    }
-  }
-
-  private static void put(Path file, byte[] content) throws IOException {
-    Path folder = file.toAbsolutePath().resolveSibling("");
-    makeFolder(folder);
-    Path fresh = Files.createTempFile(folder, ".new-", ".tmp", attributes(folder, "rw-------"));
-    try {
-      try (FileChannel channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
-        Channels.newOutputStream(channel).write(content);
-        channel.force(true);
-      }
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      sync(folder);
-    } finally {
-      Files.deleteIfExists(fresh);
-    }
-  }
-
-  /** Flushes a folder's entries to disk, so that a new file in it survives a power failure. */
-  public static void sync(Path folder) throws IOException {
-    try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
-      entries.force(true);
     }
   }
 }

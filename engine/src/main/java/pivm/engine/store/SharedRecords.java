@@ -11,6 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.proxmox.files.AtomicFile;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
@@ -61,9 +62,9 @@ final class SharedRecords {
           copy(state.resolve(name), fresh.resolve(name), state.resolve(DOWNLOADS));
         }
         copyRuns(state, fresh, cluster);
-        OwnerOnly.sync(fresh);
+        AtomicFile.sync(fresh);
         Files.move(fresh, folder, StandardCopyOption.ATOMIC_MOVE);
-        OwnerOnly.sync(clusters);
+        AtomicFile.sync(clusters);
         takeDownloads(state.resolve(DOWNLOADS), folder.resolve(DOWNLOADS));
       }
       return folder;
@@ -107,7 +108,7 @@ final class SharedRecords {
           copy(one, to.resolve(one.getFileName()), except);
         }
       }
-      OwnerOnly.sync(to);
+      AtomicFile.sync(to);
       return;
     }
     Path above = to.getParent();

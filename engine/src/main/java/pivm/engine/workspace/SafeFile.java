@@ -1,23 +1,18 @@
 package pivm.engine.workspace;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.store.FileFailure;
-import pivm.engine.store.OwnerOnly;
+import pivm.proxmox.files.AtomicFile;
 
 /**
  * Writes files atomically: readers never see an incomplete file, even after a kill or power
@@ -75,32 +70,27 @@ public final class SafeFile {
   private static void putWhole(Path named, @Nullable String before, String text)
       throws IOException {
     Path file = Files.isSymbolicLink(named) ? named.toRealPath() : named.toAbsolutePath();
-    Path folder = file.resolveSibling("");
     boolean exists = Files.exists(file);
     if (exists && !mayBeWritten(file)) {
       throw new FileSystemException(named.toString(), null, "it is read-only");
     }
-    Files.createDirectories(folder);
-    Path fresh = Files.createTempFile(folder, ".pivm-", ".tmp");
-    try {
-      fill(fresh, text);
-      boolean alike = !exists || copyAttributes(fresh, file);
-      if (!exists) {
-        Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rw-r--r--"));
-      }
-      if (before != null && exists && !Files.readString(file).equals(before)) {
-        throw new Changed(named);
-      }
-      if (alike) {
-        move(fresh, file);
-        OwnerOnly.sync(folder);
-      } else {
-        // Only the file's owner could create a replacement with the same ownership and permissions,
-        // so the file is overwritten in place instead.
-        fill(file, text);
-      }
-    } finally {
-      Files.deleteIfExists(fresh);
+    Files.createDirectories(file.resolveSibling(""));
+    byte[] content = text.getBytes(StandardCharsets.UTF_8);
+    AtomicFile.Finish finish =
+        fresh -> {
+          boolean alike = !exists || copyAttributes(fresh, file);
+          if (!exists) {
+            Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rw-r--r--"));
+          }
+          if (before != null && exists && !Files.readString(file).equals(before)) {
+            throw new Changed(named);
+          }
+          return alike;
+        };
+    if (!AtomicFile.replace(file, content, finish)) {
+      // Only the file's owner could create a replacement with the same ownership and permissions,
+      // so the file is overwritten in place instead.
+      AtomicFile.overwrite(file, content);
     }
   }
 
@@ -109,17 +99,6 @@ public final class SafeFile {
     return Files.isWritable(file)
         && Files.getPosixFilePermissions(file).stream()
             .anyMatch(one -> one.name().endsWith("_WRITE"));
-  }
-
-  private static void fill(Path file, String text) throws IOException {
-    try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-      ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-      channel.force(true);
-    }
   }
 
   /**
@@ -140,14 +119,6 @@ public final class SafeFile {
       return true;
     } catch (FileSystemException notOurs) {
       return false;
-    }
-  }
-
-  private static void move(Path fresh, Path file) throws IOException {
-    try {
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    } catch (AtomicMoveNotSupportedException plain) {
-      Files.move(fresh, file, StandardCopyOption.REPLACE_EXISTING);
     }
   }
 

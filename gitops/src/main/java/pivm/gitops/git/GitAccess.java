@@ -6,6 +6,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import pivm.proxmox.command.NodeCommand;
 
 /**
  * The credentials for a git server.
@@ -48,6 +49,6 @@ public record GitAccess(Path key, Path knownHosts, @Nullable String token) {
 
   /** Git passes the command to a shell. */
   private static String quoted(Path path) {
-    return "'" + path.toString().replace("'", "'\\''") + "'";
+    return NodeCommand.quoted(path.toString());
   }
 }

@@ -1,13 +1,14 @@
 package pivm.proxmox.command;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import pivm.proxmox.files.AtomicFile;
 
 /** Stores the host keys and addresses that a cluster's nodes have named over ssh. */
 record KnownNodes(Path folder, String authority) {
@@ -61,8 +62,7 @@ record KnownNodes(Path folder, String authority) {
       Files.createDirectories(
           folder,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-      Path draft = Files.createTempFile(folder, "draft", "");
-      Files.move(Files.writeString(draft, text), file, StandardCopyOption.ATOMIC_MOVE);
+      AtomicFile.replace(file, text.getBytes(StandardCharsets.UTF_8));
     }
   }
 }

@@ -337,7 +337,12 @@ public final class NodeCommand {
   }
 
   public static String quoted(String word) {
-    return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
+    return PLAIN.matcher(word).matches() ? word : inQuotes(word);
+  }
+
+  /** Quotes even a plain word, for an argument that readers expect in quotes. */
+  public static String inQuotes(String word) {
+    return "'" + word.replace("'", "'\\''") + "'";
   }
 
   /** Writes out control characters, which wouldn't survive a terminal. */

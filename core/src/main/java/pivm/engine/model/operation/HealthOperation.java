@@ -11,6 +11,7 @@ import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.ManifestPermission;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.command.NodeCommand;
 
 /** Waits until a guest passes its health checks. This operation doesn't change anything. */
 public record HealthOperation(GuestType type, int vmid, GuestHealth health) implements Work {
@@ -72,6 +73,6 @@ public record HealthOperation(GuestType type, int vmid, GuestHealth health) impl
     String command = health.command();
     return command == null || type == GuestType.QEMU
         ? List.of()
-        : List.of("pct exec " + vmid + " -- sh -c '" + command.replace("'", "'\\''") + "'");
+        : List.of("pct exec " + vmid + " -- sh -c " + NodeCommand.inQuotes(command));
   }
 }

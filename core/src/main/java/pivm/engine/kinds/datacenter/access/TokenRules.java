@@ -7,6 +7,7 @@ import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.UndoRemainder;
+import pivm.proxmox.command.NodeCommand;
 
 /** A run discards a new token's secret, so that only {@code pivm token issue} ever sees one. */
 final class TokenRules extends HolderRules {
@@ -34,6 +35,6 @@ final class TokenRules extends HolderRules {
   }
 
   private static String issue(String id) {
-    return "run: pivm token issue '" + id.replace("'", "'\\''") + "'";
+    return "run: pivm token issue " + NodeCommand.inQuotes(id);
   }
 }
