@@ -32,7 +32,6 @@ import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Preflight;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.BackupFirst;
 import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.rails.backup.BackupTerms;
@@ -41,6 +40,7 @@ import pivm.engine.report.NameList;
 import pivm.engine.report.plan.RunOptionNotes;
 import pivm.engine.report.plan.ServicesText;
 import pivm.engine.report.plan.SideText;
+import pivm.engine.text.SpelledTime;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.OsType;
 
@@ -289,7 +289,7 @@ record ChangeRemarks(PlanningResult planned) {
                   .max(Comparator.comparing(Preflight.Backup::taken))
                   .map(last ->
                       "its last backup is "
-                          + SpelledNumbers.age(Duration.between(last.taken(), check.at()))
+                          + SpelledTime.age(Duration.between(last.taken(), check.at()))
                           + " old"
                           + (last.certain() ? "" : ", and may be from an earlier guest"))
                   .orElse(

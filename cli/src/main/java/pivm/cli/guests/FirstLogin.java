@@ -19,7 +19,7 @@ import pivm.engine.model.manifest.FileRole;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.observe.AddressReader;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledTime;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.config.GuestConfig;
@@ -42,12 +42,7 @@ record FirstLogin(CommandCall call, ClusterManager manager, DesiredGuest entry) 
     String separator = call.output().terminal() && !new Prompt(call).present() ? "\n" : "";
     Duration took = Duration.between(began, TimeSource.system().now());
     call.output()
-        .line(
-            separator
-                + entry.hostname()
-                + " is running after "
-                + SpelledNumbers.passed(took)
-                + ".");
+        .line(separator + entry.hostname() + " is running after " + SpelledTime.passed(took) + ".");
     call.output().line(advice(guest, address));
   }
 

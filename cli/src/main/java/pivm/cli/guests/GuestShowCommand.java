@@ -20,7 +20,6 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
-import pivm.cli.terminal.DisplayUnits;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
@@ -55,6 +54,7 @@ import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
 import pivm.engine.report.TroubleText;
 import pivm.engine.report.plan.DiskGrowth;
+import pivm.engine.text.SpelledTime;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
@@ -185,7 +185,7 @@ public final class GuestShowCommand implements Command {
       CommandOutput output, ObservedGuest guest, List<String> addresses, String state) {
     output.line((guest.name().isEmpty() ? "" + guest.vmid() : guest.name()) + ": " + state);
     String up =
-        guest.uptime() == 0 ? "" : " for " + DisplayUnits.time(Duration.ofSeconds(guest.uptime()));
+        guest.uptime() == 0 ? "" : " for " + SpelledTime.brief(Duration.ofSeconds(guest.uptime()));
     List<String> facts =
         new ArrayList<>(
             List.of(

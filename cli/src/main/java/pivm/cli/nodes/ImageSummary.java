@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
-import pivm.cli.terminal.DisplayUnits;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.store.Store;
+import pivm.engine.text.SpelledTime;
 import pivm.engine.workers.image.LastSourceCheck;
 import pivm.engine.workspace.ManifestFile;
 import pivm.proxmox.TimeSource;
@@ -42,7 +42,7 @@ record ImageSummary(int declared, boolean wrong, @Nullable LastSourceCheck lastC
     }
     return declared
         + " declared; as of "
-        + DisplayUnits.time(age(lastCheck))
+        + SpelledTime.brief(age(lastCheck))
         + " ago, "
         + lastCheck.there()
         + " present"

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import pivm.cli.terminal.CommandCall;
-import pivm.cli.terminal.DisplayUnits;
 import pivm.engine.manager.UpdateParts;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.store.Store;
+import pivm.engine.text.SpelledTime;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeShell;
@@ -36,7 +36,7 @@ final class LastUpdates {
     String text() {
       return CountedNouns.of(things, "result")
           + ", the latest "
-          + DisplayUnits.time(age)
+          + SpelledTime.brief(age)
           + " old"
           + (bad.isEmpty() ? "" : "; " + bad);
     }

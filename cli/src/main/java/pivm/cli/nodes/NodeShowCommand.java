@@ -23,6 +23,7 @@ import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.report.PrintableText;
+import pivm.engine.text.SpelledTime;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
@@ -81,7 +82,7 @@ final class NodeShowCommand implements Command {
   }
 
   private static void addStatus(Map<String, String> facts, Node node, Json.Obj status) {
-    facts.put("uptime", DisplayUnits.time(Duration.ofSeconds(status.integer("uptime", 0))));
+    facts.put("uptime", SpelledTime.brief(Duration.ofSeconds(status.integer("uptime", 0))));
     facts.put("version", status.text("pveversion", "unknown"));
     facts.put(
         "kernel",

@@ -12,7 +12,6 @@ import pivm.cli.plan.ReadOnlyStore;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
-import pivm.cli.terminal.DisplayUnits;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
@@ -30,6 +29,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.report.SameReasons;
 import pivm.engine.report.TextTable;
 import pivm.engine.request.Request;
+import pivm.engine.text.SpelledTime;
 import pivm.engine.workspace.ManifestFile;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.GuestType;
@@ -144,7 +144,7 @@ public final class UpdateGuestsCommand implements Command {
       table.row(
           ContainerPatching.subject(one),
           one.text("node", ""),
-          DisplayUnits.time(java.time.Duration.ofSeconds(one.integer("age", 0))),
+          SpelledTime.brief(java.time.Duration.ofSeconds(one.integer("age", 0))),
           one.text("summary", ""));
     }
     return table.build();

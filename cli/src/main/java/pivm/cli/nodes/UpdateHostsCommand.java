@@ -11,7 +11,6 @@ import pivm.cli.plan.ReadOnlyStore;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
-import pivm.cli.terminal.DisplayUnits;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
@@ -22,6 +21,7 @@ import pivm.engine.procedures.hostupdate.HostUpdate;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.report.TextTable;
 import pivm.engine.request.Request;
+import pivm.engine.text.SpelledTime;
 import pivm.engine.workspace.ManifestFile;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.TimeSource;
@@ -95,7 +95,7 @@ public final class UpdateHostsCommand implements Command {
       for (Json.Obj one : last.objects()) {
         table.row(
             one.text("node", ""),
-            DisplayUnits.time(Duration.ofSeconds(one.integer("age", 0))),
+            SpelledTime.brief(Duration.ofSeconds(one.integer("age", 0))),
             one.text("summary", ""));
       }
       call.output().table(table.build());

@@ -12,11 +12,11 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.StepId;
 import pivm.engine.model.plan.StepIds;
 import pivm.engine.model.plan.StepOmission;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.run.progress.StepResult;
+import pivm.engine.text.SpelledTime;
 
 /** Prints one line for each event. The skipped steps of an object share a line for each reason. */
 public final class EventLines implements RunEventListener {
@@ -86,7 +86,7 @@ public final class EventLines implements RunEventListener {
   private static String ended(StepResult result) {
     String message = result.message().isEmpty() ? "" : ": " + PrintableText.text(result.message());
     return switch (result.status()) {
-      case DONE -> "✓ " + result.step() + "  " + SpelledNumbers.took(result.took());
+      case DONE -> "✓ " + result.step() + "  " + SpelledTime.took(result.took());
       case FAILED, UNSETTLED -> "✗ " + result.step() + " " + result.status().word() + message;
       case REFUSED, SKIPPED, CANCELLED ->
           "- " + result.step() + " " + result.status().word() + message;

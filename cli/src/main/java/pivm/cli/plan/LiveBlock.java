@@ -9,10 +9,10 @@ import pivm.cli.terminal.CommandEnvironment;
 import pivm.engine.progress.RunProgress;
 import pivm.engine.progress.RunProgress.Running;
 import pivm.engine.progress.RunProgress.Status;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.ScreenStyle;
 import pivm.engine.report.WrappedText;
 import pivm.engine.run.progress.RunEvent;
+import pivm.engine.text.SpelledTime;
 import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.proxmox.TimeSource;
 
@@ -93,7 +93,7 @@ final class LiveBlock implements RunProgressView {
     int width = Math.min(shell.terminal().width() - 1, WIDEST);
     List<String> lines = new ArrayList<>();
     if (!status.answer().isEmpty()) {
-      String passed = SpelledNumbers.passed(status.passed());
+      String passed = SpelledTime.passed(status.passed());
       int gap = Math.max(2, width - status.answer().length() - passed.length());
       lines.add("");
       lines.add(style.strong(status.answer()) + " ".repeat(gap) + passed);
@@ -151,7 +151,7 @@ final class LiveBlock implements RunProgressView {
           String percent = one.percent() == null ? "" : one.percent() + " %";
           String rest =
               one.amount().isEmpty()
-                  ? SpelledNumbers.passed(Duration.between(one.since(), TimeSource.system().now()))
+                  ? SpelledTime.passed(Duration.between(one.since(), TimeSource.system().now()))
                   : one.amount();
           String line =
               "  "

@@ -1,6 +1,5 @@
 package pivm.cli.terminal;
 
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.rails.SpelledNumbers;
 
@@ -19,17 +18,6 @@ public final class DisplayUnits {
   /** Formats a percentage, such as {@code 42 %}; empty if unknown. */
   public static String percent(@Nullable Double share) {
     return share == null ? "" : Math.round(share * 100) + " %";
-  }
-
-  /** Formats a duration, such as {@code 3 d 4 h}, {@code 12 min} or {@code 5 s}. */
-  public static String time(Duration duration) {
-    if (duration.toDays() > 0) {
-      return duration.toDays() + " d " + duration.toHoursPart() + " h";
-    }
-    if (duration.toHours() > 0) {
-      return duration.toHours() + " h " + duration.toMinutesPart() + " min";
-    }
-    return duration.toMinutes() > 0 ? duration.toMinutes() + " min" : duration.toSeconds() + " s";
   }
 
   public static @Nullable Double share(@Nullable Long part, @Nullable Long total) {

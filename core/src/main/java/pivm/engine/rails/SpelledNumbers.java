@@ -1,6 +1,5 @@
 package pivm.engine.rails;
 
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +34,26 @@ public final class SpelledNumbers {
     return spelled(bytes, 10);
   }
 
+  /**
+   * Formats a file's size, always with one decimal: {@code 2.0 GiB}, {@code 12 bytes}. Plans of
+   * downloads contain this text, so changing it makes their approvals lapse.
+   */
+  public static String fileSize(long bytes) {
+    int unit = unit(bytes);
+    return unit == 0
+        ? bytes + " bytes"
+        : String.format(Locale.ROOT, "%.1f %s", bytes / Math.pow(1024, unit), UNITS.get(unit));
+  }
+
+  /** Returns the index of the largest unit that gives a value of at least 1. */
+  private static int unit(long bytes) {
+    int unit = 0;
+    while (unit < UNITS.size() - 1 && Math.abs((double) bytes) >= Math.pow(1024, unit + 1)) {
+      unit++;
+    }
+    return unit;
+  }
+
   /** {@code 12.2 of 32 GiB}, {@code 512 MiB of 2 GiB}. */
   public static String part(long done, long total) {
     String of = size(total);
@@ -49,12 +68,8 @@ public final class SpelledNumbers {
    * @param noDecimalsFrom the amount at or above which fractions are omitted
    */
   private static String spelled(long bytes, long noDecimalsFrom) {
-    double amount = Math.abs((double) bytes);
-    int unit = 0;
-    while (amount >= 1024 && unit < UNITS.size() - 1) {
-      amount /= 1024;
-      unit++;
-    }
+    int unit = unit(bytes);
+    double amount = Math.abs((double) bytes) / Math.pow(1024, unit);
     double tenths = Math.round(amount * 10) / 10.0;
     String number =
         tenths >= noDecimalsFrom
@@ -63,42 +78,12 @@ public final class SpelledNumbers {
     return (bytes < 0 ? "-" : "") + number.replaceFirst("\\.0$", "") + " " + UNITS.get(unit);
   }
 
-  /** Formats a duration: {@code 0.4 s}, {@code 42 s}, {@code 1 min 48 s}, {@code 2 h 5 min}. */
-  public static String took(Duration duration) {
-    if (duration.toSeconds() < 10) {
-      return String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1000.0);
-    }
-    return passed(duration);
-  }
-
-  /** Formats the elapsed time of something that is still in progress, in whole seconds. */
-  public static String passed(Duration duration) {
-    if (duration.toMinutes() == 0) {
-      return Math.max(0, duration.toSeconds()) + " s";
-    }
-    return duration.toHours() == 0
-        ? duration.toMinutes() + " min " + duration.toSecondsPart() + " s"
-        : duration.toHours() + " h " + duration.toMinutesPart() + " min";
-  }
-
   /**
    * Returns a share in percent. The value is rounded down, so that an exceeded limit never appears
    * to be met.
    */
   public static long percent(long part, long total) {
     return Math.floorDiv(part * 100, total);
-  }
-
-  /** {@code 41 s}, {@code 12 min}, {@code 5 h}, {@code 3 d}. */
-  public static String age(Duration duration) {
-    long seconds = Math.max(0, duration.toSeconds());
-    if (seconds < 120) {
-      return seconds + " s";
-    }
-    if (seconds < 7200) {
-      return seconds / 60 + " min";
-    }
-    return seconds < 172_800 ? seconds / 3600 + " h" : seconds / 86_400 + " d";
   }
 
   /** {@code a, b and c}. */

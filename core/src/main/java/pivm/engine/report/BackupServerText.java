@@ -12,7 +12,7 @@ import pivm.engine.model.backupserver.ServerJob;
 import pivm.engine.model.backupserver.ServerState;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.text.RoughTime;
+import pivm.engine.text.SpelledTime;
 import pivm.proxmox.json.Json;
 
 /** Describes second copies, and what backup servers do with the backups. */
@@ -66,7 +66,7 @@ public record BackupServerText(DateText dates, BackupStatus status, SecondCopies
               Stream.ofNullable(outlook.reach(target.schedules(), target.allPruning().values())))
           .distinct()
           .sorted()
-          .map(RoughTime::of)
+          .map(SpelledTime::roughly)
           .distinct()
           .reduce((one, other) -> one + " or " + other)
           .ifPresent(reach -> lines.add(start + "backups reach back up to " + reach + "."));

@@ -15,6 +15,7 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledTime;
 
 /** Explains to the user in advance what will happen if a guest is destroyed or stopped. */
 public final class LossText {
@@ -186,7 +187,7 @@ public final class LossText {
       return "A backup of it last passed a rehearsal on " + day + ".";
     }
     return last.backup().equals(backup.volume())
-        ? "Proven restorable on " + day + ", in " + SpelledNumbers.took(last.took()) + "."
+        ? "Proven restorable on " + day + ", in " + SpelledTime.took(last.took()) + "."
         : "Not rehearsed; another backup of it passed a rehearsal on " + day + ".";
   }
 

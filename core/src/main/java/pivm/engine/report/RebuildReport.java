@@ -18,6 +18,7 @@ import pivm.engine.rails.rebuild.RebuildForecast;
 import pivm.engine.rails.rebuild.RebuildForecast.ManualStep;
 import pivm.engine.rails.rebuild.RebuildForecast.Remark;
 import pivm.engine.rails.rebuild.RebuildTime;
+import pivm.engine.text.SpelledTime;
 
 /**
  * A {@link RebuildForecast} in words, for the command line, the page and assistants.
@@ -122,8 +123,7 @@ public record RebuildReport(
         from == null
             ? ""
             : ", "
-                + SpelledNumbers.age(
-                    from.isAfter(now) ? Duration.ZERO : Duration.between(from, now))
+                + SpelledTime.age(from.isAfter(now) ? Duration.ZERO : Duration.between(from, now))
                 + " old";
     return switch (one.source()) {
       case GuestSource.Backup backup ->
@@ -151,7 +151,7 @@ public record RebuildReport(
     }
     return work
         + " one after another takes about "
-        + SpelledNumbers.took(total)
+        + SpelledTime.took(total)
         + (time.rehearsed() == time.restores()
             ? ", as rehearsed"
             : ", estimated by size from " + CountedNouns.of(time.rehearsed(), "rehearsal"))

@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledTime;
 import pivm.proxmox.json.Json;
 
 /** Formats the results of rehearsals for users and programs. */
@@ -38,8 +38,8 @@ public final class RehearsalText {
         + back.stream()
             .map(RehearsalResult::took)
             .max(Comparator.naturalOrder())
-            .map(most ->
-                (back.size() == 1 ? ", in " : ", the slowest in ") + SpelledNumbers.took(most))
+            .map(
+                most -> (back.size() == 1 ? ", in " : ", the slowest in ") + SpelledTime.took(most))
             .orElse("")
         + "."
         + (failed == 0 ? "" : " " + failed + " failed.")
@@ -49,7 +49,7 @@ public final class RehearsalText {
   /** Describes a rehearsal's result, as the end of a sentence that starts with the guest's name. */
   public static String result(RehearsalResult result) {
     return switch (result.outcome()) {
-      case CAME_BACK -> "came back in " + SpelledNumbers.took(result.took());
+      case CAME_BACK -> "came back in " + SpelledTime.took(result.took());
       case STARTED -> "started, but " + result.reason();
       case FAILED -> "didn't come back: " + result.reason();
     };
@@ -87,7 +87,7 @@ public final class RehearsalText {
     return "Tested on "
         + CountedNouns.of(results.size(), "copy", "copies")
         + " in "
-        + SpelledNumbers.took(took)
+        + SpelledTime.took(took)
         + ": "
         + String.join(", ", counts)
         + ".";
@@ -130,7 +130,7 @@ public final class RehearsalText {
   }
 
   private static String took(Duration time) {
-    return time.isZero() ? "" : SpelledNumbers.took(time);
+    return time.isZero() ? "" : SpelledTime.took(time);
   }
 
   public static Json.Obj json(RehearsalResult result) {

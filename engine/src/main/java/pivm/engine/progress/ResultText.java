@@ -12,6 +12,7 @@ import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Downtime;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.BackupPurpose;
+import pivm.engine.text.SpelledTime;
 import pivm.proxmox.GuestType;
 
 /** Describes the result for an object, based on the completed operations. */
@@ -86,7 +87,7 @@ final class ResultText {
       List<Operation> done, @Nullable Duration down, @Nullable String backup, boolean restorable) {
     List<String> facts = new ArrayList<>();
     if (down != null) {
-      facts.add("down for " + SpelledNumbers.took(down));
+      facts.add("down for " + SpelledTime.took(down));
     }
     if (backup != null && any(done, ResultText::isRequestedBackup)) {
       facts.add(backup);

@@ -28,6 +28,7 @@ import pivm.engine.report.PrintableText;
 import pivm.engine.report.plan.PlanItem;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.run.progress.RunEvent;
+import pivm.engine.text.SpelledTime;
 
 /** Tracks the progress of each guest, image and node from the events of a run. */
 public final class RunProgress {
@@ -257,7 +258,7 @@ public final class RunProgress {
   private String summed(RunEvent.RunEnded end) {
     List<TrackedObject> counted = counted();
     List<TrackedObject> done = counted.stream().filter(TrackedObject::done).toList();
-    String took = SpelledNumbers.took(end.took());
+    String took = SpelledTime.took(end.took());
     List<String> sentences = new ArrayList<>();
     List<String> off = items.stream().flatMap(item -> Stream.ofNullable(item.off())).toList();
     if (!off.isEmpty()) {

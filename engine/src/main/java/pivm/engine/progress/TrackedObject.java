@@ -26,12 +26,12 @@ import pivm.engine.model.plan.StepId;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.progress.RunProgress.Running;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.plan.PlanItem;
 import pivm.engine.run.progress.CreatedBackup;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.StepResult;
+import pivm.engine.text.SpelledTime;
 
 /** An object that a run works on, tracked from its first step to its last. */
 final class TrackedObject {
@@ -118,7 +118,7 @@ final class TrackedObject {
   private String usual(Operation operation) {
     return lastDown == null || !Downtime.begins(operation)
         ? ""
-        : ", last time for " + SpelledNumbers.passed(lastDown);
+        : ", last time for " + SpelledTime.passed(lastDown);
   }
 
   void logged(RunEvent.StepLog log) {

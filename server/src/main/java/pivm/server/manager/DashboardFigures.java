@@ -27,7 +27,7 @@ import pivm.engine.model.load.LoadFigure;
 import pivm.engine.model.load.LoadSeries;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.report.GuestState;
-import pivm.engine.text.RoughTime;
+import pivm.engine.text.SpelledTime;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.ClusterIndex;
 import pivm.server.service.Dashboard.Backup;
@@ -121,7 +121,7 @@ final class DashboardFigures {
             ? "out of service"
             : node.uptime() < 60
                 ? "online"
-                : "up " + RoughTime.of(Duration.ofSeconds(node.uptime())),
+                : "up " + SpelledTime.roughly(Duration.ofSeconds(node.uptime())),
         false,
         Objects.requireNonNullElse(node.cores(), 0),
         cpu(node.cpu(), view.limits().cpu()),

@@ -21,12 +21,12 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.WindowState;
 import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
 import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.GuestState;
+import pivm.engine.text.SpelledTime;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.agent.SyncStatus;
 import pivm.gitops.proposal.Proposals;
@@ -376,7 +376,7 @@ record OverviewBuilder(
   private static String window(ClusterCache.View view) {
     WindowState window = view.planned().request().window();
     return window.open()
-        ? "open for " + SpelledNumbers.passed(window.left())
+        ? "open for " + SpelledTime.passed(window.left())
         : window.opens() == null ? "" : view.dates().next(window.opens());
   }
 

@@ -7,7 +7,7 @@ import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledTime;
 import pivm.server.service.BackupsView;
 import pivm.server.service.DestroyedGuest;
 import pivm.server.service.GuestSelection;
@@ -152,7 +152,7 @@ public final class BackupsPage {
         WIDTH,
         Math.round(took(bar).toMillis() * scale),
         Math.round(bar.restoring().toMillis() * scale),
-        SpelledNumbers.took(took(bar)));
+        SpelledTime.took(took(bar)));
   }
 
   private static Html swatch(String style) {

@@ -6,9 +6,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.LoadText;
+import pivm.engine.text.SpelledTime;
 import pivm.server.service.ChangeLine;
 import pivm.server.service.GuestAccess;
 import pivm.server.service.GuestLine;
@@ -132,7 +132,7 @@ public final class GuestPage {
         ? uptime.toDays() + " days"
         : uptime.toHours() == 0 && uptime.toMinutes() > 0
             ? uptime.toMinutes() + " min"
-            : SpelledNumbers.passed(uptime);
+            : SpelledTime.passed(uptime);
   }
 
   /**

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.GuestState;
-import pivm.engine.text.RoughTime;
+import pivm.engine.text.SpelledTime;
 import pivm.server.service.Dashboard.Backup;
 import pivm.server.service.Dashboard.BackupState;
 import pivm.server.service.Dashboard.Figures;
@@ -118,7 +118,9 @@ final class GuestsPanel {
         one.uptime().isPositive(),
         Html.of(
             "<span class=\"soft\">{}</span>",
-            one.uptime().toMinutes() == 0 ? "just started" : "up " + RoughTime.of(one.uptime())));
+            one.uptime().toMinutes() == 0
+                ? "just started"
+                : "up " + SpelledTime.roughly(one.uptime())));
   }
 
   private static Html load(GuestUse one, boolean container) {

@@ -14,6 +14,7 @@ import pivm.engine.model.action.Action;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.GuestState;
+import pivm.engine.text.SpelledTime;
 import pivm.server.service.ImagesView;
 import pivm.server.service.ImagesView.Image;
 import pivm.server.service.ImagesView.Location;
@@ -40,7 +41,7 @@ public final class ImagesPage {
         """,
         title(seen),
         ResourceKinds.IMAGES.path(),
-        SpelledNumbers.passed(Duration.ofSeconds(seen.asked())),
+        SpelledTime.passed(Duration.ofSeconds(seen.asked())),
         storages(seen.places()),
         Html.all(seen.places().stream().map(ImagesPage::place).toList()),
         Html.all(

@@ -9,8 +9,8 @@ import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.backup.RehearsedCopy;
 import pivm.engine.model.backup.RehearsedCopy.CopyPhase;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.RehearsalText;
+import pivm.engine.text.SpelledTime;
 import pivm.server.service.PageRequest;
 import pivm.server.service.RehearsalView;
 
@@ -149,7 +149,7 @@ public final class RehearsalPage {
   }
 
   private static Html step(boolean done, String text, Duration took) {
-    String time = took.isZero() ? "" : SpelledNumbers.took(took);
+    String time = took.isZero() ? "" : SpelledTime.took(took);
     return done
         ? Html.of(
             "<li class=\"done\">{}<div>{}</div><span class=\"soft\">{}</span></li>",

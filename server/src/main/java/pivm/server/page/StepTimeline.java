@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledTime;
 import pivm.server.service.RunView;
 import pivm.server.service.RunView.StepView;
 
@@ -145,7 +145,7 @@ final class StepTimeline {
             Html.of(
                 "<text class=\"tick\" x=\"{}\" y=\"10\">{}</text>",
                 x(from + at * 1000),
-                SpelledNumbers.passed(Duration.ofSeconds(at))));
+                SpelledTime.passed(Duration.ofSeconds(at))));
       }
     }
     return ticks;

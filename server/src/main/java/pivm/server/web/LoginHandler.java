@@ -10,7 +10,7 @@ import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledTime;
 import pivm.proxmox.TimeSource;
 import pivm.server.page.PageFrame;
 import pivm.server.page.Pages;
@@ -268,7 +268,7 @@ final class LoginHandler {
             typed,
             false,
             "Too many failed logins from your address. Try again in "
-                + SpelledNumbers.passed(Duration.ofSeconds(wait.toSeconds() + 1))
+                + SpelledTime.passed(Duration.ofSeconds(wait.toSeconds() + 1))
                 + ".",
             to));
   }

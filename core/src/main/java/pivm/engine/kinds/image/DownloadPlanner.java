@@ -17,6 +17,7 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.space.DownloadedData;
 import pivm.engine.rails.space.SpaceClaim;
 import pivm.engine.rails.space.SpaceShortage;
@@ -165,7 +166,7 @@ final class DownloadPlanner {
       fields.add(field("version", replaced, offer.version()));
     }
     if (offer.size() != null) {
-      fields.add(field("size", null, DataAmounts.bytes(offer.size())));
+      fields.add(field("size", null, SpelledNumbers.fileSize(offer.size())));
     }
     fields.add(field("checksum", null, offer.checksum() == null ? "none known" : known()));
     List<String> notes = new ArrayList<>();

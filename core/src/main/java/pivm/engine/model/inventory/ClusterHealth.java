@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.settings.RailPolicy;
-import pivm.engine.text.RoughTime;
+import pivm.engine.text.SpelledTime;
 
 /**
  * The health of a cluster.
@@ -372,7 +372,7 @@ public record ClusterHealth(
                     + (synced == null
                         ? "; no run has succeeded"
                         : "; the replica is "
-                            + RoughTime.of(Duration.between(synced, now))
+                            + SpelledTime.roughly(Duration.between(synced, now))
                             + " old")
                     + "; see pvesr status on "
                     + guest.node())

@@ -22,6 +22,7 @@ import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.VerdictDetail.Protection;
 import pivm.engine.rails.VerdictDetail.Substitute;
 import pivm.engine.rails.restore.SafetyBackup;
+import pivm.engine.text.SpelledTime;
 
 /** Adds a backup step if a snapshot can't protect a guest during a change, or blocks the change. */
 final class BackupSteps {
@@ -82,7 +83,7 @@ final class BackupSteps {
   }
 
   private void reuse(FallbackBackup.Recent recent, String why, OlderBackups older) {
-    String age = SpelledNumbers.age(recent.age());
+    String age = SpelledTime.age(recent.age());
     String others = older.removeAfter(serves(), recent.volume());
     safeguards.allowed(
         changes.getFirst(),
@@ -199,7 +200,7 @@ final class BackupSteps {
 
   private String lastDuration() {
     Duration took = request.background().backupTimes().get(vmid);
-    return took == null ? "" : "; the last one took " + SpelledNumbers.passed(took);
+    return took == null ? "" : "; the last one took " + SpelledTime.passed(took);
   }
 
   private void unprotected(String why, FallbackBackup.None none) {

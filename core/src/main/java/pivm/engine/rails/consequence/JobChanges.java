@@ -21,7 +21,7 @@ import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.consequence.Consequence.Approval;
 import pivm.engine.rails.consequence.Consequence.Direction;
 import pivm.engine.rails.consequence.Consequence.Topic;
-import pivm.engine.text.RoughTime;
+import pivm.engine.text.SpelledTime;
 
 /** Compares which jobs back a guest up, where to and how often. */
 record JobChanges(GuestComparison guest, GuestJobs before, GuestJobs after, BackupOutlook outlook) {
@@ -174,7 +174,7 @@ record JobChanges(GuestComparison guest, GuestJobs before, GuestJobs after, Back
           "no longer backed up regularly: the schedule has no further runs",
           Approval.of("end the regular backups of {}").about("never"));
     } else if (was != null && will != null && BackupOutlook.isShorter(was, will)) {
-      String figures = RoughTime.of(will) + " instead of " + RoughTime.of(was);
+      String figures = SpelledTime.roughly(will) + " instead of " + SpelledTime.roughly(was);
       guest.worse(
           Topic.BACKUP_INTERVAL,
           "the time between backups is up to " + figures,
@@ -184,9 +184,9 @@ record JobChanges(GuestComparison guest, GuestJobs before, GuestJobs after, Back
           Topic.BACKUP_INTERVAL,
           Direction.BETTER,
           "the time between backups is at most "
-              + RoughTime.of(will)
+              + SpelledTime.roughly(will)
               + " instead of "
-              + RoughTime.of(was));
+              + SpelledTime.roughly(was));
     }
   }
 

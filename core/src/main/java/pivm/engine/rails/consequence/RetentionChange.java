@@ -27,7 +27,7 @@ import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.consequence.Consequence.Approval;
 import pivm.engine.rails.consequence.Consequence.Direction;
 import pivm.engine.rails.consequence.Consequence.Topic;
-import pivm.engine.text.RoughTime;
+import pivm.engine.text.SpelledTime;
 
 /** Compares which of a guest's backups the jobs keep on one storage. */
 record RetentionChange(
@@ -201,9 +201,9 @@ record RetentionChange(
   }
 
   static String figures(Duration will, @Nullable Duration was) {
-    return RoughTime.of(will)
+    return SpelledTime.roughly(will)
         + " instead of "
-        + (was == null ? "being kept forever" : RoughTime.of(was));
+        + (was == null ? "being kept forever" : SpelledTime.roughly(was));
   }
 
   /** Returns the jobs whose retention is new on this storage. */

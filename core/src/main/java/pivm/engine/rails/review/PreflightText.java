@@ -13,6 +13,7 @@ import pivm.engine.model.inventory.Reading;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.WayBack;
+import pivm.engine.text.SpelledTime;
 import pivm.proxmox.json.Json;
 
 /** Formats pre-flight checks for users and programs. */
@@ -37,7 +38,7 @@ public final class PreflightText {
     boolean running = check.power() == PowerState.RUNNING;
     lines.add("Pre-flight check of " + check.subject() + " on " + check.node());
     line(lines, "state", state(check));
-    line(lines, "uptime", running ? SpelledNumbers.age(check.uptime()) : "does not run");
+    line(lines, "uptime", running ? SpelledTime.age(check.uptime()) : "does not run");
     line(lines, "load", load(check));
     line(lines, "addresses", words(check.addresses(), "none"));
     line(
@@ -122,7 +123,7 @@ public final class PreflightText {
             ? "none found"
             : last.volume()
                 + ", "
-                + SpelledNumbers.age(Duration.between(last.taken(), now))
+                + SpelledTime.age(Duration.between(last.taken(), now))
                 + " old"
                 + (last.problem() == null
                     ? ""

@@ -39,6 +39,7 @@ import pivm.engine.rails.backup.BackupFirst;
 import pivm.engine.rails.backup.KnownBackups;
 import pivm.engine.rails.restore.SafetyBackup;
 import pivm.engine.rails.review.Rails;
+import pivm.engine.text.SpelledTime;
 
 /**
  * Rail 3: destructive steps need approval. {@link Rails} asks for any approvals that are still
@@ -172,7 +173,7 @@ public final class DestructiveRail implements RailRule {
                 step.id(),
                 before.subject(step),
                 "has no backup newer than "
-                    + SpelledNumbers.age(before.request().policy().recentBackup())
+                    + SpelledTime.age(before.request().policy().recentBackup())
                     + ", but rails.requireBackupBeforeDestroy requires one")
             .advising("back it up first");
       }
@@ -282,9 +283,9 @@ public final class DestructiveRail implements RailRule {
     return List.of(
         age == null
             ? "no backup newer than "
-                + SpelledNumbers.age(request.policy().recentBackup())
+                + SpelledTime.age(request.policy().recentBackup())
                 + " was found"
-            : "the last backup is " + SpelledNumbers.age(age) + " old");
+            : "the last backup is " + SpelledTime.age(age) + " old");
   }
 
   /** Returns the guests that are declared as clones of this guest but don't exist yet. */

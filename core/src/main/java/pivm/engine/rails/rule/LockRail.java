@@ -14,8 +14,8 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
+import pivm.engine.text.SpelledTime;
 
 /** Waits for a limited time if another operation has locked a guest. */
 public final class LockRail implements RailRule {
@@ -126,7 +126,7 @@ public final class LockRail implements RailRule {
     if (!waited && before.request().background().staleLocks().contains(guest.vmid())) {
       return List.of(blockedByStale(step, guest));
     }
-    String bound = SpelledNumbers.age(before.request().policy().lockWait());
+    String bound = SpelledTime.age(before.request().policy().lockWait());
     return List.of(
         waited
             ? Verdict.blocked(

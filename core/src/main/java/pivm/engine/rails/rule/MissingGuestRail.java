@@ -27,10 +27,10 @@ import pivm.engine.rails.FormerGuestRecord;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.backup.KnownBackups;
+import pivm.engine.text.SpelledTime;
 import pivm.proxmox.GuestType;
 
 /**
@@ -120,7 +120,7 @@ public final class MissingGuestRail implements RailRule {
     if (backup != null) {
       Duration age =
           Duration.between(Instant.ofEpochSecond(backup.created()), before.request().now());
-      return "its last backup is " + backup.id() + ", " + SpelledNumbers.age(age) + " old";
+      return "its last backup is " + backup.id() + ", " + SpelledTime.age(age) + " old";
     }
     if (former.lost()) {
       return "it was lost with the former cluster";

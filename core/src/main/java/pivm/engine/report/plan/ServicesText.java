@@ -14,10 +14,10 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.InterruptedGuests;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Preflight;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.LossText;
 import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
+import pivm.engine.text.SpelledTime;
 
 /**
  * The uptime and services of the guests that a change stops, for people and assistants alike.
@@ -88,7 +88,7 @@ public record ServicesText(Map<Integer, Preflight> checks, UnaryOperator<String>
         + uptime(check.uptime())
         + (found.isEmpty() ? "." : ": " + String.join("; ", found) + ".")
         + (unread.isEmpty() ? "" : " " + LossText.sentence(unread.getFirst()))
-        + (last == null ? "" : " Last time it was down for " + SpelledNumbers.passed(last) + ".");
+        + (last == null ? "" : " Last time it was down for " + SpelledTime.passed(last) + ".");
   }
 
   /** Removes the uptimes from a plan's text, so that it stays the same while time passes. */

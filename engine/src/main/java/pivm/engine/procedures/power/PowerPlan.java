@@ -36,8 +36,8 @@ import pivm.engine.procedures.node.CephCluster;
 import pivm.engine.procedures.node.CephCluster.Noout;
 import pivm.engine.procedures.power.ClusterSwitches.Arming;
 import pivm.engine.rails.PendingChange;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.request.ShutdownOptions;
+import pivm.engine.text.SpelledTime;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 
@@ -150,7 +150,7 @@ final class PowerPlan {
     Duration before = disarm ? DISARMING : Duration.ZERO;
     notes.add(
         "takes about "
-            + SpelledNumbers.passed(
+            + SpelledTime.passed(
                 waves
                     .duration(guest -> Math.min(times.seconds(guest), limit.applyAsInt(guest)))
                     .plus(before))
@@ -159,7 +159,7 @@ final class PowerPlan {
             + ")");
     notes.add(
         "a guest that doesn't shut down in time is powered off; if no guest shuts down in time, the shutdown takes "
-            + SpelledNumbers.passed(waves.duration(limit::applyAsInt).plus(before)));
+            + SpelledTime.passed(waves.duration(limit::applyAsInt).plus(before)));
     return plan(ChangeAction.STOP, "running", "off");
   }
 
@@ -350,7 +350,7 @@ final class PowerPlan {
               guest.running() ? 0 : times.seconds(guest) + StartupSetting.of(guest).pause());
       notes.add(
           "takes about "
-              + SpelledNumbers.passed(takes)
+              + SpelledTime.passed(takes)
               + ", not counting the time that guests need to boot ("
               + times.basis(guests)
               + ")");

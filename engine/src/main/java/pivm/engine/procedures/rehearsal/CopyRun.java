@@ -27,6 +27,7 @@ import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
+import pivm.engine.text.SpelledTime;
 import pivm.engine.workers.guestfile.RawLineWriter;
 import pivm.engine.workers.health.HealthDiagnosis;
 import pivm.proxmox.GuestType;
@@ -168,7 +169,7 @@ final class CopyRun {
     String proof =
         (health == null ? "it runs" : health.words())
             + " after "
-            + SpelledNumbers.took(Duration.between(changed, context.now()))
+            + SpelledTime.took(Duration.between(changed, context.now()))
             + (change.reason().isEmpty() ? "" : "; " + change.reason());
     return switch (checkResult.state()) {
       case WORKS -> result(RehearsalResult.Outcome.CAME_BACK, proof, List.of());

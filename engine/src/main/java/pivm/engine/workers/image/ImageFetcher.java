@@ -16,10 +16,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.image.Compression;
-import pivm.engine.kinds.image.DataAmounts;
 import pivm.engine.kinds.image.WebAddresses;
 import pivm.engine.model.manifest.Checksum;
 import pivm.engine.model.manifest.ImageSource;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.TimeSource;
 
 /**
@@ -301,7 +301,7 @@ public final class ImageFetcher {
       throw new WebException(
           shown
               + " doesn't report its size and exceeds "
-              + DataAmounts.bytes(LARGEST_WITHOUT_LENGTH)
+              + SpelledNumbers.fileSize(LARGEST_WITHOUT_LENGTH)
               + "; use another URL",
           true,
           null);

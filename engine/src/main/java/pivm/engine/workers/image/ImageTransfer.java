@@ -6,9 +6,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.image.Compression;
-import pivm.engine.kinds.image.DataAmounts;
 import pivm.engine.model.manifest.Checksum;
 import pivm.engine.model.operation.ImageOperation;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.work.WorkContext;
@@ -129,7 +129,7 @@ public final class ImageTransfer {
       WorkContext context)
       throws InterruptedException {
     context.mark(new Sending(fetched.size(), fetched.source()).mark());
-    context.log("sending " + DataAmounts.bytes(fetched.size()) + " to " + transfer.storage());
+    context.log("sending " + SpelledNumbers.fileSize(fetched.size()) + " to " + transfer.storage());
     try {
       return upload(transfer, node, fetched, last, context);
     } catch (UnsupportedOperationException carriesNoFiles) {

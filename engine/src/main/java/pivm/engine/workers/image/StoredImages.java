@@ -3,11 +3,11 @@ package pivm.engine.workers.image;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.image.DataAmounts;
 import pivm.engine.kinds.image.ImageRecord;
 import pivm.engine.model.manifest.Checksum;
 import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.observe.ClusterIdentity;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
@@ -71,9 +71,9 @@ final class StoredImages {
         : WorkEnd.failed(
             fetch.volume()
                 + " does not fit: it needs "
-                + DataAmounts.bytes(bytes)
+                + SpelledNumbers.fileSize(bytes)
                 + ", but only "
-                + DataAmounts.bytes(free)
+                + SpelledNumbers.fileSize(free)
                 + " are free on "
                 + fetch.storage()
                 + " of "
