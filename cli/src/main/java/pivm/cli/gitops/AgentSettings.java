@@ -1,9 +1,7 @@
 package pivm.cli.gitops;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +23,7 @@ import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
+import pivm.proxmox.files.AtomicFile;
 import pivm.proxmox.json.Json;
 
 /**
@@ -100,7 +99,7 @@ final class AgentSettings {
 
   /** Replaces the agent's settings with the contents of a draft file. */
   void take(Path draft) throws IOException {
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+    AtomicFile.rename(draft, file);
     clusters.share(name);
   }
 

@@ -21,6 +21,7 @@ import pivm.engine.workspace.StateFolder;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.agent.RepositorySettings;
 import pivm.gitops.cluster.ManagedCluster;
+import pivm.proxmox.files.AtomicFile;
 
 /**
  * The manifests that this machine's timers use. These files aren't updated while the cluster
@@ -84,9 +85,10 @@ final class InstalledManifests {
     }
     if (wanted) {
       Files.createDirectories(file.resolveSibling(""));
-      Files.copy(newer, file, StandardCopyOption.REPLACE_EXISTING);
-      if (mode != null) {
-        Files.setPosixFilePermissions(file, mode);
+      if (mode == null) {
+        Files.copy(newer, file, StandardCopyOption.REPLACE_EXISTING);
+      } else {
+        AtomicFile.replace(file, Files.readAllBytes(newer), mode);
       }
     }
     return exists;

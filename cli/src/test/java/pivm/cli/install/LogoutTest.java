@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -14,6 +15,7 @@ import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
 import pivm.engine.observe.Observer;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.files.AtomicFile;
 import pivm.proxmox.json.Json;
 import pivm.simulator.fault.Fault;
 import pivm.simulator.fault.Faults;
@@ -37,6 +39,19 @@ class LogoutTest extends LoginFixture {
     assertThat(done(script("logout"))).contains("it has other tokens");
     assertThat(done(script("guest list", other, "PIVM_ACTOR=assistant"))).contains("wiki");
     done(script("logout", other));
+    assertNothingIsLeft(before);
+  }
+
+  @Test
+  void theTokenOfAKilledWriteIsDeletedToo() throws IOException {
+    List<Json> before = access();
+    done(script(login()));
+    Path token = home.resolve(".config/pivm/token");
+    List<Path> drafts = new ArrayList<>();
+    AtomicFile.replace(token, Files.readAllBytes(token), drafts::add);
+    Files.copy(token, drafts.getFirst());
+
+    done(script("logout"));
     assertNothingIsLeft(before);
   }
 

@@ -77,13 +77,7 @@ public record FilePart(
       throw new IOException(place + " is not a file");
     }
     Files.createDirectories(folder);
-    AtomicFile.replace(
-        place,
-        text.getBytes(StandardCharsets.UTF_8),
-        fresh -> {
-          Files.setPosixFilePermissions(fresh, mode);
-          return true;
-        });
+    AtomicFile.replace(place, text.getBytes(StandardCharsets.UTF_8), mode);
   }
 
   @Override

@@ -17,6 +17,7 @@ import pivm.engine.kinds.datacenter.access.AccessNames;
 import pivm.engine.secret.FileTrust;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.store.RecordCodec;
+import pivm.proxmox.files.AtomicFile;
 import pivm.proxmox.https.Credentials;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
@@ -129,7 +130,8 @@ public record LoginFiles(Path folder) {
   /** Also deletes what a killed write has left. */
   public void delete() throws IOException {
     try (var parts =
-        Files.newDirectoryStream(folder, "{token,personal-token,login.lock,.new-*.tmp}")) {
+        Files.newDirectoryStream(
+            folder, "{token,personal-token,login.lock," + AtomicFile.DRAFTS + "}")) {
       for (Path part : parts) {
         Files.deleteIfExists(part);
       }

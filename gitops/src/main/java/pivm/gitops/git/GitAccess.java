@@ -40,15 +40,10 @@ public record GitAccess(Path key, Path knownHosts, @Nullable String token) {
 
   private String ssh() {
     return "ssh -F /dev/null -i "
-        + quoted(key)
+        + NodeCommand.quoted(key.toString())
         + " -o IdentitiesOnly=yes -o IdentityAgent=none -o BatchMode=yes"
         + " -o StrictHostKeyChecking=yes -o GlobalKnownHostsFile=/dev/null -o UserKnownHostsFile="
-        + quoted(knownHosts)
+        + NodeCommand.quoted(knownHosts.toString())
         + " -o ConnectTimeout=20 -o ServerAliveInterval=15 -o ServerAliveCountMax=3";
-  }
-
-  /** Git passes the command to a shell. */
-  private static String quoted(Path path) {
-    return NodeCommand.quoted(path.toString());
   }
 }

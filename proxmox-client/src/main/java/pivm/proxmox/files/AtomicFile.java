@@ -7,12 +7,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.Set;
 
 /**
  * Replaces a file in a folder that exists. Readers see the old content or the new, even after a
  * kill or power failure. The content is written to a draft that only its owner can read.
  */
 public final class AtomicFile {
+  /** A glob for the drafts that a killed process may leave in the file's folder. */
+  public static final String DRAFTS = ".new-*.tmp";
 
   /** Gives the complete draft its mode or owner, before it takes the file's place. */
   @FunctionalInterface
@@ -28,21 +32,38 @@ public final class AtomicFile {
     replace(file, content, _ -> true);
   }
 
+  /** The file has its mode from the moment it appears. */
+  public static void replace(Path file, byte[] content, Set<PosixFilePermission> mode)
+      throws IOException {
+    replace(
+        file,
+        content,
+        draft -> {
+          Files.setPosixFilePermissions(draft, mode);
+          return true;
+        });
+  }
+
   /** Returns false if the draft wasn't accepted. */
   public static boolean replace(Path file, byte[] content, Finish finish) throws IOException {
     Path folder = file.toAbsolutePath().resolveSibling("");
-    Path draft = Files.createTempFile(folder, ".pivm-", ".tmp");
+    Path draft = Files.createTempFile(folder, ".new-", ".tmp");
     try {
       overwrite(draft, content);
       if (!finish.accepts(draft)) {
         return false;
       }
-      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-      sync(folder);
+      rename(draft, file);
       return true;
     } finally {
       Files.deleteIfExists(draft);
     }
+  }
+
+  /** Puts a draft that is already flushed in the place of a file in the same folder. */
+  public static void rename(Path draft, Path file) throws IOException {
+    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+    sync(file.toAbsolutePath().resolveSibling(""));
   }
 
   /** Writes to an existing file in place, and flushes it. This isn't atomic. */

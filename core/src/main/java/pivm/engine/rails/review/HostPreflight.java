@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.MarkedNote.Mark;
+import pivm.engine.text.SpelledTime;
 
 /**
  * The facts about a node that a user must see before the node is restarted or its network is
@@ -58,7 +59,7 @@ public record HostPreflight(
     return List.of(
         MarkedNote.of(
             (uptime instanceof Reading.Known ? "up for " : "uptime: ")
-                + describe(uptime, HostPreflight::days),
+                + describe(uptime, SpelledTime::brief),
             Mark.MOMENTARY),
         isNone(services)
             ? MarkedNote.of(running, Mark.MOMENTARY, Mark.EMPTY)
@@ -102,12 +103,6 @@ public record HostPreflight(
 
   private static boolean isNone(Reading<List<String>> reading) {
     return reading instanceof Reading.Known<List<String>>(var items) && items.isEmpty();
-  }
-
-  private static String days(Duration time) {
-    return time.toDays() > 0
-        ? time.toDays() + " d " + time.toHoursPart() + " h"
-        : (time.toHours() == 0 ? "" : time.toHours() + " h ") + time.toMinutesPart() + " min";
   }
 
   private static String list(List<String> items) {

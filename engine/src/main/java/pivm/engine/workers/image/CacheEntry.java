@@ -1,6 +1,7 @@
 package pivm.engine.workers.image;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -9,6 +10,7 @@ import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.Checksum;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.RecordCodec.Adapter;
+import pivm.proxmox.files.AtomicFile;
 import pivm.proxmox.json.JsonText;
 
 /**
@@ -161,8 +163,7 @@ final class CacheEntry {
   }
 
   private void write(Metadata metadata) throws IOException {
-    Path fresh = folder.resolve(key + ".new");
-    Files.writeString(fresh, JsonText.write(CODEC.write(metadata)) + "\n");
-    Files.move(fresh, facts(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    String text = JsonText.write(CODEC.write(metadata)) + "\n";
+    AtomicFile.replace(facts(), text.getBytes(StandardCharsets.UTF_8));
   }
 }
