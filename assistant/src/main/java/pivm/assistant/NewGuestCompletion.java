@@ -270,12 +270,9 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
     }
     List<String> requested =
         set.entrySet().stream().map(one -> one.getKey() + "=" + one.getValue()).toList();
-    Map<String, String> needed = new NewGuestDefaults(defaults).of(type, template, requested);
-    // A user needs approval in every mode, and is of no use without a key or password.
-    if (set.keySet().stream().noneMatch(key -> key.matches(".*(ssh_?keys|password).*"))) {
-      needed.remove("cloud_init.user");
-    }
-    needed.forEach(set::putIfAbsent);
+    new NewGuestDefaults(defaults)
+        .forAssistant(type, template, requested)
+        .forEach(set::putIfAbsent);
     String tags = set.getOrDefault("options.tags", "");
     if (!List.of(tags.split("[;,]")).contains(AutoName.TAG)) {
       set.put("options.tags", tags.isEmpty() ? AutoName.TAG : tags + ";" + AutoName.TAG);

@@ -12,6 +12,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.report.plan.ConsequenceLine;
+import pivm.engine.report.plan.PlanJson;
 import pivm.proxmox.json.Json;
 
 /** A plan as structured data, with the same content as its text. */
@@ -85,17 +86,7 @@ final class PlanData {
       form.put("vmid", vmid);
     }
     return form.putIfPresent("node", change.node())
-        .put(
-            "fields",
-            Json.array(
-                change.fields().stream()
-                    .map(one ->
-                        coverage.compares()
-                            ? field(one)
-                                .with(
-                                    "side", Json.of(coverage.comparison().side(change, one).word()))
-                            : field(one))
-                    .toList()))
+        .put("fields", PlanJson.fields(change, coverage, PlanData::field))
         .build();
   }
 

@@ -424,19 +424,12 @@ public final class GuestPlanner implements KindPlanner {
 
   private static String unfinished(ObservedGuest guest) {
     String lock = guest.lock();
-    String command = guest.type().command();
     return (guest.isBeingCreated() ? "it has the lock \"" + lock + "\"" : "it has no root disk")
         + " on "
         + guest.node()
         + ", so it is still being created, or its creation was interrupted. If a task is running, wait for it and plan again; otherwise, remove the guest: `"
-        + command
-        + " unlock "
-        + guest.vmid()
-        + " && "
-        + command
-        + " destroy "
-        + guest.vmid()
-        + " --purge 1`";
+        + guest.removalCommand()
+        + "`";
   }
 
   /** Sorts the guests so that a clone's source comes before the clone if this plan creates both. */

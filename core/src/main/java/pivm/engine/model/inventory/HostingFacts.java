@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -126,37 +127,11 @@ public record HostingFacts(
   public HostingFacts withMapping(String name, Mapping mapping) {
     var all = new HashMap<>(mappings);
     all.put(name, mapping);
-    return new HostingFacts(
-        votes,
-        ha,
-        files,
-        all,
-        machines,
-        versions,
-        unlistedBridges,
-        unread,
-        sharers,
-        lost,
-        iommu,
-        usb,
-        paths);
+    return changed(copy -> copy.mappings = all);
   }
 
   public HostingFacts withHa(HaManager other) {
-    return new HostingFacts(
-        votes,
-        other,
-        files,
-        mappings,
-        machines,
-        versions,
-        unlistedBridges,
-        unread,
-        sharers,
-        lost,
-        iommu,
-        usb,
-        paths);
+    return changed(copy -> copy.ha = other);
   }
 
   /** Adds a snippet to every listing of its storage. */
@@ -178,37 +153,17 @@ public record HostingFacts(
                 .filter(one -> present || !one.equals(volume))
                 .collect(Collectors.toUnmodifiableSet())
             : held);
-    return new HostingFacts(
-        votes,
-        ha,
-        all,
-        mappings,
-        machines,
-        versions,
-        unlistedBridges,
-        unread,
-        sharers,
-        lost,
-        iommu,
-        usb,
-        paths.withFile(volume, node, present));
+    return changed(copy -> {
+      copy.files = all;
+      copy.paths = paths.withFile(volume, node, present);
+    });
   }
 
   public HostingFacts withVersions(Map<String, ProxmoxVersion> read, List<UnreadPart> refused) {
-    return new HostingFacts(
-        votes,
-        ha,
-        files,
-        mappings,
-        machines,
-        read,
-        unlistedBridges,
-        Stream.concat(unread.stream(), refused.stream()).distinct().toList(),
-        sharers,
-        lost,
-        iommu,
-        usb,
-        paths);
+    return changed(copy -> {
+      copy.versions = read;
+      copy.unread = Stream.concat(unread.stream(), refused.stream()).distinct().toList();
+    });
   }
 
   public boolean lacksHaState() {
@@ -240,63 +195,22 @@ public record HostingFacts(
   }
 
   public HostingFacts withUnlistedBridges(Map<String, Set<String>> seen) {
-    return new HostingFacts(
-        votes, ha, files, mappings, machines, versions, seen, unread, sharers, lost, iommu, usb,
-        paths);
+    return changed(copy -> copy.unlistedBridges = seen);
   }
 
   public HostingFacts withSharers(Map<Integer, Set<Integer>> found) {
-    return new HostingFacts(
-        votes,
-        ha,
-        files,
-        mappings,
-        machines,
-        versions,
-        unlistedBridges,
-        unread,
-        found,
-        lost,
-        iommu,
-        usb,
-        paths);
+    return changed(copy -> copy.sharers = found);
   }
 
   public HostingFacts withPaths(PathFacts read) {
-    return new HostingFacts(
-        votes,
-        ha,
-        files,
-        mappings,
-        machines,
-        versions,
-        unlistedBridges,
-        unread,
-        sharers,
-        lost,
-        iommu,
-        usb,
-        read);
+    return changed(copy -> copy.paths = read);
   }
 
   /** Returns a copy in which a node's IOMMU is unread. */
   public HostingFacts withoutIommuOf(String node) {
     var others = new HashMap<>(iommu);
     others.remove(node);
-    return new HostingFacts(
-        votes,
-        ha,
-        files,
-        mappings,
-        machines,
-        versions,
-        unlistedBridges,
-        unread,
-        sharers,
-        lost,
-        others,
-        usb,
-        paths);
+    return changed(copy -> copy.iommu = others);
   }
 
   public boolean isLost(String volume, String node) {
@@ -304,20 +218,7 @@ public record HostingFacts(
   }
 
   public HostingFacts withVotes(ClusterVotes read) {
-    return new HostingFacts(
-        read,
-        ha,
-        files,
-        mappings,
-        machines,
-        versions,
-        unlistedBridges,
-        unread,
-        sharers,
-        lost,
-        iommu,
-        usb,
-        paths);
+    return changed(copy -> copy.votes = read);
   }
 
   /**
@@ -341,5 +242,40 @@ public record HostingFacts(
           ? running.get(vmid)
           : MachineVersion.of(config.value("machine"));
     }
+  }
+
+  private HostingFacts changed(Consumer<Copy> change) {
+    var copy = new Copy();
+    change.accept(copy);
+    return new HostingFacts(
+        copy.votes,
+        copy.ha,
+        copy.files,
+        copy.mappings,
+        copy.machines,
+        copy.versions,
+        copy.unlistedBridges,
+        copy.unread,
+        copy.sharers,
+        copy.lost,
+        copy.iommu,
+        copy.usb,
+        copy.paths);
+  }
+
+  private final class Copy {
+    ClusterVotes votes = votes();
+    @Nullable HaManager ha = ha();
+    Map<Listing, Set<String>> files = files();
+    Map<String, Mapping> mappings = mappings();
+    Machines machines = machines();
+    Map<String, ProxmoxVersion> versions = versions();
+    Map<String, Set<String>> unlistedBridges = unlistedBridges();
+    List<UnreadPart> unread = unread();
+    Map<Integer, Set<Integer>> sharers = sharers();
+    Set<VolumeName> lost = lost();
+    Map<String, Boolean> iommu = iommu();
+    Map<String, Set<String>> usb = usb();
+    PathFacts paths = paths();
   }
 }

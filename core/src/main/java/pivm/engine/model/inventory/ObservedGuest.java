@@ -102,6 +102,11 @@ public record ObservedGuest(
     return ha != null && !ha.ignores();
   }
 
+  /** Returns the command with which root on its node removes the guest, although it is locked. */
+  public String removalCommand() {
+    return "%1$s unlock %2$s && %1$s destroy %2$s --purge 1".formatted(type.command(), vmid);
+  }
+
   /**
    * Returns true if the lock shows that the guest is being created, or that its creation was
    * interrupted.

@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.Fingerprint;
@@ -67,11 +66,6 @@ public record CommitOperation(
   @Override
   public List<RequiredPrivileges> privileges(String node, boolean byCommit) {
     return needs;
-  }
-
-  @Override
-  public @Nullable String permission() {
-    return null;
   }
 
   @Override

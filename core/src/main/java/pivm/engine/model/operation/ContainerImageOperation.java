@@ -51,11 +51,6 @@ public sealed interface ContainerImageOperation extends Work {
   }
 
   @Override
-  default @Nullable String permission() {
-    return null;
-  }
-
-  @Override
   default boolean needsShell() {
     return false;
   }

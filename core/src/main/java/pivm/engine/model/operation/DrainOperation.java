@@ -3,7 +3,6 @@ package pivm.engine.model.operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.operation.WorkDescription.Trait;
@@ -37,11 +36,6 @@ public sealed interface DrainOperation extends Work {
   @Override
   default int vmid() {
     return 0;
-  }
-
-  @Override
-  default @Nullable String permission() {
-    return null;
   }
 
   @Override

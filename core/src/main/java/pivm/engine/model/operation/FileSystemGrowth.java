@@ -3,7 +3,6 @@ package pivm.engine.model.operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.ObjectKind;
@@ -53,11 +52,6 @@ public record FileSystemGrowth(int vmid, String disk) implements Work {
   @Override
   public Subject asSubject() {
     return Subject.worded(Address.guest(vmid), "the file system on " + disk + " of vm " + vmid);
-  }
-
-  @Override
-  public @Nullable String permission() {
-    return null;
   }
 
   @Override

@@ -213,11 +213,6 @@ public record FirewallOperation(
   }
 
   @Override
-  public @Nullable String permission() {
-    return null;
-  }
-
-  @Override
   public boolean needsShell() {
     return wayBack == WayBack.TIMER;
   }

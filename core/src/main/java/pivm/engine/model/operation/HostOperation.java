@@ -43,11 +43,6 @@ public sealed interface HostOperation extends Work {
   }
 
   @Override
-  default @Nullable String permission() {
-    return null;
-  }
-
-  @Override
   default boolean needsShell() {
     return true;
   }

@@ -3,7 +3,6 @@ package pivm.engine.model.operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.DestructiveAction;
@@ -60,11 +59,6 @@ public record LockRemoval(GuestType type, int vmid, String lock) implements Work
   @Override
   public Subject asSubject() {
     return Subject.worded(Address.guest(vmid), type.manifestName() + " " + vmid);
-  }
-
-  @Override
-  public @Nullable String permission() {
-    return null;
   }
 
   @Override

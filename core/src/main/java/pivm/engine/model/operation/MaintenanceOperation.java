@@ -69,11 +69,6 @@ public sealed interface MaintenanceOperation extends Work {
   }
 
   @Override
-  default @Nullable String permission() {
-    return null;
-  }
-
-  @Override
   default boolean needsShell() {
     return ha();
   }

@@ -3,7 +3,6 @@ package pivm.engine.model.operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.DestructiveAction;
@@ -38,11 +37,6 @@ public sealed interface NetworkOperation extends Work {
   @Override
   default int vmid() {
     return 0;
-  }
-
-  @Override
-  default @Nullable String permission() {
-    return null;
   }
 
   @Override

@@ -207,11 +207,6 @@ public record ObjectOperation(
    * approval of them either.
    */
   @Override
-  public @Nullable String permission() {
-    return null;
-  }
-
-  @Override
   public boolean needsShell() {
     return false;
   }

@@ -5,7 +5,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.ObjectKind;
@@ -57,11 +56,6 @@ public sealed interface ReattachOperation extends Work {
   @Override
   default ObjectKind kind() {
     return KIND;
-  }
-
-  @Override
-  default @Nullable String permission() {
-    return null;
   }
 
   @Override

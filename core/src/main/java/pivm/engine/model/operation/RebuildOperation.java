@@ -42,11 +42,6 @@ public sealed interface RebuildOperation extends Work {
   }
 
   @Override
-  default @Nullable String permission() {
-    return null;
-  }
-
-  @Override
   default Subject asSubject() {
     return Subject.worded(Address.guest(vmid()), type().manifestName() + " " + vmid());
   }

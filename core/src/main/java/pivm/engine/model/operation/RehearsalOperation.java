@@ -41,11 +41,6 @@ public sealed interface RehearsalOperation extends Work {
     return KIND;
   }
 
-  @Override
-  default @Nullable String permission() {
-    return null;
-  }
-
   /**
    * Proxmox has no API call for running a command in a container or for creating a temporary
    * bridge.

@@ -3,7 +3,6 @@ package pivm.engine.model.operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.ObjectKind;
@@ -52,11 +51,6 @@ public record ReplicationRun(GuestType type, int vmid, List<String> jobs) implem
   public Subject asSubject() {
     return Subject.worded(
         Address.guest(vmid), "the replication of " + type.manifestName() + " " + vmid);
-  }
-
-  @Override
-  public @Nullable String permission() {
-    return null;
   }
 
   @Override

@@ -55,11 +55,6 @@ public record SetupHandOver(
   }
 
   @Override
-  public @Nullable String permission() {
-    return null;
-  }
-
-  @Override
   public boolean needsShell() {
     return true;
   }

@@ -2,7 +2,6 @@ package pivm.engine.model.operation;
 
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.ObjectKind;
@@ -38,11 +37,6 @@ public record SetupSeal(GuestType type, int vmid) implements Work {
   @Override
   public Subject asSubject() {
     return Subject.guest(type, vmid, "");
-  }
-
-  @Override
-  public @Nullable String permission() {
-    return null;
   }
 
   @Override

@@ -2,7 +2,6 @@ package pivm.engine.model.operation;
 
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.ObjectKind;
@@ -34,11 +33,6 @@ public record SetupTakeBack(int vmid) implements Work {
   @Override
   public Subject asSubject() {
     return Subject.worded(Address.guest(vmid), "the setup of vm " + vmid);
-  }
-
-  @Override
-  public @Nullable String permission() {
-    return null;
   }
 
   @Override

@@ -3,7 +3,6 @@ package pivm.engine.model.operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.ObjectKind;
@@ -45,11 +44,6 @@ public record SystemChange(String node, List<CommitOperation.Write> writes) impl
   @Override
   public List<RequiredPrivileges> privileges(String on, boolean byCommit) {
     return List.of();
-  }
-
-  @Override
-  public @Nullable String permission() {
-    return null;
   }
 
   @Override

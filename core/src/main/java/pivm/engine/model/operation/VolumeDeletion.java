@@ -3,7 +3,6 @@ package pivm.engine.model.operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.VolumeName;
@@ -111,11 +110,6 @@ public record VolumeDeletion(
         backup
             ? RequiredPrivileges.on(guest, "remove its backups", "VM.Backup")
             : Operation.DeleteVolume.privilege(type, name().owner()));
-  }
-
-  @Override
-  public @Nullable String permission() {
-    return null;
   }
 
   @Override

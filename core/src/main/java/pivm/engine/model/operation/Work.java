@@ -79,7 +79,9 @@ public sealed interface Work extends Operation
    * Returns a phrase that says how the manifest approves the operation: {@code its manifest says
    * obsolete: delete}; null if a user has to approve the operation.
    */
-  @Nullable String permission();
+  default @Nullable String permission() {
+    return null;
+  }
 
   /** True if the operation needs a root shell on the node because there is no API call for it. */
   boolean needsShell();

@@ -3,6 +3,7 @@ package pivm.engine.model.plan;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import pivm.engine.model.identity.Fate;
 import pivm.engine.model.identity.GuestIdentity;
 import pivm.engine.model.identity.GuestMatch;
@@ -57,18 +58,7 @@ public record PlanOptions(
   }
 
   PlanOptions with(IncomingImages others) {
-    return new PlanOptions(
-        policy,
-        windowOpen,
-        shutdownTimeoutSeconds,
-        others,
-        sides,
-        setups,
-        fields,
-        asked,
-        images,
-        files,
-        guests);
+    return changed(copy -> copy.incoming = others);
   }
 
   public Base before() {
@@ -80,108 +70,31 @@ public record PlanOptions(
   }
 
   public PlanOptions with(Sides known) {
-    return new PlanOptions(
-        policy,
-        windowOpen,
-        shutdownTimeoutSeconds,
-        incoming,
-        known,
-        setups,
-        fields,
-        asked,
-        images,
-        files,
-        guests);
+    return changed(copy -> copy.sides = known);
   }
 
   public PlanOptions withSetups(SortedSet<Integer> due) {
-    return new PlanOptions(
-        policy,
-        windowOpen,
-        shutdownTimeoutSeconds,
-        incoming,
-        sides,
-        due,
-        fields,
-        asked,
-        images,
-        files,
-        guests);
+    return changed(copy -> copy.setups = due);
   }
 
   public PlanOptions with(RequestedFields only) {
-    return new PlanOptions(
-        policy,
-        windowOpen,
-        shutdownTimeoutSeconds,
-        incoming,
-        sides,
-        setups,
-        only,
-        asked,
-        images,
-        files,
-        guests);
+    return changed(copy -> copy.fields = only);
   }
 
   public PlanOptions with(ImageOffers offers) {
-    return new PlanOptions(
-        policy,
-        windowOpen,
-        shutdownTimeoutSeconds,
-        incoming,
-        sides,
-        setups,
-        fields,
-        asked,
-        offers,
-        files,
-        guests);
+    return changed(copy -> copy.images = offers);
   }
 
   public PlanOptions with(GuestFileFacts read) {
-    return new PlanOptions(
-        policy,
-        windowOpen,
-        shutdownTimeoutSeconds,
-        incoming,
-        sides,
-        setups,
-        fields,
-        asked,
-        images,
-        read,
-        guests);
+    return changed(copy -> copy.files = read);
   }
 
   public PlanOptions with(GuestMatches found) {
-    return new PlanOptions(
-        policy,
-        windowOpen,
-        shutdownTimeoutSeconds,
-        incoming,
-        sides,
-        setups,
-        fields,
-        asked,
-        images,
-        files,
-        found);
+    return changed(copy -> copy.guests = found);
   }
 
   public PlanOptions asking(SortedSet<Integer> restarts) {
-    return new PlanOptions(
-        policy,
-        windowOpen,
-        shutdownTimeoutSeconds,
-        incoming,
-        sides,
-        setups,
-        fields,
-        restarts,
-        images,
-        files,
-        guests);
+    return changed(copy -> copy.asked = restarts);
   }
 
   public static PlanOptions defaults() {
@@ -200,5 +113,36 @@ public record PlanOptions(
         known,
         guest,
         () -> known == null || known.seen() == null ? GuestTasks.NONE : GuestTasks.UNREAD);
+  }
+
+  private PlanOptions changed(Consumer<Copy> change) {
+    var copy = new Copy();
+    change.accept(copy);
+    return new PlanOptions(
+        copy.policy,
+        copy.windowOpen,
+        copy.shutdownTimeoutSeconds,
+        copy.incoming,
+        copy.sides,
+        copy.setups,
+        copy.fields,
+        copy.asked,
+        copy.images,
+        copy.files,
+        copy.guests);
+  }
+
+  private final class Copy {
+    RailPolicy policy = policy();
+    boolean windowOpen = windowOpen();
+    int shutdownTimeoutSeconds = shutdownTimeoutSeconds();
+    IncomingImages incoming = incoming();
+    Sides sides = sides();
+    SortedSet<Integer> setups = setups();
+    RequestedFields fields = fields();
+    SortedSet<Integer> asked = asked();
+    ImageOffers images = images();
+    GuestFileFacts files = files();
+    GuestMatches guests = guests();
   }
 }

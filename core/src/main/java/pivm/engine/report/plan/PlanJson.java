@@ -1,6 +1,7 @@
 package pivm.engine.report.plan;
 
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
@@ -72,19 +73,22 @@ public final class PlanJson {
         .put("node", change.node())
         .put("action", change.action().word())
         .put("reason", change.reason())
-        .put(
-            "fields",
-            Json.array(
-                change.fields().stream()
-                    .map(one ->
-                        coverage.compares()
-                            ? field(one)
-                                .with(
-                                    "side", Json.of(coverage.comparison().side(change, one).word()))
-                            : field(one))
-                    .toList()))
+        .put("fields", fields(change, coverage, PlanJson::field))
         .put("notes", texts(change.notes()))
         .build();
+  }
+
+  /** Lists a change's fields in the given form, each with its side if the plan knows sides. */
+  public static Json.Arr fields(
+      Change change, Coverage coverage, Function<FieldChange, Json.Obj> form) {
+    return Json.array(
+        change.fields().stream()
+            .map(one ->
+                coverage.compares()
+                    ? form.apply(one)
+                        .with("side", Json.of(coverage.comparison().side(change, one).word()))
+                    : form.apply(one))
+            .toList());
   }
 
   private static Json.Obj field(FieldChange field) {

@@ -308,7 +308,6 @@ public final class TaskLeftovers {
   }
 
   private static String manualRemovalHint(ObservedGuest guest) {
-    String command = guest.type().command();
     return "the incomplete "
         + guest.subject()
         + " on "
@@ -316,14 +315,8 @@ public final class TaskLeftovers {
         + " has the lock \""
         + guest.lock()
         + "\", which only root on the node can remove: `"
-        + command
-        + " unlock "
-        + guest.vmid()
-        + " && "
-        + command
-        + " destroy "
-        + guest.vmid()
-        + " --purge 1`";
+        + guest.removalCommand()
+        + "`";
   }
 
   /**

@@ -67,6 +67,22 @@ public record NewGuestDefaults(Map<String, String> declared) {
    * @param requested the fields that were asked for, as {@code memory=4096}
    */
   public SequencedMap<String, String> of(GuestType type, String template, List<String> requested) {
+    return of(type, template, requested, true);
+  }
+
+  /**
+   * Variant for an assistant, which only gets a user together with a key or password: a user needs
+   * approval in every mode, and is of no use without them.
+   */
+  public SequencedMap<String, String> forAssistant(
+      GuestType type, String template, List<String> requested) {
+    boolean logsIn =
+        requested.stream().anyMatch(one -> one.matches("(?s)[^=]*(ssh_?keys|password).*"));
+    return of(type, template, requested, logsIn);
+  }
+
+  private SequencedMap<String, String> of(
+      GuestType type, String template, List<String> requested, boolean withUser) {
     SequencedMap<String, String> fields = new LinkedHashMap<>();
     boolean container = type == GuestType.LXC;
     if (isClone(template)) {
@@ -85,7 +101,8 @@ public record NewGuestDefaults(Map<String, String> declared) {
       if (!container && !declared.containsKey("cloud_init") && usesCloudInit(template)) {
         fields.put("cloud_init.enable", "true");
         fields.put("cloud_init.ipconfig0", "ip=dhcp");
-        if (getsProxmoxUserData(template, requested)
+        if (withUser
+            && getsProxmoxUserData(template, requested)
             && requested.stream().noneMatch(one -> one.matches("(options\\.)?ciuser=.*"))) {
           fields.put("cloud_init.user", SystemImage.of(template).user());
         }
