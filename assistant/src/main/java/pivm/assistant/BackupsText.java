@@ -20,10 +20,10 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.observe.BackupReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.backupserver.BackupServers;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.BackupServerText;
 import pivm.engine.report.BackupText;
 import pivm.engine.report.TroubleText;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.json.Json;
 
 /** Describes the guests' backups in the tools' answers. */

@@ -11,7 +11,7 @@ import pivm.engine.PivmException;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.trouble.PhysicalDisk;
 import pivm.engine.observe.trouble.SmartReadings;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;

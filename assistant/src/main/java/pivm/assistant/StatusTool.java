@@ -30,7 +30,6 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.rails.NodeMemory;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
 import pivm.engine.report.GuestState;
@@ -39,6 +38,7 @@ import pivm.engine.report.LoadJson;
 import pivm.engine.report.LoadText;
 import pivm.engine.report.NameList;
 import pivm.engine.report.TroubleText;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 

@@ -10,9 +10,9 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.StorageContent;
 import pivm.engine.report.StorageContent.Item;
+import pivm.engine.text.SpelledNumbers;
 
 /** Words the answers of {@code pivm storages} for the tools. */
 record StorageText(ToolContext context) {

@@ -17,8 +17,8 @@ import pivm.engine.kinds.guest.create.TemplateNames;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.SameReasons;
+import pivm.engine.text.SpelledNumbers;
 import pivm.engine.workspace.AllManifests;
 import pivm.proxmox.json.Json;
 

@@ -112,18 +112,7 @@ record KeepScreen(CommandCall call, List<ProxmoxChange> changes, Set<Treatment> 
                     .anyMatch(one ->
                         one.address().equals(change.about().address())
                             && one.difference().concerns(field.path())));
-    return shorter && idle && rest.isEmpty()
-        ? null
-        : new Change(
-            change.kind(),
-            change.about(),
-            change.node(),
-            change.action(),
-            change.reason(),
-            rest,
-            change.notes(),
-            change.marked(),
-            change.facts());
+    return shorter && idle && rest.isEmpty() ? null : change.withFields(rest);
   }
 
   /**

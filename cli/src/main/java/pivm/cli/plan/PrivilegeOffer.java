@@ -30,11 +30,11 @@ import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.PivmRole;
 import pivm.engine.rails.Rail;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.NameList;
+import pivm.engine.text.SpelledNumbers;
 import pivm.engine.workspace.SavedLogin;
 import pivm.proxmox.Proxmox;
 

@@ -1,7 +1,7 @@
 package pivm.cli.terminal;
 
 import org.jspecify.annotations.Nullable;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 
 /** Formats numbers for table columns. Unknown values are left empty. */
 public final class DisplayUnits {

@@ -23,9 +23,9 @@ import pivm.engine.model.operation.ReattachOperation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.restore.RightsAfterDestruction;
 import pivm.engine.request.Request;
+import pivm.engine.text.SpelledNumbers;
 
 /**
  * How far a restore or re-creation has got.

@@ -13,6 +13,7 @@ import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.text.SpelledNumbers;
 
 /** A node's memory as the memory rail calculates it, in bytes. */
 public sealed interface NodeMemory {

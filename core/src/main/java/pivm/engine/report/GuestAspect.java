@@ -16,7 +16,7 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.StartupSetting;
 import pivm.engine.model.load.LoadWeeks;
 import pivm.engine.model.manifest.NetworkCard;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.config.Subnet;
 
 /** A property that lists can show for each guest, together with a suitable sort order. */

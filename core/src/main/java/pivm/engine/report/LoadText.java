@@ -17,7 +17,7 @@ import pivm.engine.model.load.LoadFigure;
 import pivm.engine.model.load.LoadSeries;
 import pivm.engine.model.load.NodeLoad;
 import pivm.engine.model.load.Shortage;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 

@@ -14,7 +14,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.rails.Preflight;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.engine.text.SpelledTime;
 
 /** Explains to the user in advance what will happen if a guest is destroyed or stopped. */

@@ -10,7 +10,6 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.rebuild.GuestForecast;
 import pivm.engine.rails.rebuild.GuestForecast.Result;
 import pivm.engine.rails.rebuild.GuestSource;
@@ -18,6 +17,7 @@ import pivm.engine.rails.rebuild.RebuildForecast;
 import pivm.engine.rails.rebuild.RebuildForecast.ManualStep;
 import pivm.engine.rails.rebuild.RebuildForecast.Remark;
 import pivm.engine.rails.rebuild.RebuildTime;
+import pivm.engine.text.SpelledNumbers;
 import pivm.engine.text.SpelledTime;
 
 /**

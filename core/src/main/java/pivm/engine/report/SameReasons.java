@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 
 /** Says a reason once, however many guests it applies to. */
 public final class SameReasons {

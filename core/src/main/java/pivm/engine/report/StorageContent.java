@@ -16,7 +16,7 @@ import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 
 /**
  * The volumes on a storage, and whether guests use them.

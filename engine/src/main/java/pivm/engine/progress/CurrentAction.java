@@ -2,7 +2,7 @@ package pivm.engine.progress;
 
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 
 /**
  * Describes the current action on an object, to be shown after its name: {@code backing up to

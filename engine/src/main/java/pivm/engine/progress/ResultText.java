@@ -10,8 +10,8 @@ import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Downtime;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.BackupPurpose;
+import pivm.engine.text.SpelledNumbers;
 import pivm.engine.text.SpelledTime;
 import pivm.proxmox.GuestType;
 

@@ -19,7 +19,6 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.StepId;
 import pivm.engine.model.plan.StepIds;
 import pivm.engine.rails.Preflight;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.backup.WithoutBackup;
 import pivm.engine.rails.rule.RightsRail;
@@ -28,6 +27,7 @@ import pivm.engine.report.PrintableText;
 import pivm.engine.report.plan.PlanItem;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.run.progress.RunEvent;
+import pivm.engine.text.SpelledNumbers;
 import pivm.engine.text.SpelledTime;
 
 /** Tracks the progress of each guest, image and node from the events of a run. */

@@ -4,8 +4,8 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.run.progress.RunEvent;
+import pivm.engine.text.SpelledNumbers;
 
 /**
  * The progress of a step.

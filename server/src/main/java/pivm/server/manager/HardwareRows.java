@@ -16,7 +16,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.load.GuestLoad;
 import pivm.engine.model.load.LoadFigure;
 import pivm.engine.model.manifest.DiskSetting.CdRom;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;

@@ -10,7 +10,7 @@ import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Actor;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.gitops.git.ManifestPatch;
 import pivm.gitops.proposal.Proposals;
 import pivm.gitops.proposal.Proposals.MergeCheck;

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.DatacenterOverview;
 import pivm.server.service.DatacenterView;

@@ -1,6 +1,6 @@
 package pivm.server.page;
 
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 
 /** Amounts of memory. */
 final class MemoryText {

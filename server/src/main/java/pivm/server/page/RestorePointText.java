@@ -2,7 +2,7 @@ package pivm.server.page;
 
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.rails.OwnSnapshot;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.server.service.GuestView.RestorePoint;
 
 /** Describes a snapshot or a backup. A backup is known by its time; its volume is the tooltip. */

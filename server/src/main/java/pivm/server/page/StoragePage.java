@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.StorageContent;
 import pivm.engine.report.StorageContent.Item;
+import pivm.engine.text.SpelledNumbers;
 import pivm.server.service.PageRequest;
 import pivm.server.service.StorageView;
 

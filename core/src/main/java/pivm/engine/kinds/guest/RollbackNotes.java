@@ -16,10 +16,10 @@ import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.rails.SnapshotTree;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.rails.backup.WayBack;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.config.GuestConfig;
 
 /** Says which moment a rollback returns to, what has happened since, and where else it could go. */

@@ -17,11 +17,11 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Step;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.space.DownloadedData;
 import pivm.engine.rails.space.SpaceClaim;
 import pivm.engine.rails.space.SpaceShortage;
 import pivm.engine.rails.space.StorageSpace;
+import pivm.engine.text.SpelledNumbers;
 
 /** Plans the download of one declared image to one storage. */
 final class DownloadPlanner {

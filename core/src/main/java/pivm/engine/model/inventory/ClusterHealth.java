@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.text.SpelledNumbers;
 import pivm.engine.text.SpelledTime;
 
 /**
@@ -476,9 +477,9 @@ public record ClusterHealth(
               usedShare,
               percent(usedShare)
                   + " of its memory in use ("
-                  + gib(used)
+                  + SpelledNumbers.size(used)
                   + " of "
-                  + gib(total)
+                  + SpelledNumbers.size(total)
                   + ")"));
     }
     long promised = RailPolicy.RamBasis.COMMITTED.promised(used, configured);
@@ -494,9 +495,9 @@ public record ClusterHealth(
               promisedShare,
               percent(promisedShare)
                   + " of its memory allocated ("
-                  + gib(promised)
+                  + SpelledNumbers.size(promised)
                   + " of "
-                  + gib(total)
+                  + SpelledNumbers.size(total)
                   + ")"
                   + (full ? "; no more guests can be started on this node" : "")));
     }
@@ -526,7 +527,12 @@ public record ClusterHealth(
               storage.shared() ? null : node.name(),
               Cause.STORAGE_FULL,
               share,
-              percent(share) + " full (" + gib(available) + " of " + gib(total) + " free)"));
+              percent(share)
+                  + " full ("
+                  + SpelledNumbers.size(available)
+                  + " of "
+                  + SpelledNumbers.size(total)
+                  + " free)"));
     }
   }
 
@@ -542,9 +548,9 @@ public record ClusterHealth(
                   "its disk is "
                       + root.percent()
                       + " % full ("
-                      + gib(Math.max(0, root.total() - root.used()))
+                      + SpelledNumbers.size(Math.max(0, root.total() - root.used()))
                       + " of "
-                      + gib(root.total())
+                      + SpelledNumbers.size(root.total())
                       + " free)")
               .about(guest));
     }
@@ -562,9 +568,5 @@ public record ClusterHealth(
 
   private static String percent(double share) {
     return Math.round(share * 100) + " %";
-  }
-
-  private static String gib(long bytes) {
-    return String.format(Locale.ROOT, "%.1f GiB", bytes / (double) (1L << 30));
   }
 }

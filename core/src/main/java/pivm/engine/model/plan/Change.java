@@ -118,8 +118,12 @@ public record Change(
 
   /** Returns a copy with the given field added. */
   public Change with(FieldChange field) {
-    List<FieldChange> all = Stream.concat(fields.stream(), Stream.of(field)).toList();
-    return new Change(kind, about, node, action, reason, all, notes, marked, facts);
+    return withFields(Stream.concat(fields.stream(), Stream.of(field)).toList());
+  }
+
+  /** Returns a copy with these fields instead of its own. */
+  public Change withFields(List<FieldChange> others) {
+    return new Change(kind, about, node, action, reason, others, notes, marked, facts);
   }
 
   /** Returns what the run's journal keeps of the change. */

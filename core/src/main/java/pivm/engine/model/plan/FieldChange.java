@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.manifest.MemoryKeys;
 import pivm.engine.model.manifest.Size;
+import pivm.engine.text.SizeText;
 import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.config.SecretText;
 import pivm.proxmox.config.Variables;

@@ -18,10 +18,10 @@ import pivm.engine.rails.CopyPurpose;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.ReviewRequest;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.VerdictDetail.Protection;
 import pivm.engine.rails.VerdictDetail.Substitute;
 import pivm.engine.rails.restore.SafetyBackup;
+import pivm.engine.text.SpelledNumbers;
 import pivm.engine.text.SpelledTime;
 
 /** Adds a backup step if a snapshot can't protect a guest during a change, or blocks the change. */

@@ -15,8 +15,8 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.ReviewRequest;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.space.StorageSpace;
+import pivm.engine.text.SpelledNumbers;
 
 /**
  * The storages that one of PIVM's backups may go to.

@@ -17,8 +17,8 @@ import pivm.engine.model.outage.StartCheck;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.ReviewRequest;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.space.StorageSpace;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 

@@ -19,7 +19,7 @@ import pivm.engine.model.plan.Advice;
 import pivm.engine.rails.CopyPurpose;
 import pivm.engine.rails.DiskReach;
 import pivm.engine.rails.ReviewRequest;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 

@@ -11,7 +11,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.CopyPurpose;
 import pivm.engine.rails.ReviewRequest;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 
 /** Creates the steps that remove the safety backups which a new one replaces. */
 final class OlderBackups {

@@ -23,7 +23,7 @@ import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.rails.DiskReach;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.SnapshotTree;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 

@@ -10,9 +10,9 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.ReviewRequest;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.prediction.PredictedState;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 
 /**

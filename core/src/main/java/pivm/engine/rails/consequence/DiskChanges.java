@@ -11,11 +11,11 @@ import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.EffectTable;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.consequence.Consequence.Approval;
 import pivm.engine.rails.consequence.Consequence.Direction;
 import pivm.engine.rails.consequence.Consequence.Topic;
 import pivm.engine.rails.move.UnreplicableDisks;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 

@@ -23,10 +23,10 @@ import pivm.engine.model.inventory.BackupJob;
 import pivm.engine.model.inventory.BackupSetup;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.consequence.Consequence.Approval;
 import pivm.engine.rails.consequence.Consequence.Direction;
 import pivm.engine.rails.consequence.Consequence.Topic;
+import pivm.engine.text.SpelledNumbers;
 import pivm.engine.text.SpelledTime;
 
 /** Compares which of a guest's backups the jobs keep on one storage. */

@@ -6,9 +6,9 @@ import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.rails.GuestMemory;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.consequence.Consequence.Approval;
 import pivm.engine.rails.consequence.Consequence.Topic;
+import pivm.engine.text.SpelledNumbers;
 
 /** Finds the sizes that Proxmox accepts, although they can't work: usually a slip of the unit. */
 final class SizeChanges {

@@ -4,12 +4,12 @@ import java.util.List;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.rails.OwnSnapshot;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.WayBack;
 import pivm.engine.rails.consequence.Consequence.Approval;
 import pivm.engine.rails.consequence.Consequence.Direction;
 import pivm.engine.rails.consequence.Consequence.Topic;
 import pivm.engine.rails.space.SnapshotData;
+import pivm.engine.text.SpelledNumbers;
 
 /** Compares the snapshots that a guest can be rolled back to. */
 final class WayBackChanges {

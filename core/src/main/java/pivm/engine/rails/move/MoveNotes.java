@@ -10,7 +10,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 
 /** Shows in a plan which other guests its migrations move, and what could not be checked. */
 public final class MoveNotes {

@@ -19,7 +19,7 @@ import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.GuestMemory;
 import pivm.engine.rails.NodeMemory;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.config.GuestConfig;
 
 /** Chooses a node for a guest if its manifest entry doesn't specify one. */

@@ -7,8 +7,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.rebuild.RebuildForecast.ManualStep;
+import pivm.engine.text.SpelledNumbers;
 
 /** The steps that prepare new nodes (pve-docs, pvecm.adoc and pveceph.adoc). */
 record InstallSteps(Disaster loss) {

@@ -12,8 +12,8 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.outage.NodeFailures;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.rebuild.RebuildForecast.ManualStep;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 
 /** The steps that replace one lost node (pve-docs, pvecm.adoc, pmxcfs.adoc and pveceph.adoc). */

@@ -13,9 +13,9 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.rebuild.GuestSource.Survival;
 import pivm.engine.rails.restore.IntendedRestore;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.rails.Preflight;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.WayBack;
+import pivm.engine.text.SpelledNumbers;
 import pivm.engine.text.SpelledTime;
 import pivm.proxmox.json.Json;
 

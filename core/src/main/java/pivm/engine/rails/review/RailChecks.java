@@ -27,12 +27,12 @@ import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.ReviewRequest;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.VerdictDetail.Substitute;
 import pivm.engine.rails.review.RailCheck.State;
 import pivm.engine.rails.rule.BlastRadiusRail;
+import pivm.engine.text.SpelledNumbers;
 
 /**
  * Summarizes each rail's result. A rail that allows a step usually adds no verdict, so the numbers

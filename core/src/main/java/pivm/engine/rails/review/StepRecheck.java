@@ -24,7 +24,6 @@ import pivm.engine.rails.QuestionBinding;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.ReviewRequest;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.Verdicts;
 import pivm.engine.rails.backup.BackupPurpose;
@@ -36,6 +35,7 @@ import pivm.engine.rails.rule.MissingGuestRail;
 import pivm.engine.rails.rule.RightsRail;
 import pivm.engine.rails.rule.WindowRail;
 import pivm.engine.rails.space.SpaceRail;
+import pivm.engine.text.SpelledNumbers;
 
 /** Checks a step again right before it runs. */
 final class StepRecheck {

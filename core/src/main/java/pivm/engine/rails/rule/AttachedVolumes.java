@@ -21,8 +21,8 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.rails.DiskReach;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
+import pivm.engine.text.SpelledNumbers;
 
 /**
  * Checks a step that attaches an existing volume or a disk of the node. Proxmox lets two guests

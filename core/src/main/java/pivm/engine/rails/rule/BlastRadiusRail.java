@@ -15,8 +15,8 @@ import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
+import pivm.engine.text.SpelledNumbers;
 
 /**
  * Asks for approval of runs that change an unusually large number of guests, no matter who started

@@ -32,13 +32,13 @@ import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.ReviewRequest;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.backup.BackupFirst;
 import pivm.engine.rails.backup.KnownBackups;
 import pivm.engine.rails.restore.SafetyBackup;
 import pivm.engine.rails.review.Rails;
+import pivm.engine.text.SpelledNumbers;
 import pivm.engine.text.SpelledTime;
 
 /**

@@ -21,10 +21,10 @@ import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.ProjectedGuest;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.backup.BackupName;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 
 /**

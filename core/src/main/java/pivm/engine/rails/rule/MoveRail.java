@@ -14,9 +14,9 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.move.MoveCheck;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 

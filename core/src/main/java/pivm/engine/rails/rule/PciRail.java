@@ -15,9 +15,9 @@ import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.ProjectedGuest;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.backup.BackupStart;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.config.GuestConfig;
 
 /** Blocks the start of a VM whose PCI device another VM is running with. */

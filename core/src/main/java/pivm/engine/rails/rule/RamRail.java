@@ -15,9 +15,9 @@ import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.ProjectedGuest;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.VerdictDetail;
+import pivm.engine.text.SpelledNumbers;
 
 /**
  * Rail 2: enough memory stays free on each node. A guest counts in full until the node's figures

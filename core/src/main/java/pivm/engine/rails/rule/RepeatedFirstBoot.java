@@ -11,7 +11,7 @@ import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ProjectedCluster;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 

@@ -13,11 +13,11 @@ import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.ProjectedGuest;
 import pivm.engine.rails.SnapshotTree;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.rails.backup.SharedDisks;
 import pivm.engine.rails.backup.SnapshotAbility;
+import pivm.engine.text.SpelledNumbers;
 
 /**
  * Finds what is lost or interrupted when a snapshot is taken, or it or a safety backup is deleted.

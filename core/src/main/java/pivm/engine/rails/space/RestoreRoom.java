@@ -3,8 +3,8 @@ package pivm.engine.rails.space;
 import java.util.List;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.restore.IntendedRestore;
+import pivm.engine.text.SpelledNumbers;
 
 /**
  * The room that a restore needs on one storage.

@@ -3,8 +3,8 @@ package pivm.engine.rails.space;
 import java.util.List;
 import java.util.function.Predicate;
 import pivm.engine.model.manifest.Size;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.space.SpaceClaim.Swelling;
+import pivm.engine.text.SpelledNumbers;
 
 /**
  * A storage that is too small for some claims, or may be, or is too full for them to grow.

@@ -14,11 +14,11 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.ObjectKind;
-import pivm.engine.model.plan.SizeText;
 import pivm.engine.report.LineWrapper;
 import pivm.engine.report.LossText;
 import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
+import pivm.engine.text.SizeText;
 import pivm.proxmox.config.BooleanText;
 
 /**

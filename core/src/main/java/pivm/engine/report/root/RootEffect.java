@@ -1,7 +1,7 @@
 package pivm.engine.report.root;
 
 import java.util.List;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 
 /**
  * Something that a plan does as root. All of its words are printable, and have no line breaks.

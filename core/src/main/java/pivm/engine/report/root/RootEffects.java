@@ -28,10 +28,10 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.ReviewRequest;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.rails.rule.PrivilegedCommands;
 import pivm.engine.rails.rule.RootSteps;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 

@@ -13,10 +13,10 @@ import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.root.RootEffect.Line;
 import pivm.engine.report.root.RootEffect.Text;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.config.RedactedValue;
 
 /**

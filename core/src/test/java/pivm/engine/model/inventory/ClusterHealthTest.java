@@ -112,11 +112,11 @@ final class ClusterHealthTest {
         .containsExactly(
             "cluster lab: no quorum: nothing can be changed until more nodes are online",
             "node pve-a: 81 % of its CPU in use",
-            "node pve-a: 90 % of its memory in use (90.0 GiB of 100.0 GiB)",
-            "node pve-a: 90 % of its memory allocated (90.0 GiB of 100.0 GiB);"
+            "node pve-a: 90 % of its memory in use (90 GiB of 100 GiB)",
+            "node pve-a: 90 % of its memory allocated (90 GiB of 100 GiB);"
                 + " no more guests can be started on this node",
-            "storage local on pve-a: 90 % full (10.0 GiB of 100.0 GiB free)",
-            "node pve-b: 81 % of its memory allocated (81.0 GiB of 100.0 GiB);"
+            "storage local on pve-a: 90 % full (10 GiB of 100 GiB free)",
+            "node pve-b: 81 % of its memory allocated (81 GiB of 100 GiB);"
                 + " no more guests can be started on this node",
             "node pve-c: offline");
     assertThat(health.nodesAtRisk()).containsExactly("pve-a", "pve-b", "pve-c");
@@ -155,7 +155,7 @@ final class ClusterHealthTest {
     assertThat(
             ClusterHealth.of(inventory, read -> read, limits, NodeConditions.none(), NOW).risks())
         .extracting(ClusterHealth.Risk::message)
-        .containsExactly("200 % of its memory allocated (200.0 GiB of 100.0 GiB)");
+        .containsExactly("200 % of its memory allocated (200 GiB of 100 GiB)");
     var health = ClusterHealth.of(inventory, read -> read, limits, NodeConditions.none(), NOW);
     assertThat(health.pressing(byUse).nodesAtRisk()).isEmpty();
     assertThat(health.pressing(RailPolicy.defaults()).nodesAtRisk()).isNotEmpty();
@@ -227,7 +227,7 @@ final class ClusterHealthTest {
         .satisfies(risk -> {
           assertThat(risk.cause()).isEqualTo(ClusterHealth.Cause.DISK_FULL);
           assertThat(risk.subject()).isEqualTo("lxc 100 web-1");
-          assertThat(risk.message()).isEqualTo("its disk is 93 % full (0.5 GiB of 8.0 GiB free)");
+          assertThat(risk.message()).isEqualTo("its disk is 93 % full (512 MiB of 8 GiB free)");
         });
   }
 }

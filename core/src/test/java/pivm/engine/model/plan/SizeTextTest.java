@@ -8,6 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.model.manifest.MemoryKeys;
 import pivm.engine.model.manifest.Size;
 import pivm.engine.report.PastChanges;
+import pivm.engine.text.SizeText;
 
 class SizeTextTest {
   @ParameterizedTest

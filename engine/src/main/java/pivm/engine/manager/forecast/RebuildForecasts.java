@@ -34,7 +34,6 @@ import pivm.engine.observe.SurroundingsReader;
 import pivm.engine.observe.preflight.GuestRoles;
 import pivm.engine.observe.preflight.ThisMachine;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.rebuild.BackupPlace;
 import pivm.engine.rails.rebuild.Disaster;
 import pivm.engine.rails.rebuild.GuestForecasts;
@@ -43,6 +42,7 @@ import pivm.engine.rails.rebuild.RebuildForecast.Remark;
 import pivm.engine.rails.rebuild.Surroundings;
 import pivm.engine.rails.rebuild.Surroundings.Service;
 import pivm.engine.store.CachedDocument;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.GuestConfig;
 

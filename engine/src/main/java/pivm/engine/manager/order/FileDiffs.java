@@ -26,7 +26,7 @@ import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.ConfigReading;
 import pivm.engine.rails.Actor;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.engine.workers.guestfile.SnippetShell;
 import pivm.engine.workers.system.SystemReading;
 import pivm.engine.workspace.UserFiles;

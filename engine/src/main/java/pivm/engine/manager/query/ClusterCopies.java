@@ -20,10 +20,10 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.report.NameList;
+import pivm.engine.text.SpelledNumbers;
 
 /** The safety copies of some guests, as read from the cluster. */
 public record ClusterCopies(

@@ -31,8 +31,8 @@ import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.RequestedFields;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.request.Request;
+import pivm.engine.text.SpelledNumbers;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ApiCall;
 

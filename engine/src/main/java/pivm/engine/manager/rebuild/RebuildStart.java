@@ -24,8 +24,8 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Actor;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.BackupName;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.ClusterStatus;
 
 /** Checks that a rebuild may begin or continue, before anything is changed. */

@@ -22,8 +22,8 @@ import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.outage.HaAffinity;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.NameList;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 

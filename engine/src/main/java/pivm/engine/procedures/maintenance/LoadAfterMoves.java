@@ -11,10 +11,10 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.rails.GuestMemory;
 import pivm.engine.rails.NodeMemory;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.Evacuation.GuestMove;
 import pivm.engine.rails.move.GuestGroups;
+import pivm.engine.text.SpelledNumbers;
 
 /** Describes the effects of emptying a node on the nodes that take its guests. */
 record LoadAfterMoves(Evacuation guests, Inventory inventory) {

@@ -5,9 +5,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import pivm.engine.model.operation.PowerOperation;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.json.Json;
 
 /**

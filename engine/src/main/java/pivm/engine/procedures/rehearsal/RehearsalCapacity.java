@@ -15,8 +15,8 @@ import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.NodeMemory;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.space.StorageSpace;
+import pivm.engine.text.SpelledNumbers;
 
 /**
  * The memory and storage that copies may use.

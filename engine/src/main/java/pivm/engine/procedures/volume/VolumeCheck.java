@@ -12,7 +12,7 @@ import pivm.engine.model.inventory.VolumeUses.Use;
 import pivm.engine.model.manifest.FileRole;
 import pivm.engine.procedures.volume.VolumeSurvey.Found;
 import pivm.engine.rails.OwnSnapshot;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.json.Json;
 
 /**

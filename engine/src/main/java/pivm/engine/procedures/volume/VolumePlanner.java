@@ -36,10 +36,10 @@ import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
 import pivm.engine.procedures.volume.VolumeSurvey.Found;
 import pivm.engine.rails.OwnSnapshot;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.rails.backup.SnapshotAbility;
 import pivm.engine.rails.backup.SnapshotReplication;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 
 /** Plans the deletion of volumes, and says what is lost. Each instance makes one plan. */

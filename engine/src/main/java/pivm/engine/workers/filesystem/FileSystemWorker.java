@@ -13,13 +13,13 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.observe.preflight.AgentShell;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.plan.DiskGrowth;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.TimeSource;
 
 /** Enlarges a file system through the guest agent, and checks that it has grown. */

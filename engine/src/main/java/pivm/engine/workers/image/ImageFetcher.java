@@ -19,7 +19,7 @@ import pivm.engine.kinds.image.Compression;
 import pivm.engine.kinds.image.WebAddresses;
 import pivm.engine.model.manifest.Checksum;
 import pivm.engine.model.manifest.ImageSource;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.TimeSource;
 
 /**

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import pivm.engine.model.inventory.ImageMark;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.GuestConfig;

@@ -14,7 +14,7 @@ import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.model.plan.SizeText;
+import pivm.engine.text.SizeText;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 

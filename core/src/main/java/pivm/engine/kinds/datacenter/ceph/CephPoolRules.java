@@ -16,8 +16,8 @@ import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.model.plan.SizeText;
 import pivm.engine.model.plan.UndoRemainder;
+import pivm.engine.text.SizeText;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 

@@ -21,7 +21,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.json.Json;
 
 /** A module exists if a file below {@code /etc} loads it, blacklists it or gives it options. */

@@ -14,7 +14,7 @@ import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.UndoRemainder;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.json.Json;
 
 /** The installed packages that are declared, or were added after the installation. */

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.model.inventory.NodePath;
 import pivm.engine.model.inventory.NodeSystem;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 
 /** A node's folders and what is mounted on them, beside the entries that provide them. */
 public record NodeTree(NodeSystem system) {

@@ -21,7 +21,7 @@ import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.PublicKey;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.json.Json;
 
 /**

@@ -29,7 +29,7 @@ import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Step;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 
 /**
  * The actions that make some changes on a node, and the system as they leave it. An action is a

@@ -14,7 +14,7 @@ import pivm.engine.kinds.collection.FoundObjects;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.inventory.TextDigest;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.engine.text.UserText;
 import pivm.proxmox.config.SecretText;
 import pivm.proxmox.json.Json;

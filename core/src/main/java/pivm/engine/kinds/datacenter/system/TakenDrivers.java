@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import pivm.engine.model.inventory.NodeSystem;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 
 /** Finds what a kernel's command line, or a file for modprobe, keeps the node itself from using. */
 final class TakenDrivers {

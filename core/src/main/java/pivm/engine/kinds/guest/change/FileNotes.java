@@ -15,7 +15,7 @@ import pivm.engine.model.manifest.GuestFile;
 import pivm.engine.model.operation.GuestFileOperation;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.Step;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.RedactedValue;
 

@@ -23,7 +23,7 @@ import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.ManifestPermission;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.PlanOptions;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;

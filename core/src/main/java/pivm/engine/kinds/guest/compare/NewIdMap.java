@@ -2,7 +2,7 @@ package pivm.engine.kinds.guest.compare;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 
 /**
  * Checks the {@code lxc.idmap} of a container that is made from a template file or an image.

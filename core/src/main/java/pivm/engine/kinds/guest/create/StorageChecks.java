@@ -2,7 +2,6 @@ package pivm.engine.kinds.guest.create;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,6 +14,7 @@ import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.rails.space.StorageSpace;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 
 /** Checks that the storages named in a guest's manifest exist and can hold the guest. */
@@ -171,8 +171,6 @@ final class StorageChecks {
 
   private static String free(Storage storage) {
     long most = StorageSpace.mostFree(storage).orElse(-1);
-    return most < 0
-        ? ""
-        : String.format(Locale.ROOT, " (%.1f GiB free)", most / (double) (1L << 30));
+    return most < 0 ? "" : " (" + SpelledNumbers.size(most) + " free)";
   }
 }

@@ -20,10 +20,10 @@ import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.settings.RailPolicy;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.BackupTerms;
 import pivm.engine.rails.backup.LastBackup;
 import pivm.engine.rails.backup.RequestedBackup;
+import pivm.engine.text.SpelledNumbers;
 
 /**
  * Plans a backup requested by a user.

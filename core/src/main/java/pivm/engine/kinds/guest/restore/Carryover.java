@@ -20,8 +20,8 @@ import pivm.engine.model.operation.ReattachOperation.RenewReplica;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Step;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.restore.RightsAfterDestruction;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.config.WordList;
 
 /**

@@ -25,11 +25,11 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.restore.IntendedRestore;
 import pivm.engine.rails.rule.AutoName;
 import pivm.engine.rails.rule.RootSteps;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 

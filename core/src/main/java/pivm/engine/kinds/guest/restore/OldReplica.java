@@ -15,7 +15,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.ReattachOperation.RenewReplica;
 import pivm.engine.model.operation.ReattachOperation.RenewReplica.Means;
 import pivm.engine.model.operation.ReplicationRun;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.config.GuestConfig;
 
 /**

@@ -21,8 +21,8 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Step;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.prediction.PredictedState;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.config.GuestConfig;
 
 /** Describes to the user what the steps of a re-creation do to the guest. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.config.GuestConfig;
 
 /**

@@ -82,7 +82,7 @@ final class EntryReader {
   @Nullable DesiredGuest read(@Nullable String defaultStorage) {
     Integer vmid = reader.vmid(required("vmid", "write a number from 100 to 999999999"));
     fields.values().forEach(this::keep);
-    DesiredGuest.Power power = power();
+    DesiredGuest.Power power = choice("state", DesiredGuest.Power.UNMANAGED);
     Origin origin = origin(power);
     String hostname = hostname(origin);
     cloneOnly(origin);
@@ -95,9 +95,9 @@ final class EntryReader {
     String node = reader.text(fields.get("node"));
     String pool = isNull("pool") ? "" : reader.text(fields.get("pool"));
     DesiredGuest.NodePolicy nodePolicy = nodePolicy();
-    DesiredGuest.Restart restart = restart();
-    DesiredGuest.Immovable immovable = immovable();
-    DesiredGuest.Others others = others();
+    DesiredGuest.Restart restart = choice("restart", DesiredGuest.Restart.NEVER);
+    DesiredGuest.Immovable immovable = choice("immovable", DesiredGuest.Immovable.ASK);
+    DesiredGuest.Others others = choice("others", DesiredGuest.Others.IGNORE);
     String snapshot = reader.choice(fields.get("snapshot"));
     JsonTree.Member rules = fields.get(DeclaredFirewall.FIELD);
     DeclaredFirewall firewall =
@@ -310,18 +310,11 @@ final class EntryReader {
             + "; it must be an object: {\"KEY\": VALUE}");
   }
 
-  private DesiredGuest.Power power() {
-    String state = reader.choice(fields.get("state"));
-    return state == null
-        ? DesiredGuest.Power.UNMANAGED
-        : DesiredGuest.Power.valueOf(state.toUpperCase(Locale.ROOT));
-  }
-
-  private DesiredGuest.Restart restart() {
-    String restart = reader.choice(fields.get("restart"));
-    return restart == null
-        ? DesiredGuest.Restart.NEVER
-        : DesiredGuest.Restart.valueOf(restart.toUpperCase(Locale.ROOT));
+  private <E extends Enum<E>> E choice(String field, E usual) {
+    String word = reader.choice(fields.get(field));
+    return word == null
+        ? usual
+        : Enum.valueOf(usual.getDeclaringClass(), word.toUpperCase(Locale.ROOT));
   }
 
   private DesiredGuest.Restart imageUpdates() {
@@ -329,20 +322,6 @@ final class EntryReader {
     return word == null || word.equals("ask")
         ? DesiredGuest.Restart.NEVER
         : DesiredGuest.Restart.valueOf(word.toUpperCase(Locale.ROOT));
-  }
-
-  private DesiredGuest.Immovable immovable() {
-    String word = reader.choice(fields.get("immovable"));
-    return word == null
-        ? DesiredGuest.Immovable.ASK
-        : DesiredGuest.Immovable.valueOf(word.toUpperCase(Locale.ROOT));
-  }
-
-  private DesiredGuest.Others others() {
-    String others = reader.choice(fields.get("others"));
-    return others == null
-        ? DesiredGuest.Others.IGNORE
-        : DesiredGuest.Others.valueOf(others.toUpperCase(Locale.ROOT));
   }
 
   private Origin origin(DesiredGuest.Power power) {

@@ -47,7 +47,7 @@ class StorageChecksTest {
     PlanningWorld world =
         withImages().disabled("local").free("ceph", 3L << 30).free("local-lvm", 0L);
     assertThat(refused(world, "vm", "'storage': 'images:8'"))
-        .endsWith("storages that allow them: ceph (3.0 GiB free), local-lvm (0.0 GiB free)");
+        .endsWith("storages that allow them: ceph (3 GiB free), local-lvm (0 B free)");
     world.disabled("ceph").free("local-lvm", null);
     assertThat(refused(world, "vm", "'storage': 'images:8'"))
         .endsWith("storages that allow them: local-lvm");

@@ -1,4 +1,4 @@
-package pivm.engine.rails;
+package pivm.engine.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,8 @@
-package pivm.engine.rails;
+package pivm.engine.text;
 
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import pivm.engine.model.plan.SizeText;
 
 /** Formats numbers for messages. */
 public final class SpelledNumbers {
