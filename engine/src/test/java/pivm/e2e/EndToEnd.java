@@ -144,7 +144,7 @@ abstract class EndToEnd extends DestroyedGuests {
   void whatIsTakenOutOfAContainersEntryIsTakenAwayWhileItRuns() throws Exception {
     int vmid = newId();
     String declared = storage(1) + ", \"memory\": 128, \"state\": \"running\", \"net1\": \"%s\"";
-    String card = "name=eth1,bridge=vmbr0";
+    String card = "name=eth1,bridge=vmbr0,ip6=fd99:77::2/64";
     operator.apply(container(vmid, declared.formatted(card + ",ip=10.99.77.2/24,link_down=1")));
 
     String less = container(vmid, declared.formatted(card));

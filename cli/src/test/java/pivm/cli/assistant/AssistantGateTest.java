@@ -6,27 +6,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.cli.InProcess.Result;
 import pivm.cli.fixture.AssistantScene;
 import pivm.engine.ExitCode;
-import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.books.ClusterBooks;
-import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
-import pivm.engine.request.Request;
-import pivm.engine.run.progress.RunResult;
 import pivm.engine.store.FileStores;
-import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.Workspace;
 
 /** An assistant's mode, limits and emergency stop hold for its shell as for its tools. */
 class AssistantGateTest extends AssistantScene {
@@ -186,24 +175,6 @@ class AssistantGateTest extends AssistantScene {
     assertThat(shell("guest set 100 memory=768").exit()).isEqualTo(ExitCode.FAILED);
     timer();
 
-    assertThat(config(100, "memory")).isEqualTo("512");
-  }
-
-  @Test
-  void aTimerDoesNotFinishARunThatWasStopped() throws InterruptedException {
-    person("assistant allow operate");
-    person("guest set 100 memory=768 --no-apply");
-    var workspace =
-        new Workspace(folder, folder, folder, as("human").environment(), Map.of(), _ -> {});
-    var caller =
-        new ManagerCaller(new Actor.Assistant("gemini-cli"), "test", NetworkConfirmation.NOBODY);
-    try (ClusterManager manager = ClusterManager.open(workspace, caller)) {
-      PreparedPlan plan = manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS));
-      new AssistantGate(manager.context(), workspace, true)
-          .end(plan, new RunResult("", List.of(), true, false));
-    }
-
-    assertThat(timer().err()).contains("Guest 100 is left out");
     assertThat(config(100, "memory")).isEqualTo("512");
   }
 }

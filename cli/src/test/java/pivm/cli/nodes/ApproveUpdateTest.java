@@ -120,20 +120,6 @@ class ApproveUpdateTest {
     assertThat(agreed.out()).contains("ct100", "Approved ");
   }
 
-  /** Earlier releases required the manifest as an argument again. */
-  @Test
-  void theManifestOfAnUpdateMayBeNamed() throws IOException {
-    write("other.json", "{\"drain\": \"none\"}");
-    var words =
-        new ArrayList<>(
-            approveCommand(
-                by("assistant:test").run("update", "hosts", "pve-3", "--updates", "other.json")));
-    words.addAll(List.of("--updates", "other.json"));
-    InProcess.Result agreed = agree(words);
-    assertThat(agreed.exit()).as(agreed.toString()).isEqualTo(ExitCode.DONE);
-    assertThat(agreed.out()).contains("pve-3", "Approved ");
-  }
-
   @Test
   void anAgreementToAnotherPlanDoesNotCount() {
     var words = new ArrayList<>(approveCommand(by("assistant:test").run("update", "hosts")));

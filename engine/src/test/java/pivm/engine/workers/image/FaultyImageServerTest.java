@@ -3,10 +3,8 @@ package pivm.engine.workers.image;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import javax.net.ssl.HttpsURLConnection;
+import java.nio.file.Files;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.image.Compression;
 import pivm.simulator.mirror.Mirror;
@@ -68,11 +66,10 @@ class FaultyImageServerTest extends FetcherScene {
   /** Uses a self-signed certificate; everything else is as on the web. */
   @Test
   void anEncryptedAddressThatLeadsToAnUnencryptedOneIsFollowedOnlyWithAChecksum() throws Exception {
-    SSLSocketFactory usual = HttpsURLConnection.getDefaultSSLSocketFactory();
-    SSLContext server = Certificate.selfSigned("mirror.example").context();
-    SSLContext client = SSLContext.getInstance("TLS");
-    client.init(null, new TrustManager[] {new Trusting()}, null);
-    HttpsURLConnection.setDefaultSSLSocketFactory(client.getSocketFactory());
+    Certificate own = Certificate.selfSigned("mirror.example");
+    SSLContext server = own.context();
+    environment.put(
+        "SSL_CERT_FILE", Files.writeString(state.resolve("bundle.pem"), own.pem()).toString());
     try (Mirror encrypted =
         Mirror.startEncrypted(Mirror.ListingStyle.NGINX, server.getServerSocketFactory())) {
       mirror.put("/a.iso", CONTENT);
@@ -85,8 +82,6 @@ class FaultyImageServerTest extends FetcherScene {
       assertThat(mirror.requests()).isEmpty();
       assertThat(fetch(encrypted, "/a.iso", sha256(CONTENT)).file()).hasBinaryContent(CONTENT);
       assertThat(fetch(encrypted, "/b.iso", null).file()).hasBinaryContent(CONTENT);
-    } finally {
-      HttpsURLConnection.setDefaultSSLSocketFactory(usual);
     }
   }
 

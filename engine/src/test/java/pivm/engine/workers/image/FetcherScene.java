@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +26,7 @@ abstract class FetcherScene {
   @TempDir Path state;
   final Mirror mirror = Mirror.start(Mirror.ListingStyle.NGINX);
   final List<String> log = new ArrayList<>();
+  final Map<String, String> environment = new HashMap<>();
 
   static byte[] content(int length) {
     var bytes = new byte[length];
@@ -51,7 +51,7 @@ abstract class FetcherScene {
   }
 
   ImageFetcher fetcher() {
-    var web = new WebClient(Map.of(), "test", Duration.ofSeconds(2), Duration.ofSeconds(1));
+    var web = new WebClient(environment, "test", Duration.ofSeconds(2), Duration.ofSeconds(1));
     return new ImageFetcher(web, new ImageCache(state.resolve("images/cache")), new Hurried());
   }
 
@@ -93,18 +93,5 @@ abstract class FetcherScene {
         new ImageFetcher.FetchRequest(
             from.url(path), path.substring(1), Compression.NONE, checksum, null, null);
     return fetcher().fetch(wanted, TransferProgress.silent(), log::add);
-  }
-
-  static final class Trusting implements X509TrustManager {
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type) {}
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type) {}
-
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-      return new X509Certificate[0];
-    }
   }
 }
