@@ -273,11 +273,6 @@ final class PlanStatus {
   }
 
   private ToolAnswer scheduled(PlanRecord storedPlan) {
-    if (!storedPlan.isScheduled()) {
-      return ToolAnswer.of(
-              "Plan " + storedPlan.id() + ": approved\n" + ScheduleOutlook.NOT_AUTOMATIC)
-          .with(data(storedPlan, Needs.PERSON));
-    }
     return ToolAnswer.of(
             "Plan "
                 + storedPlan.id()

@@ -132,6 +132,7 @@ class ArchitectureTest {
             "memory",
             "report",
             "store",
+            "migration",
             "secret",
             "http",
             "workspace",

@@ -8,7 +8,7 @@ if [[ ${1-} == simulate ]]; then
   shift
   case $* in
     *assemble_ticket*) echo simulated; exit ;;
-    *consents.json* | *pivm-books*) exec "$@" ;;
+    */priv/pivm/*) exec "$@" ;;
   esac
   words=()
   for word; do

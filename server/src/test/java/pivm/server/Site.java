@@ -350,7 +350,18 @@ final class Site implements AutoCloseable {
         RunJournal journal = new History(manager.context().store()).open(run)) {
       journal.write(
           new JournalRecord.RunStarted(
-              at, run, "0123456789ab", by.label(), null, "test", null, List.of(change), List.of()));
+              at,
+              run,
+              "0123456789ab",
+              by.label(),
+              null,
+              "test",
+              null,
+              List.of(change),
+              List.of(),
+              null,
+              List.of(),
+              List.of()));
       journal.write(new JournalRecord.RunEnded(at, "done", ""));
     }
   }

@@ -91,7 +91,7 @@ public final class AssistantPolicyCommand implements Command {
       call.output()
           .line(
               "Stopped: assistants can't start plans, and any active runs will end once their current steps have finished. To allow them again: pivm assistant resume");
-      reach.remark("the stop").ifPresent(call::printReason);
+      reach.warning("the stop").ifPresent(text -> call.printReason("warning: " + text));
       return ExitCode.DONE;
     }
     boolean stopped = stored.withBooks(call, ClusterBooks::shareEmergencyStop);
@@ -103,8 +103,8 @@ public final class AssistantPolicyCommand implements Command {
                       "Not started, because assistants were stopped at its time: " + plan.words()));
       stored
           .withBooks(call, books -> books.stopAssistants(false))
-          .remark("the end of the stop")
-          .ifPresent(call::printReason);
+          .warning("the end of the stop")
+          .ifPresent(text -> call.printReason("warning: " + text));
       stopped = stored.withBooks(call, ClusterBooks::shareEmergencyStop);
     }
     printPolicy(call, AssistantPolicy.of(store));

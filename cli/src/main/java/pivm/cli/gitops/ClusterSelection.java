@@ -50,7 +50,7 @@ final class ClusterSelection {
   /** Returns null if the cluster follows no repository, or can't be asked. */
   private static @Nullable GitSource followedElsewhere(CommandCall call) {
     try (ClusterManager manager = call.manager()) {
-      return manager.books().source().read(true);
+      return manager.books().source().read();
     } catch (PivmException | ProxmoxException unreachable) {
       return null;
     }

@@ -67,7 +67,7 @@ public final class GitopsDisableCommand implements Command {
   private static ExitCode endWithoutAgent(CommandCall call)
       throws IOException, InterruptedException {
     try (ClusterManager manager = call.manager()) {
-      GitSource source = manager.books().source().read(true);
+      GitSource source = manager.books().source().read();
       if (source == null) {
         call.output().line("This machine finds no repository that the cluster follows.");
         return ExitCode.DONE;

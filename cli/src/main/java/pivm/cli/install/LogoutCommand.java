@@ -19,9 +19,9 @@ import pivm.engine.install.LoginSetup;
 import pivm.engine.manager.books.Leftovers;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.OwnLogin;
+import pivm.engine.migration.SharedFolder;
 import pivm.engine.observe.ClusterIdentity;
 import pivm.engine.observe.backupserver.ServerTokens;
-import pivm.engine.store.FileStores;
 import pivm.engine.workspace.LoginFiles;
 import pivm.engine.workspace.SavedLogin;
 import pivm.engine.workspace.StateFolder;
@@ -118,9 +118,6 @@ public final class LogoutCommand implements Command {
       CommandCall call, LoginFiles files, SavedLogin login, Proxmox proxmox, String account)
       throws IOException {
     var kept = new ArrayList<>(Leftovers.removePools(proxmox, login.tokens(), Instant.now()));
-    if (login.ssh() != null && SavedLogin.trustedIn(call.workspace()) != null) {
-      kept.addAll(Leftovers.removeFiles(call.workspace()));
-    }
     String cluster = ClusterIdentity.of(proxmox);
     LoginRemoval.Remainder left = new LoginRemoval(proxmox, account).run(login, files);
     kept.addAll(left.kept());
@@ -133,7 +130,7 @@ public final class LogoutCommand implements Command {
   /** Without a connection, {@code backup-server logout} could no longer forget their tokens. */
   private static List<String> forgetBackupServers(CommandCall call, String cluster) {
     Workspace workspace = call.workspace();
-    var tokens = new ServerTokens(FileStores.of(StateFolder.of(workspace), cluster));
+    var tokens = new ServerTokens(SharedFolder.filesOf(StateFolder.of(workspace), cluster));
     Set<String> servers = tokens.all().keySet();
     if (servers.isEmpty()) {
       return List.of();

@@ -25,7 +25,7 @@ public record ReplacedTimers(InstallLayout layout, Settings settings) {
         .toList();
   }
 
-  /** Earlier releases didn't record the names. */
+  /** Without a record, an installed agent may have replaced all of them. */
   public List<String> names() {
     Json names = records().read(RECORD);
     if (names.isNull()) {

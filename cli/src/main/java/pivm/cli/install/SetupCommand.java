@@ -1,6 +1,7 @@
 package pivm.cli.install;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,12 +29,14 @@ import pivm.engine.install.PartInstaller.Action;
 import pivm.engine.install.PartInstaller.Intent;
 import pivm.engine.install.ScheduledJob;
 import pivm.engine.install.TimerPart;
+import pivm.engine.manager.UnsentHolds;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.report.TextTable;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Checkout;
 import pivm.engine.workspace.Workspace;
+import pivm.proxmox.ProxmoxException;
 
 /** {@code pivm setup}: installs PIVM on this machine. It is safe to run more than once. */
 public final class SetupCommand implements Command {
@@ -98,6 +101,9 @@ public final class SetupCommand implements Command {
     List<ScheduledJob> jobs = Jobs.of(call, layout);
     var parts = new SetupParts(call, machine, jobs);
     if (call.parsed().has("--upgrade")) {
+      if (!call.parsed().has("--dry-run")) {
+        shareHolds(call, layout.at(layout.install()));
+      }
       return upgrade(call, machine, parts);
     }
     List<InstallPart> wanted = new ArrayList<>(parts.all(storage(call, layout)));
@@ -157,6 +163,18 @@ public final class SetupCommand implements Command {
     carryOut(call, machine, installer, plan);
     machine.systemd().reload();
     return ExitCode.DONE;
+  }
+
+  /** Holds only bind other machines once they are in the cluster's pools. */
+  private static void shareHolds(CommandCall call, Path folder) throws InterruptedException {
+    Workspace manifests = call.workspace().at(folder, Map.of("--manifest", folder.toString()));
+    try {
+      UnsentHolds.send(manifests, call.caller());
+    } catch (PivmException | ProxmoxException | UncheckedIOException away) {
+      call.printReason(
+          "warning: this machine's holds may not bind others until it next runs pivm apply: "
+              + away.getMessage());
+    }
   }
 
   private static void noteNewTimers(CommandCall call, List<Intent> plan) {

@@ -62,6 +62,7 @@ public final class StoreCopyCommand implements Command {
     boolean dry = call.parsed().has("--dry-run");
     if (!dry) {
       Actors.needPerson(call, "do this");
+      AllStoreFiles.migrate(call.workspace());
     }
     List<StoreCopy.Differences> due = copies.stream().map(StoreCopy::check).toList();
     List<StoreCopy.Differences> copied = dry ? due : copy(copies);

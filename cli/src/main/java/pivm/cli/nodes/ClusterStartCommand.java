@@ -38,7 +38,7 @@ final class ClusterStartCommand implements Command {
 
     try (ClusterManager manager = PowerManager.open(call)) {
       if (manager.power().unfinished() == null) {
-        if (manager.context().store() instanceof PowerStore store && store.isAlone()) {
+        if (manager.context().store().plain() instanceof PowerStore store && store.isAlone()) {
           throw new PivmException(
               ExitCode.FAILED,
               "Nothing was started: this machine knows of no shutdown, and can't ask the database. Run this on the machine that shut the cluster down, or start the database first.");

@@ -8,6 +8,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.migration.MigratingStore;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.StateFolder;
@@ -110,6 +111,8 @@ public record ReadOnlyStore(Store store, ExitCode end, boolean identified) {
     if (known.size() > 1) {
       throw outOfReach;
     }
-    return known.isEmpty() ? new FileStore(StateFolder.of(call.workspace())) : known.getFirst();
+    return known.isEmpty()
+        ? new MigratingStore(new FileStore(StateFolder.of(call.workspace())))
+        : known.getFirst();
   }
 }

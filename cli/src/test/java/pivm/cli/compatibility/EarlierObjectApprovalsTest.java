@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.cli.fixture.CollectionsFixture;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.model.plan.Described;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
@@ -28,7 +29,7 @@ class EarlierObjectApprovalsTest extends CollectionsFixture {
     var anna = new Actor.Human("anna");
     Instant now = Instant.now();
     var stored =
-        new Question(
+        Described.question(
             "3c54a7f1",
             "pool a",
             "delete the permissions on it, by removing pool a",

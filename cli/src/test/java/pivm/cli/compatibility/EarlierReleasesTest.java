@@ -82,8 +82,9 @@ class EarlierReleasesTest {
   void aKilledRunOfTheFirstFormatIsFinishedAndItsHoldsStand() throws Exception {
     try (var release = EarlierRelease.open("a4ee483", folder)) {
       byHand(release, 103, "memory", "3072");
-      var resumed = run(release, ExitCode.DONE, "resume", "--yes");
-      assertThat(resumed.err())
+      assertThat(run(release, ExitCode.PARTLY_DONE, "resume", "--yes").err())
+          .contains("216/create done", "Repeat its command");
+      assertThat(run(release, ExitCode.DONE, "apply", "215", "216", "--yes").err())
           .contains("✓ 216/start", "✓ 215/create")
           .doesNotContain("✓ 216/create");
       String rest = run(release, ExitCode.DONE, "plan").out();

@@ -68,7 +68,7 @@ class TwoClustersTest {
     assertThat(check(on(one), ExitCode.DONE, "plan", "guests").out()).contains("is held");
     assertThat(check(on(other), ExitCode.DONE, "plan", "guests").out()).doesNotContain("is held");
     assertThat(check(on(other), ExitCode.DONE, "guest", "release", "100").out())
-        .contains("has no hold");
+        .contains("was not held");
     check(on(one), ExitCode.DONE, "guest", "release", "100");
     assertThat(check(on(one), ExitCode.DONE, "plan", "guests").out()).doesNotContain("is held");
   }

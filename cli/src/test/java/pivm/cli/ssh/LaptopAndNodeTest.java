@@ -1,7 +1,6 @@
 package pivm.cli.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,11 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
-import pivm.engine.store.FileStore;
 import pivm.engine.testing.SimulatedProxmox;
 import pivm.proxmox.ApiCall;
-import pivm.proxmox.json.Json;
-import pivm.simulator.LocalSshd;
 import pivm.simulator.Simulation;
 import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.config.Kind;
@@ -108,7 +104,7 @@ class LaptopAndNodeTest {
 
   @Test
   void aHoldBindsTheOtherSideAndIsReleasedFromThere() {
-    assertThat(done(laptop, "guest hold 100")).contains("without ssh", "1.2.0");
+    assertThat(done(laptop, "guest hold 100")).doesNotContain("reach");
     assertThat(timerChangesTheGuest()).isFalse();
     assertThat(done(node, "guest release 100")).contains("is released");
     done(laptop, "guest set 100 cores=2 --apply --yes");
@@ -294,6 +290,7 @@ class LaptopAndNodeTest {
 
   private void holdAsReleased(String until) throws IOException {
     Files.createDirectories(nodesFile(""));
+    Files.deleteIfExists(nodesFile("format.json"));
     Files.writeString(
         nodesFile("consents.json"),
         """
@@ -317,40 +314,19 @@ class LaptopAndNodeTest {
   }
 
   @Test
-  void sshTendsTheFilesThatAnEarlierReleaseReads() throws Exception {
-    assumeTrue(LocalSshd.isInstalled(), LocalSshd.MISSING);
-    try (var sshd = LocalSshd.of(simulation, folder.resolve("sshd"))) {
-      holdAsReleased("null");
-      Files.createSymbolicLink(folder.resolve("sshd/pve-1/priv"), folder.resolve("pve/priv"));
-      InProcess root = with(laptop, sshd.variables());
-      assertThat(done(root, "guest release 100")).contains("is released").doesNotContain("reach");
-      assertThat(nodesFile("consents.json")).hasContent("[]");
+  void theUpgradeOfANodeSendsItsHolds() throws IOException {
+    Path machine = folder.resolve("machine");
+    Files.createDirectories(machine.resolve("etc/systemd/system"));
+    Files.move(folder.resolve("node"), machine.resolve("etc/pivm"));
+    holdAsReleased("\"2999-01-01T00:00:00Z\"");
 
-      done(root, "assistant stop");
-      assertThat(nodesFile("assistant.json")).content().contains("\"stopped\":true");
-      done(root, "guest hold 100");
-      assertThat(nodesFile("consents.json")).content().contains("\"until\":\"9999");
-      // This is how 1.2.0 releases a guest.
-      new FileStore(nodesFile(""))
-          .change(
-              "consents",
-              all ->
-                  Json.array(
-                      all.objects().stream()
-                          .filter(one -> !"hold".equals(one.text("kind")))
-                          .toList()));
-      done(root, "guest stop 100 --yes");
+    done(
+        with(
+            InProcess.in(folder).with(node.environment()),
+            Map.of("PATH", folder.resolve("bin") + ":" + System.getenv("PATH"))),
+        "setup --upgrade --yes --root machine --dir /etc/pivm");
 
-      Files.writeString(nodesFile("consents.json"), "[{");
-      assertThat(run(root, "guest start 100 --yes"))
-          .contains("consents.json on the nodes is damaged");
-      Files.delete(nodesFile("consents.json"));
-
-      sshd.write("authorized", "");
-      sshd.cut();
-      assertThat(done(root, "guest hold 100")).contains("doesn't reach nodes with PIVM 1.2.0");
-      assertThat(timerChangesTheGuest()).isFalse();
-    }
+    assertThat(run(laptop, "guest set 100 cores=2 --apply --yes")).contains("rolled back by anna");
   }
 
   @Test

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +22,6 @@ import pivm.cli.fixture.GitFolder;
 import pivm.cli.fixture.Typist;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.books.ClusterBooks;
-import pivm.engine.rails.Hold;
-import pivm.engine.store.FileStore;
 import pivm.simulator.LocalSshd;
 import pivm.simulator.Simulation;
 import pivm.simulator.state.Access;
@@ -273,19 +269,9 @@ class RootOverSshTest {
   }
 
   @Test
-  void aHoldThatWasSetOnANodeCounts() throws Exception {
-    ClusterBooks.offline(new FileStore(folder.resolve("sshd/pve-1/priv/pivm")))
-        .hold(new Hold(100, Instant.now(), Hold.Cause.HELD, "held by anna", "another entry"));
-    assertThat(run("guest set 100 swap=77 --apply --yes")).contains("held by anna");
-    assertThat(config(100)).doesNotContain("swap: 77");
-    assertThat(sshd.logins()).containsExactly("pve-1");
-  }
-
-  @Test
   void aTokenStaysEnoughWhileTheLoginIsRefused() throws Exception {
     sshd.write("authorized", "");
-    assertThat(run("guest set 100 swap=77 --apply --yes"))
-        .contains("exit=DONE", "set on the nodes are unknown");
+    assertThat(run("guest set 100 swap=77 --apply --yes")).contains("exit=DONE");
     assertThat(run("update hosts --yes")).contains("refuses the login").doesNotContain("exit=DONE");
   }
 
@@ -308,10 +294,8 @@ class RootOverSshTest {
 
     done("guest hold 102");
     done("guest release 102");
-    Path records = folder.resolve("sshd/pve-1/priv/pivm");
-    assertThat(records).exists();
     done("logout");
-    assertThat(records).doesNotExist();
+    assertThat(folder.resolve("sshd/pve-1/priv/pivm")).doesNotExist();
   }
 
   @Test

@@ -19,7 +19,7 @@ public sealed interface Duty {
    * The work itself. A request that must not be repeated unasked has none.
    *
    * @param objects what it acts on, without what other requests have taken over
-   * @param found null if a release before 1.2 began the work
+   * @param found null if that wasn't recorded
    * @param identities those of its guests, by VMID, unless the work changes them
    */
   record Changes(List<Address> objects, @Nullable FoundValues found, Map<String, String> identities)

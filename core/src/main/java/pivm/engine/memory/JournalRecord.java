@@ -7,7 +7,6 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeSummary;
-import pivm.engine.model.plan.EarlierNames;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.StepId;
 import pivm.engine.rails.Verdict;
@@ -30,7 +29,7 @@ public sealed interface JournalRecord {
    * @param commit the commit of the followed repository, if the run applies its manifests;
    *     otherwise null
    * @param summaries the changes as data
-   * @param steps what each step of the plan acts on; empty in the journals of earlier releases
+   * @param steps what each step of the plan acts on; empty if that wasn't recorded
    */
   record RunStarted(
       Instant at,
@@ -49,27 +48,8 @@ public sealed interface JournalRecord {
     public RunStarted {
       changes = List.copyOf(changes);
       verdicts = List.copyOf(verdicts);
-      summaries =
-          summaries.isEmpty()
-              ? changes.stream().map(EarlierNames::change).toList()
-              : List.copyOf(summaries);
+      summaries = List.copyOf(summaries);
       steps = List.copyOf(steps);
-    }
-
-    /** Records the start of a run that doesn't apply a commit. */
-    public RunStarted(
-        Instant at,
-        String run,
-        String plan,
-        String actor,
-        @Nullable String user,
-        String version,
-        @Nullable String cluster,
-        List<String> changes,
-        List<Verdict> verdicts) {
-      this(
-          at, run, plan, actor, user, version, cluster, changes, verdicts, null, List.of(),
-          List.of());
     }
   }
 

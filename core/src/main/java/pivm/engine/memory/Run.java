@@ -131,7 +131,7 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
         : null;
   }
 
-  /** Returns null for a run of a release before 1.3, or on another node. */
+  /** Returns null if that wasn't recorded, as for a run on another node. */
   public JournalRecord.@Nullable Requested requested() {
     return records.size() > 1 && records.get(1) instanceof JournalRecord.Requested one ? one : null;
   }
@@ -250,7 +250,7 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
     return List.copyOf(steps.values());
   }
 
-  /** Returns the plan's steps; none for a run before 1.1, or on another node. */
+  /** Returns the plan's steps; none if they weren't recorded, as on another node. */
   public List<StepId> planned() {
     JournalRecord.RunStarted start = started();
     return start == null ? List.of() : start.steps();

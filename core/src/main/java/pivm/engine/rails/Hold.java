@@ -2,7 +2,7 @@ package pivm.engine.rails;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.identity.Fate;
 import pivm.engine.model.identity.GuestIdentity;
@@ -22,7 +22,7 @@ import pivm.engine.model.manifest.DesiredGuest;
  *     valid until the entry changes
  * @param until the end; null if a user has to release it
  * @param guest masked, since people who may not see a guest may see its hold; null if it didn't
- *     exist or couldn't be read, or an earlier release has set the hold
+ *     exist or couldn't be read
  */
 public record Hold(
     int vmid,
@@ -53,29 +53,9 @@ public record Hold(
     /** An action on the guest has begun, and its entry hasn't been updated yet. */
     UNFINISHED;
 
-    /** Earlier releases stored only the reason for a hold, not its cause. */
-    private static final Pattern SWITCHING =
-        Pattern.compile("(?:started|shut down|powered off) by ");
-
-    private static final Pattern CHANGING = Pattern.compile("(?:moved to \\S+|undone) by ");
-
-    /**
-     * Returns the cause of a stored hold. An unknown name means that a later release stored the
-     * hold.
-     */
-    public static Cause stored(@Nullable String name, String reason) {
-      for (Cause one : values()) {
-        if (one.name().equals(name)) {
-          return one;
-        }
-      }
-      return SWITCHING.matcher(reason).lookingAt()
-          ? SWITCHED
-          : CHANGING.matcher(reason).lookingAt()
-              ? CHANGED
-              : reason.startsWith("rolled back to ")
-                  ? ROLLED_BACK
-                  : reason.startsWith("it didn't work after run ") ? UNHEALTHY : HELD;
+    /** Returns the cause with a stored name; the strictest if it is unknown. */
+    public static Cause stored(@Nullable String name) {
+      return Stream.of(values()).filter(one -> one.name().equals(name)).findFirst().orElse(HELD);
     }
   }
 
@@ -182,9 +162,7 @@ public record Hold(
    * time, even if the entry changes.
    */
   public boolean isActive(DesiredGuest guest, Instant now) {
-    return until == null
-        ? isForAnyEntry() || entry.equals(entry(guest)) || entry.equals(earlier(guest))
-        : now.isBefore(until);
+    return until == null ? isForAnyEntry() || entry.equals(entry(guest)) : now.isBefore(until);
   }
 
   /**
@@ -193,24 +171,5 @@ public record Hold(
    */
   public static String entry(DesiredGuest guest) {
     return TextDigest.of(guest.text(), 16);
-  }
-
-  /**
-   * Returns the hash that earlier versions of PIVM used. It doesn't cover the whole entry, so a
-   * hold may outlast some changes. Approvals never use it.
-   */
-  private static String earlier(DesiredGuest guest) {
-    String text =
-        String.join(
-            "\n",
-            guest.subject(),
-            guest.settings().toString(),
-            guest.power().toString(),
-            guest.cloudInitDrive() + "",
-            guest.node() + "/" + guest.pinned(),
-            guest.pool() + "",
-            guest.ha() + "",
-            guest.restart().toString());
-    return TextDigest.of(text, 6);
   }
 }

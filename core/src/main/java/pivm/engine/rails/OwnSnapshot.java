@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import pivm.engine.model.inventory.Snapshot;
 
 /**
- * The names and descriptions of the snapshots that PIVM takes. Earlier releases read them too.
+ * The names and descriptions of the snapshots that PIVM takes. They are a stored format.
  *
  * <p>A new snapshot is called {@link #NAME}. Proxmox can't rename snapshots, so it gets a number
  * instead ({@code pre_automation_backup_2}) while an older snapshot has to keep that name. A guest

@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.TextDigest;
-import pivm.engine.model.plan.EarlierFingerprints;
-import pivm.engine.model.plan.EarlierNames;
 import pivm.engine.model.plan.Fingerprint;
 import pivm.engine.model.plan.ManifestPermission;
 import pivm.engine.model.plan.Step;
@@ -31,10 +29,8 @@ import pivm.engine.model.plan.Step;
  *     valid for these. The marks of the secrets that root sends follow, each after a {@code +}
  * @param issued the time of the question
  * @param loss determines how strictly the answer is checked
- * @param earlier the content as {@link EarlierFingerprints} computes it, to recognize the answers
- *     that earlier releases stored; a further form of it may follow after a space
  * @param changes the marks of the changes that wait for the answer. A refusal binds these, whether
- *     or not a rail goes on asking. Empty for a command's own plan, and in earlier releases
+ *     or not a rail goes on asking. Empty for a command's own plan
  */
 public record Question(
     String id,
@@ -45,7 +41,6 @@ public record Question(
     String content,
     Instant issued,
     Loss loss,
-    String earlier,
     Target target,
     SortedSet<String> changes) {
   private static final int KEY_DIGITS = 8;
@@ -85,45 +80,17 @@ public record Question(
     public Target {
       guests = Collections.unmodifiableSortedSet(new TreeSet<>(guests));
     }
-
-    private static Target earlier(String subject, String question, SortedSet<String> steps) {
-      Subject about = EarlierNames.subject(subject);
-      var guests = new TreeSet<Integer>();
-      steps.forEach(step -> guests.add(EarlierNames.step(step).vmid()));
-      guests.remove(0);
-      return new Target(about, EarlierNames.action(question, about), guests);
-    }
   }
 
-  @SuppressWarnings("NullAway") // A component that is missing from the stored JSON is read as null.
   public Question {
     steps = Collections.unmodifiableSortedSet(new TreeSet<>(steps));
-    target = target == null ? Target.earlier(subject, question, steps) : target;
     changes = Collections.unmodifiableSortedSet(new TreeSet<>(changes));
   }
 
-  /** Creates a question from the members that earlier releases stored. */
-  public Question(
-      String id,
-      String subject,
-      String question,
-      SortedSet<String> steps,
-      @Nullable QuestionBinding binding,
-      String content,
-      Instant issued,
-      Loss loss) {
-    this(
-        id,
-        subject,
-        question,
-        steps,
-        binding,
-        content,
-        issued,
-        loss,
-        "",
-        Target.earlier(subject, question, steps),
-        new TreeSet<>());
+  /** Returns a copy for other actions and losses. */
+  public Question withContent(String other) {
+    return new Question(
+        id, subject, question, steps, binding, other, issued, loss, target, changes);
   }
 
   /** Returns a copy with an id that is only valid for the given plan and this moment. */
@@ -138,7 +105,6 @@ public record Question(
         content,
         issued,
         loss,
-        earlier,
         target,
         changes);
   }
@@ -152,19 +118,6 @@ public record Question(
    * @param entry hash of the whole entry; if that changes, a new approval is needed
    */
   public static Question standing(String subject, String words, String entry) {
-    return standing(subject, words, entry, "");
-  }
-
-  /** Variant for a permission that covers one step, because there is no entry for a guest. */
-  public static Question standing(String subject, String words, Step step) {
-    return standing(
-        subject,
-        words,
-        Fingerprint.of(step).text(),
-        EarlierFingerprints.ofStanding(step.operation()));
-  }
-
-  private static Question standing(String subject, String words, String content, String earlier) {
     var target = new Target(Subject.plain(subject), words, new TreeSet<>());
     return new Question(
         "",
@@ -172,12 +125,16 @@ public record Question(
         words,
         new TreeSet<>(),
         null,
-        content,
+        entry,
         Instant.EPOCH,
         Loss.SERVICE,
-        earlier,
         target,
         new TreeSet<>());
+  }
+
+  /** Variant for a permission that covers one step, because there is no entry for a guest. */
+  public static Question standing(String subject, String words, Step step) {
+    return standing(subject, words, Fingerprint.of(step).text());
   }
 
   /**
@@ -278,16 +235,7 @@ public record Question(
 
   /** True if the given question asks for the same actions and losses as this stored one. */
   boolean sameContent(Question asked) {
-    String own = fingerprint();
-    boolean same =
-        own.equals(asked.fingerprint()) || (" " + asked.earlier + " ").contains(" " + own + " ");
-    if (Fingerprint.isCurrent(content)) {
-      return same;
-    }
-    // Earlier releases recorded the losses only in words, and always named the guest last.
-    return same
-        && subject.equals(asked.subject)
-        && (question.equals(asked.question) || question.equals(sentence(asked.action(), subject)));
+    return fingerprint().equals(asked.fingerprint());
   }
 
   public static String contentOf(Fingerprint fingerprint, List<String> secretMarks) {
@@ -299,12 +247,12 @@ public record Question(
     return secretMarks().equals(asked.secretMarks());
   }
 
-  private String fingerprint() {
+  public String fingerprint() {
     int marks = content.indexOf('+');
     return marks < 0 ? content : content.substring(0, marks);
   }
 
-  private String secretMarks() {
+  public String secretMarks() {
     return content.substring(fingerprint().length());
   }
 }

@@ -4,11 +4,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
-import java.util.Set;
+import java.util.stream.Stream;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeSummary;
-import pivm.engine.model.plan.EarlierNames;
 
 /** Summarizes the changes of a past run: {@code db-01 restarted, web-01 to web-34: cores 2 → 4}. */
 public final class PastChanges {
@@ -84,7 +83,8 @@ public final class PastChanges {
   private static String past(ChangeSummary change) {
     if (change.vmid() != 0
         && (change.action() == ChangeAction.CREATE || change.action() == ChangeAction.DESTROY)) {
-      Set<String> fields = EarlierNames.values(change).keySet();
+      List<String> fields =
+          Stream.of(change.values().split(", ", -1)).map(one -> one.split(" ", 2)[0]).toList();
       if (fields.contains("backup")) {
         return "restored";
       }

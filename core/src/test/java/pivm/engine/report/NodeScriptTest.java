@@ -12,7 +12,7 @@ import pivm.engine.model.operation.FileSystemGrowth;
 import pivm.engine.model.operation.GuestAttachment;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.ReattachOperation;
-import pivm.engine.model.plan.EarlierNames;
+import pivm.engine.model.plan.Described;
 import pivm.engine.report.plan.PlanReport.StepState;
 import pivm.proxmox.GuestType;
 
@@ -110,25 +110,22 @@ class NodeScriptTest {
                         "change lxc 302 web-02: cores 2 → 4",
                         "change lxc 303 web-03: cores 2 → 4",
                         "restart vm 203 db-01")
-                    .map(EarlierNames::change)
+                    .map(Described::change)
                     .toList()))
         .isEqualTo("jenkins-old destroyed; web-01 to web-03: cores 2 → 4; db-01 restarted");
     assertThat(
             PastChanges.of(
                 Stream.of("restart vm 203 db", "restart vm 204 db")
-                    .map(EarlierNames::change)
+                    .map(Described::change)
                     .toList()))
         .isEqualTo("2 × db restarted");
     assertThat(
-            PastChanges.concerns(
-                EarlierNames.change("change lxc 301 web-01: cores 2 → 4"), "web-01"))
+            PastChanges.concerns(Described.change("change lxc 301 web-01: cores 2 → 4"), "web-01"))
+        .isTrue();
+    assertThat(PastChanges.concerns(Described.change("change lxc 301 web-01: cores 2 → 4"), "301"))
         .isTrue();
     assertThat(
-            PastChanges.concerns(EarlierNames.change("change lxc 301 web-01: cores 2 → 4"), "301"))
-        .isTrue();
-    assertThat(
-            PastChanges.concerns(
-                EarlierNames.change("change lxc 301 web-01: cores 2 → 4"), "web-0"))
+            PastChanges.concerns(Described.change("change lxc 301 web-01: cores 2 → 4"), "web-0"))
         .isFalse();
   }
 }

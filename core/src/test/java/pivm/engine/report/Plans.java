@@ -18,7 +18,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Coverage;
-import pivm.engine.model.plan.EarlierNames;
+import pivm.engine.model.plan.Described;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Step;
@@ -178,7 +178,7 @@ public final class Plans {
     changes.add(
         new Change(
             ObjectKind.GUESTS,
-            EarlierNames.subject(subject),
+            Described.subject(subject),
             node,
             action,
             "declared",
@@ -190,7 +190,7 @@ public final class Plans {
   /** A live change, protected by a snapshot. */
   public Plans live(String subject, String node, FieldChange... fields) {
     change(subject, node, ChangeAction.CHANGE, fields);
-    PlanSubject guest = PlanSubject.of(EarlierNames.subject(subject), node);
+    PlanSubject guest = PlanSubject.of(Described.subject(subject), node);
     GuestType type = guest.type().equals("lxc") ? GuestType.LXC : GuestType.QEMU;
     var snapshot = new Operation.TakeSnapshot(type, guest.vmid(), "pre_automation_backup", "PIVM");
     step(subject, node, StepState.RUNS, snapshot);
@@ -221,7 +221,7 @@ public final class Plans {
   }
 
   public Plans offline(String subject, String reason) {
-    unseen.add(UnreadPart.offline(EarlierNames.subject(subject), reason));
+    unseen.add(UnreadPart.offline(Described.subject(subject), reason));
     return this;
   }
 
@@ -235,7 +235,7 @@ public final class Plans {
         new VerdictDetail.Disruption(List.of(), remark.isEmpty() ? List.of() : List.of(remark));
     verdicts.add(Verdict.confirm(Rail.DESTRUCTIVE, last(), message).with(detail));
     questions.add(
-        new Question(
+        Described.question(
             "ab12cd3" + questions.size(),
             subject,
             what + ": " + subject,

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.migration.FormerAgent;
 import pivm.engine.rails.Hold;
 import pivm.engine.secret.AgeFile;
 import pivm.engine.secret.AgeKey;
@@ -244,7 +245,7 @@ public record Kit(KitSummary summary, KitFiles files) {
   }
 
   Json document(String name) {
-    return files.json(KitFiles.STORE + name + ".json");
+    return FormerAgent.read(name, one -> files.json(KitFiles.STORE + one + ".json"));
   }
 
   public List<Hold> holds() {

@@ -30,7 +30,7 @@ public final class KitDraft {
   /** The documents that stay true on a new cluster. Approvals, plans and locks don't. */
   static final List<String> DOCUMENTS = List.of("assistant", "assistant-edits", "rehearsals");
 
-  static final List<String> GIT_DOCUMENTS = List.of("gitops", "gitops-first", "source");
+  static final List<String> GIT_DOCUMENTS = List.of("gitops", "source");
 
   /** The largest git bundle, in bytes. */
   public static final int MOST_BUNDLE = 48 << 20;

@@ -35,6 +35,7 @@ import pivm.engine.manager.pipeline.NamedTemplates;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.rebuild.RebuildRecord;
 import pivm.engine.memory.Owed;
+import pivm.engine.migration.MigratingStore;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
@@ -464,7 +465,7 @@ public final class ClusterManager implements AutoCloseable {
     if (request instanceof Request.Reconcile
         && !(caller.actor() instanceof Actor.Commit)
         && workspace.settings().text(GitKeys.URL) == null) {
-      GitSource source = books().source().read(true);
+      GitSource source = books().source().read();
       if (source != null && source.pauseAt(context().time().now()) == null) {
         throw source.refusal();
       }
@@ -473,7 +474,7 @@ public final class ClusterManager implements AutoCloseable {
 
   /** Returns the repository that the cluster follows; null if there is none. */
   public @Nullable GitSource source() {
-    return books().source().read(false);
+    return books().source().read();
   }
 
   /** Sets the repository that the cluster follows; null for none. */
@@ -631,9 +632,10 @@ public final class ClusterManager implements AutoCloseable {
 
   private Store openStore() {
     Store store = connection.store(workspace, identify());
-    return forPower && store instanceof PostgresStore shared
-        ? shared.forPower(
-            why -> workspace.remark("warning: " + why + ". Going on with this machine's records."))
+    return forPower && store.plain() instanceof PostgresStore shared
+        ? new MigratingStore(
+            shared.forPower(why ->
+                workspace.remark("warning: " + why + ". Going on with this machine's records.")))
         : store;
   }
 

@@ -410,7 +410,7 @@ final class ClusterParts {
   }
 
   /** Reads the base. A reset, a rebuild, a commit and a download of images never keep anything. */
-  Sides sides(Request.Reconcile request) {
+  Sides sides(Request.Reconcile request, DeclaredResources declared) {
     boolean enforces =
         rebuilds
             || request.reset()
@@ -419,7 +419,7 @@ final class ClusterParts {
     ManualChoice choice = request.choice();
     Set<Integer> owed = context.requests().owedStarts();
     return new Sides(
-        context.base().read(),
+        context.base().read(declared::guests, context.observer()),
         choice.keeping(
             !enforces
                 && Objects.requireNonNullElse(

@@ -172,7 +172,7 @@ final class RequestPlanner {
         kinds.add(observer);
       }
     }
-    Sides sides = parts.sides(request);
+    Sides sides = parts.sides(request, declared);
     if (sides.revertsUnattended()) {
       sides =
           sides.guarding(

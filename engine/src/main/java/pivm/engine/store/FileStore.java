@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.Place;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
@@ -36,7 +37,7 @@ public record FileStore(Path folder) implements Store {
     Path file = folder.resolve(document + ".json");
     try {
       if (!Files.exists(file)) {
-        return FormerFiles.read(folder.resolve(document));
+        return Json.Null.NULL;
       }
       String text = Files.readString(file);
       if (text.isBlank()) {

@@ -20,8 +20,7 @@ public final class FileStores {
   private static final int DIGITS = 16;
 
   /**
-   * Returns the store of a cluster, and migrates the data that earlier versions kept in one place
-   * for all clusters.
+   * Returns the files of a cluster.
    *
    * @param identity a fingerprint in hexadecimal digits
    */
@@ -30,11 +29,7 @@ public final class FileStores {
     if (digits.length() < DIGITS) {
       throw new IllegalArgumentException(identity + " is not a fingerprint");
     }
-    Path folder = state.resolve(CLUSTERS).resolve(digits.substring(0, DIGITS));
-    return new FileStore(
-        Files.isDirectory(folder) || !SharedRecords.exist(state)
-            ? folder
-            : SharedRecords.takeAlong(state, folder, identity));
+    return new FileStore(state.resolve(CLUSTERS).resolve(digits.substring(0, DIGITS)));
   }
 
   /** Returns the stores of all clusters for which data has been stored. */

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.Place;
 import pivm.proxmox.json.Json;
 
 /**
@@ -30,6 +31,7 @@ public final class NodeStore implements Store {
           "backup-server-tokens",
           "consents",
           "declared",
+          StoreFormat.DOCUMENT,
           "former-memory",
           "gitops",
           "given-ids",

@@ -28,7 +28,7 @@ public final class OwnerOnly {
   }
 
   /** Creates a folder with a unique name. */
-  static Path freshFolder(Path in) throws IOException {
+  public static Path freshFolder(Path in) throws IOException {
     makeFolder(in);
     return Files.createTempDirectory(in, ".new-", attributes(in, "rwx------"));
   }

@@ -121,6 +121,11 @@ public interface Store extends Documents {
     return this;
   }
 
+  /** Returns the store whose class says where the data is kept. Don't read or write through it. */
+  default Store plain() {
+    return this;
+  }
+
   /** A journal that is open for writing. Thread-safe. */
   interface Lines extends AutoCloseable {
 

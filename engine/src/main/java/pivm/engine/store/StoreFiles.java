@@ -36,7 +36,7 @@ public record StoreFiles(FileStore own, @Nullable Path pmxcfs) {
     return pmxcfs == null ? List.of(own) : List.of(own, NodeStore.sharedIn(pmxcfs));
   }
 
-  /** Returns the store for reading only. */
+  /** Returns the store for reading, and for changing documents. */
   public Store contents() {
     return pmxcfs == null ? own : new NodeStore(own, pmxcfs, _ -> "");
   }
@@ -48,6 +48,13 @@ public record StoreFiles(FileStore own, @Nullable Path pmxcfs) {
     Store contents = contents();
     names.removeIf(name -> contents.read(name).isNull());
     return names;
+  }
+
+  /** True if these files are in use, and have more than their format. */
+  public boolean hasRecords() {
+    return MovedNote.in(own) == null
+        && !(contents().journals().isEmpty()
+            && Set.of(StoreFormat.DOCUMENT).containsAll(documents()));
   }
 
   /** Reads each document, and returns a sentence for those that can't be read. */
@@ -74,11 +81,11 @@ public record StoreFiles(FileStore own, @Nullable Path pmxcfs) {
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.toList()) {
         String path = prefix + file.getFileName();
-        String name = path.replaceFirst("\\.jsonl?$", "");
+        String name = path.replaceFirst("\\.json$", "");
         if (skipped.matcher(name).matches()) {
           continue;
         }
-        if (!name.equals(path) || FormerFiles.FOLDERS.contains(name)) {
+        if (!name.equals(path)) {
           names.add(name);
         } else {
           collect(file, path + "/", skipped, names);
@@ -145,8 +152,7 @@ public record StoreFiles(FileStore own, @Nullable Path pmxcfs) {
   public void yieldTo(String database, String address) {
     requireNoOther(database, address);
     for (FileStore part : parts()) {
-      if (MovedNote.in(part) == null
-          && !(part.journals().isEmpty() && new StoreFiles(part, null).documents().isEmpty())) {
+      if (new StoreFiles(part, null).hasRecords()) {
         throw new StoreUnavailable(
             "store.url is set, but "
                 + part.folder()

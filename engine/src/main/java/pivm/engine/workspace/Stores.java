@@ -7,6 +7,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.migration.MigratingStore;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.settings.DatabaseAddress;
 import pivm.engine.model.settings.SettingKey;
@@ -103,10 +104,10 @@ public final class Stores {
     Database database = database(workspace);
     if (database != null) {
       database.compareClocks();
-      return new PostgresStore(database, files);
+      return new MigratingStore(new PostgresStore(database, files));
     }
     files.requireCurrent();
-    return inFiles;
+    return new MigratingStore(inFiles);
   }
 
   private static Store open(Workspace workspace, FileStore files) {

@@ -17,7 +17,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
-import pivm.engine.model.plan.EarlierNames;
+import pivm.engine.model.plan.Described;
 import pivm.engine.testing.FakeProxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.GuestConfig;
@@ -120,9 +120,8 @@ final class ApiObserverTest extends ApiObserverFixture {
     assertThat(guest(inventory, 101).config()).isNotNull();
     assertThat(inventory.unknown())
         .contains(
-            UnreadPart.offline(
-                EarlierNames.subject("node pve-b"), "offline; 1 guest can't be seen"),
-            UnreadPart.offline(EarlierNames.subject("vm 102 web"), "pve-b is offline"));
+            UnreadPart.offline(Described.subject("node pve-b"), "offline; 1 guest can't be seen"),
+            UnreadPart.offline(Described.subject("vm 102 web"), "pve-b is offline"));
     assertThat(proxmox.asked()).noneMatch(path -> path.startsWith("/nodes/pve-b"));
   }
 
@@ -175,8 +174,7 @@ final class ApiObserverTest extends ApiObserverFixture {
         .contains(
             new UnreadPart("cluster status and quorum", "Permission check failed (/, Sys.Audit)"),
             new UnreadPart(
-                EarlierNames.subject("vm 101 web"),
-                "Permission check failed (/vms/101, VM.Audit)"));
+                Described.subject("vm 101 web"), "Permission check failed (/vms/101, VM.Audit)"));
   }
 
   @Test

@@ -44,21 +44,6 @@ class FileStoreTest extends StoreContract {
   }
 
   @Test
-  void whatEarlierVersionsWroteIsReadAndKeptWithTheNextChange() throws IOException {
-    write("consents.jsonl", "{\"kind\":\"hold\"}\n\n{\"kind\":\"approval\"}\n");
-    write("network/pve-1.json", "{\"diff\":\"a\"}");
-    write("network/pve-2.json", "{\"diff\":\"b\"}");
-    write("updates/hosts.json", "{\"open\":[\"pve-1\"]}");
-
-    assertThat(open().read("consents").objects())
-        .extracting(one -> one.text("kind"))
-        .containsExactly("hold", "approval");
-    assertThat(open().read("updates/hosts").asObject().list("open")).hasSize(1);
-    open().change("network", all -> all.asObject().without("pve-1"));
-    assertThat(open().read("network").asObject().members()).containsOnlyKeys("pve-2");
-  }
-
-  @Test
   void whatCannotBeReadIsNeverTakenForNothing() throws IOException {
     write("consents.json", "[{\"kind\":");
     assertThatThrownBy(() -> open().read("consents"))

@@ -10,6 +10,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.migration.MigratingStore;
+import pivm.engine.migration.SharedFolder;
 
 @Tag("user")
 class FileStoresTest {
@@ -41,7 +43,7 @@ class FileStoresTest {
     ran("3-other", "{\"cluster\":\"" + OTHER + "\"}");
 
     for (String cluster : List.of(ONE, OTHER)) {
-      Store store = FileStores.of(state, cluster);
+      Store store = new MigratingStore(SharedFolder.filesOf(state, cluster));
       assertThat(store.read("consents").objects())
           .singleElement()
           .satisfies(kept -> assertThat(kept.text("kind")).isEqualTo("hold"));

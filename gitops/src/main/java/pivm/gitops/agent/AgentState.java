@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.approval.TakenApprovals;
 import pivm.engine.model.plan.CountedNouns;
@@ -49,9 +49,6 @@ public record AgentState(
     List<AppliedCommit> reached) {
   private static final String DOCUMENT = "gitops";
 
-  /** Where earlier releases kept the {@link #confirmed} commit. */
-  private static final String FORMER_FIRST = "gitops-first";
-
   private static final int MOST_MINUTES = 15;
   private static final int MOST_REACHED = 50;
   private static final SyncStatus NONE =
@@ -78,7 +75,7 @@ public record AgentState(
    * The differences that remain between the cluster and a commit.
    *
    * @param resources the names of the resource kinds that still differ, excluding guests
-   * @param fields the fields of these that commits ask for; null if an earlier release stored this
+   * @param fields the fields of these that commits ask for; null if there are none
    * @param questions null if there are none
    */
   public record Remaining(
@@ -86,15 +83,11 @@ public record AgentState(
       SortedSet<String> resources,
       @Nullable RequestedFields fields,
       @Nullable Questions questions) {
-    static final Remaining NOTHING = new Remaining(new TreeSet<>(), new TreeSet<>());
+    static final Remaining NOTHING = new Remaining(new TreeSet<>(), new TreeSet<>(), null, null);
 
     public Remaining {
       guests = Collections.unmodifiableSortedSet(new TreeSet<>(guests));
       resources = Collections.unmodifiableSortedSet(new TreeSet<>(resources));
-    }
-
-    Remaining(SortedSet<Integer> guests, SortedSet<String> resources) {
-      this(guests, resources, null, null);
     }
 
     static Remaining of(RequestedFields fields, @Nullable Questions questions) {
@@ -104,12 +97,7 @@ public record AgentState(
     }
 
     private RequestedFields requested() {
-      return fields != null
-          ? fields
-          : ResourceKinds.planned(resources).stream()
-              .filter(kind -> !kind.equals(ResourceKinds.GUESTS))
-              .map(kind -> RequestedFields.allOf(kind.object()))
-              .reduce(RequestedFields.allOf(guests), RequestedFields::and);
+      return Objects.requireNonNullElse(fields, RequestedFields.NONE);
     }
 
     public boolean isEmpty() {
@@ -138,15 +126,7 @@ public record AgentState(
 
   /** Reads the state of a cluster. */
   public static AgentState of(Store store) {
-    AgentState state = of(store.read(DOCUMENT));
-    Json former =
-        state.applied == null && state.confirmed() == null
-            ? store.read(FORMER_FIRST)
-            : Json.Null.NULL;
-    return former.isNull()
-        ? state
-        : state.confirming(
-            RecordCodec.COMMON.read(RequestedFields.CommitPart.class, former.asObject()));
+    return of(store.read(DOCUMENT));
   }
 
   private static AgentState of(Json stored) {
@@ -183,9 +163,6 @@ public record AgentState(
   /** Deletes the state when the cluster switches to another repository. */
   public static void forget(Store store) {
     store.change(DOCUMENT, _ -> Json.Null.NULL);
-    if (!store.read(FORMER_FIRST).isNull()) {
-      store.change(FORMER_FIRST, _ -> Json.Null.NULL);
-    }
   }
 
   /** Starts afresh, from the commit whose plan a person has confirmed. */
@@ -210,7 +187,7 @@ public record AgentState(
 
   /** Returns the fields that the applied or the {@link #confirmed} commit has yet to set. */
   RequestedFields waiting() {
-    return applied == null ? left.requested() : requested();
+    return left.requested();
   }
 
   /** Accepts a commit that the agent would not apply automatically. */
@@ -225,11 +202,7 @@ public record AgentState(
 
   /** Returns the fields that are still to be set, with the commits that ask for them. */
   public RequestedFields requested() {
-    RequestedFields open = confirmed() == null ? left.requested() : RequestedFields.NONE;
-    // Earlier releases didn't record the commits.
-    return left.fields() != null || open.isEmpty() || applied == null
-        ? open
-        : open.from(List.of(new RequestedFields.CommitPart(applied, open)));
+    return confirmed() == null ? left.requested() : RequestedFields.NONE;
   }
 
   /** True if a question was declined, or a decline was withdrawn, since the last attempt. */

@@ -6,16 +6,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.migration.MigratingStore;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.store.FileStore;
 import pivm.proxmox.json.JsonText;
 
 class AgentStateTest {
   private static final Instant NOW = Instant.parse("2026-12-01T09:00:00Z");
   private static final AgentState.Remaining LEFT =
-      new AgentState.Remaining(new TreeSet<>(List.of(210)), new TreeSet<>(List.of("images")));
+      AgentState.Remaining.of(
+          RequestedFields.allOf(List.of(210))
+              .and(RequestedFields.allOf(ResourceKinds.IMAGES.object())),
+          null);
 
   @TempDir Path folder;
 
@@ -101,12 +106,13 @@ class AgentStateTest {
 
   @Test
   void theFirstCommitOfAnEarlierReleaseStaysConfirmed() {
-    var store = new FileStore(folder);
-    store.change(
-        "gitops-first",
-        _ ->
-            JsonText.read(
-                "{\"commit\": \"a1\", \"fields\": {\"kinds\": {\"guests\": {\"210\": {\"fields\": {\"memory\": [\"?\"]}}}}, \"commits\": []}}"));
+    new FileStore(folder)
+        .change(
+            "gitops-first",
+            _ ->
+                JsonText.read(
+                    "{\"commit\": \"a1\", \"fields\": {\"kinds\": {\"guests\": {\"210\": {\"fields\": {\"memory\": [\"?\"]}}}}, \"commits\": []}}"));
+    var store = new MigratingStore(new FileStore(folder));
     AgentState.of(store).seeing("b2").keep(store);
 
     assertThat(AgentState.of(store).confirmed()).isEqualTo("a1");

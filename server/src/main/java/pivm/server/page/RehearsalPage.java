@@ -56,7 +56,7 @@ public final class RehearsalPage {
                 PageRequestForm.address(new PageRequest(Action.REHEARSE, result.vmid())))));
   }
 
-  /** Records written by earlier versions only show whether the copy was restored. */
+  /** A record without its copy only shows whether the copy was restored. */
   private static CopyPhase ended(RehearsalResult result) {
     RehearsedCopy copy = result.copy();
     return copy != null

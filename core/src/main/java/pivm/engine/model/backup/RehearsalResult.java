@@ -17,7 +17,7 @@ import pivm.engine.model.inventory.ObservedGuest;
  *     the result of the changes tried on the copy, or an empty string
  * @param output the last lines of the failed task, or of the guest; untrusted text
  * @param proven when a backup of this guest last passed a rehearsal; null if none ever has
- * @param copy null in the records of earlier versions
+ * @param copy null if that wasn't recorded
  */
 public record RehearsalResult(
     int vmid,

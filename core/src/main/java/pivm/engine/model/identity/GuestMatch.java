@@ -58,7 +58,7 @@ public record GuestMatch(
   }
 
   /**
-   * @param named has the name that entry and guest last shared, which is all that 1.2.0 recorded
+   * @param named has the name that entry and guest last shared, if nothing else is known
    */
   private static GuestMatch unknown(
       DesiredGuest entry,

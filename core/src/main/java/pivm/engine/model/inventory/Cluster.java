@@ -49,10 +49,7 @@ public record Cluster(
   /** The name prefix of the pools that PIVM uses as its lock. */
   public static final String LOCK_POOLS = "pivm-lock-";
 
-  /**
-   * The name prefix of the pools that record holds. Releases up to 1.2.0 neither import nor change
-   * pools with such a name, and don't take them for a lock.
-   */
+  /** The name prefix of the pools that record holds. */
   public static final String HOLD_POOLS = LOCK_POOLS + "holds-";
 
   /** The name prefix of the pools that record the changes which people have refused. */

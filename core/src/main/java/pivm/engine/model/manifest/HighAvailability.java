@@ -46,7 +46,7 @@ public record HighAvailability(
     return equals(NONE) || "ignored".equals(state);
   }
 
-  /** The holds and approvals of earlier releases hash this text. */
+  /** Stored hashes cover this text, so it must not change. */
   @Override
   public String toString() {
     return "HighAvailability[state=%s, failback=%s, maxRestart=%s, maxRelocate=%s, rules=%s%s]"

@@ -173,8 +173,7 @@ public sealed interface HostOperation extends Work {
    * @param agreed the manifest setting that approves the action; null if there is none
    * @param timeout the timeout in minutes
    * @param windowed true if it may only start in the maintenance window
-   * @param shutDown guests that are shut down instead of moved; null for none, as in the journals
-   *     of earlier versions
+   * @param shutDown guests that are shut down instead of moved; null for none
    * @param loses the kept snapshots that the moves delete; null for none
    */
   record Drain(

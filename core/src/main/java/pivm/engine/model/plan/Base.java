@@ -18,19 +18,17 @@ import pivm.proxmox.GuestType;
  * @param objects the line of each object's {@link Agreement}, by {@link #key}
  * @param kinds the kinds whose entries were all recorded once, so that any other entry is new
  * @param identities the text of each entry's {@link GuestIdentity}, by VMID
- * @param earlier the hashes that an earlier release recorded, for guests that have no line yet
  * @param shared what all checkouts know, by VMID
  */
 public record Base(
     Map<String, String> objects,
     Set<String> kinds,
     Map<String, String> identities,
-    Map<String, String> earlier,
     Map<Integer, SharedGuest> shared) {
   /** Stands for all kinds, in a folder that began empty. */
   public static final String EVERY_KIND = "*";
 
-  public static final Base NONE = new Base(Map.of(), Set.of(), Map.of(), Map.of(), Map.of());
+  public static final Base NONE = new Base(Map.of(), Set.of(), Map.of(), Map.of());
 
   /**
    * The part of the last applied base that other checkouts and nodes need to plan a guest alike. A
@@ -87,7 +85,7 @@ public record Base(
   public Base doubted() {
     var lines = new HashMap<>(objects);
     lines.replaceAll((_, _) -> Agreement.DOUBTED);
-    return new Base(lines, Set.of(), identities, Map.of(), shared);
+    return new Base(lines, Set.of(), identities, shared);
   }
 
   SharedGuest shared(int vmid) {
@@ -119,23 +117,6 @@ public record Base(
     return !hash.isEmpty() && !hash.equals(Agreement.UNKNOWN);
   }
 
-  public boolean hasEarlierValues(int vmid) {
-    return earlier.containsKey(Integer.toString(vmid));
-  }
-
-  /** True if an earlier release saw this value when the guest last matched its entry. */
-  public boolean hadEarlier(int vmid, String key, @Nullable String value) {
-    String line = " " + earlier.get(Integer.toString(vmid)) + " ";
-    return value == null
-        ? !line.contains(" " + key + "=")
-        : line.contains(
-            " "
-                + key
-                + "="
-                + Integer.toUnsignedString(value.hashCode(), Character.MAX_RADIX)
-                + " ");
-  }
-
   /** Returns a base in which these guests' entries are whole. */
   public static Base complete(Integer... vmids) {
     return new NextBase(NONE).complete(List.of(vmids)).base();
@@ -150,6 +131,6 @@ public record Base(
       both.addAll(was.parts());
       all.put(vmid, new SharedGuest(was.name(), was.identity(), was.whole(), both));
     });
-    return new Base(objects, kinds, identities, earlier, all);
+    return new Base(objects, kinds, identities, all);
   }
 }

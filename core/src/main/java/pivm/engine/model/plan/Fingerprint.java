@@ -28,7 +28,7 @@ import pivm.proxmox.GuestType;
  * @param text the version and the hash, as they are stored: {@code 1:5f0c…}
  */
 public record Fingerprint(String text) {
-  /** Raise this if the same plan gets another hash, and let {@link EarlierFingerprints} know. */
+  /** Raise this if the same plan gets another hash, and migrate the stored answers. */
   private static final String VERSION = "1:";
 
   private static final int BYTES = 8;
@@ -81,11 +81,6 @@ public record Fingerprint(String text) {
     var hash = new TextDigest().add(text);
     add(hash, facts);
     return of(hash);
-  }
-
-  /** True if a stored text is a fingerprint of this version. */
-  public static boolean isCurrent(String stored) {
-    return stored.startsWith(VERSION);
   }
 
   private static Fingerprint of(TextDigest hash) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param words the guest; for an existing snapshot, also its name and what it protects
  */
 public record LostSnapshot(int guest, @Nullable Instant taken, @Fingerprint.Omitted String words) {
-  /** Operations store null for none, like the journals of earlier versions. */
+  /** Operations store null for none, which doesn't count for a plan's id. */
   public static @Nullable List<LostSnapshot> stored(@Nullable List<LostSnapshot> lost) {
     return lost == null || lost.isEmpty() ? null : List.copyOf(lost);
   }

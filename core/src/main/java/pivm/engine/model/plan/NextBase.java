@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -28,7 +29,6 @@ public final class NextBase {
             new HashMap<>(from.objects()),
             new HashSet<>(from.kinds()),
             new HashMap<>(from.identities()),
-            new HashMap<>(from.earlier()),
             new HashMap<>(from.shared()));
   }
 
@@ -48,10 +48,14 @@ public final class NextBase {
         base.objects().put(object.key(), object.next(false, afterRun));
       }
     }
-    base.earlier()
-        .keySet()
-        .removeIf(vmid -> base.objects().containsKey(Base.key(Address.GUESTS, vmid)));
     return this;
+  }
+
+  /**
+   * Records what is {@linkplain ObjectValues#assume assumed} of an object, unless more is known.
+   */
+  public void assume(ObjectValues values) {
+    base.objects().putIfAbsent(values.key, Objects.requireNonNull(values.assumed).line("-"));
   }
 
   private static boolean isOf(ComparedObject object, Set<String> kinds) {
@@ -144,7 +148,6 @@ public final class NextBase {
         .removeIf(
             key -> key.startsWith(start) && vmids.test(guestOf(key).substring(start.length())));
     base.identities().keySet().removeIf(vmids);
-    base.earlier().keySet().removeIf(vmids);
   }
 
   /**

@@ -77,6 +77,10 @@ public final class ObjectValues {
     return all;
   }
 
+  public @Nullable String declared(String path) {
+    return declared.get(path);
+  }
+
   /** Adds a field that has the same path in plans as in the values. */
   public void differs(FieldChange field) {
     List<String> parts = differingParts(field.path());

@@ -308,8 +308,7 @@ public final class Planner {
     var digest = new TextDigest();
     new TreeSet<>(declared).forEach(digest::add);
     steps.stream()
-        .map(step ->
-            step.id() + step.after() + step.node() + EarlierFingerprints.text(step.operation()))
+        .map(step -> step.id() + step.after() + step.node() + PlanIdText.of(step.operation()))
         .sorted()
         .forEach(digest::add);
     basis.values().forEach(rest -> digest.add(rest.idText()));

@@ -17,9 +17,11 @@ public final class StepIds {
     ids.forEach(id -> known.put(id.text(), id));
   }
 
-  /** A step that wasn't announced comes from an earlier journal, or from one that was cut short. */
+  /**
+   * A step that wasn't announced comes from a journal that was cut short, such as on another node.
+   */
   public StepId of(String text) {
     StepId id = known.get(text);
-    return id == null ? EarlierNames.step(text) : id;
+    return id == null ? StepId.parse(text) : id;
   }
 }

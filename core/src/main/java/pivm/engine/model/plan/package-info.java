@@ -4,7 +4,7 @@
  *
  * <p>An {@code Address} identifies an object, a {@code Subject} adds the words that name it, and a
  * {@code StepId} tells what a step acts on. Nothing takes a subject, a sentence or a step's id
- * apart, except {@code EarlierNames}, which reads the journals and answers of earlier releases.
+ * apart, unless a journal has nothing else.
  *
  * <p>A request can be limited to {@code RequestedFields}, such as those that a commit touches
  * ({@code ManifestDifference}). Planners leave every other difference alone, and note it in the
@@ -25,9 +25,6 @@
  * <p>Journals and fingerprints use the same names for an operation's members. To rename a
  * component, list its old name in {@code JournalNames}. A new component goes last; its default
  * (null, false, 0, no elements) changes no fingerprint.
- *
- * <p>{@code EarlierFingerprints} repeats the hashes of earlier releases, for their stored answers
- * and for plan IDs. Such an answer only covers the words that it was stored with.
  *
  * <p>The phrases in {@code ManifestPermission} and the backup notes in {@code BackupPurpose} are
  * stored too, so don't reword them.

@@ -30,10 +30,6 @@ public record BackupNotes(String guest, String config, CopyPurpose purpose) {
         : null;
   }
 
-  /**
-   * Releases up to 1.2.0 delete every backup that says ", guest" when they make the next. So one
-   * that has to outlast later changes says "of guest", and they take it for a user's.
-   */
   public String text() {
     return MARK
         + (purpose == CopyPurpose.UPDATE ? " of" : ",")

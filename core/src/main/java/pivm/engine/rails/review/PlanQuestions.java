@@ -23,7 +23,6 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.DestructiveAction;
-import pivm.engine.model.plan.EarlierFingerprints;
 import pivm.engine.model.plan.Fingerprint;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
@@ -340,17 +339,7 @@ final class PlanQuestions {
       @Nullable QuestionBinding binding,
       List<DestructiveAction> losses,
       Question.Loss loss) {
-    ShownContent whole = ShownContent.of(plan, steps, inserted);
-    ShownContent shown = whole.withoutOtherObjects(steps);
-    String earlier = EarlierFingerprints.ofQuestion(whole.steps(), whole.changes());
-    if (shown.steps().size() < whole.steps().size()) {
-      // Stored answers may also cover the other objects.
-      earlier +=
-          " "
-              + Fingerprint.ofQuestion(whole.steps(), whole.changes(), losses)
-                  .and(guests(whole.steps()))
-                  .text();
-    }
+    ShownContent shown = ShownContent.of(plan, steps, inserted).withoutOtherObjects(steps);
     Fingerprint content = Fingerprint.ofQuestion(shown.steps(), shown.changes(), losses);
     if (binding == null) {
       content = content.and(guests(shown.steps()));
@@ -370,7 +359,6 @@ final class PlanQuestions {
             Question.contentOf(content, secretMarks(shown)),
             request.now(),
             loss,
-            earlier,
             new Question.Target(subject, action, guests),
             changes(steps))
         .withIdFor(plan.id());

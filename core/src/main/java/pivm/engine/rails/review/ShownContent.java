@@ -19,13 +19,13 @@ import pivm.engine.rails.QuestionBinding;
  * @param steps the steps that are asked about, and the earlier steps for the same objects
  * @param changes the changes to those objects, unless they are guests
  */
-record ShownContent(List<Step> steps, List<Change> changes) {
+public record ShownContent(List<Step> steps, List<Change> changes) {
 
   /**
    * @param asked ids of the steps that the question is about
    * @param inserted ids of steps that only protect others, which may change without a new question
    */
-  static ShownContent of(Plan plan, Collection<String> asked, Set<String> inserted) {
+  public static ShownContent of(Plan plan, Collection<String> asked, Set<String> inserted) {
     var ids = new TreeSet<String>();
     asked.forEach(id -> ids.addAll(StepOrder.withAncestors(plan.steps(), id)));
     ids.removeAll(inserted);
@@ -46,7 +46,7 @@ record ShownContent(List<Step> steps, List<Change> changes) {
    * Leaves out the writes to other objects of the cluster's configuration. They may run while the
    * question is still open, which must not invalidate its answer.
    */
-  ShownContent withoutOtherObjects(Collection<String> asked) {
+  public ShownContent withoutOtherObjects(Collection<String> asked) {
     List<Step> own = steps.stream().filter(step -> asked.contains(step.id())).toList();
     return own.stream().allMatch(ShownContent::writesObject)
         ? new ShownContent(

@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
-import pivm.engine.model.plan.EarlierNames;
+import pivm.engine.model.plan.Described;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.proxmox.GuestType;
 
@@ -185,7 +185,7 @@ final class ClusterHealthTest {
             new TreeMap<>(Map.of("pve-a", "6.17.4-1-pve")),
             List.of(task, young),
             List.of(),
-            List.of(new UnreadPart(EarlierNames.subject("node pve-b"), "no answer")),
+            List.of(new UnreadPart(Described.subject("node pve-b"), "no answer")),
             List.of());
 
     ClusterHealth health = health(true, List.of(node("pve-a", true, 20, 0.1)), List.of());

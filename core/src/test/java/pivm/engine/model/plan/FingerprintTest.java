@@ -94,9 +94,9 @@ class FingerprintTest {
   }
 
   @Test
-  void recordsKeepTheComponentsThatEarlierReleasesHashed() throws Exception {
-    assertThat(EarlierFingerprints.COMPONENTS).isNotEmpty();
-    for (var listed : EarlierFingerprints.COMPONENTS.entrySet()) {
+  void recordsKeepTheComponentsOfWhichPlanIdsAreMade() throws Exception {
+    assertThat(PlanIdText.COMPONENTS).isNotEmpty();
+    for (var listed : PlanIdText.COMPONENTS.entrySet()) {
       assertThat(Class.forName(listed.getKey()).getRecordComponents())
           .as(listed.getKey())
           .hasSizeGreaterThanOrEqualTo(listed.getValue().size());
@@ -104,22 +104,20 @@ class FingerprintTest {
   }
 
   @Test
-  void theEarlierTextOmitsAddedComponentsWhileTheyHaveTheirDefault() {
+  void theTextOfAPlanIdOmitsAddedComponentsWhileTheyHaveTheirDefault() {
     assertThat(
             Stream.of(
                     new Operation.Destroy(GuestType.LXC, 210),
                     new Operation.Destroy(GuestType.LXC, 210, true),
                     new HostOperation.Drain("pve-1", "migrate", false, null, 600, true),
                     new HostOperation.Drain(
-                        "pve-1", "migrate", false, null, 600, true, List.of(104), null),
-                    empty("RAM", "pve-2", List.of(), "web"))
-                .map(EarlierFingerprints::approved))
+                        "pve-1", "migrate", false, null, 600, true, List.of(104), null))
+                .map(PlanIdText::of))
         .containsExactly(
             "Destroy[type=LXC, vmid=210]",
             "Destroy[type=LXC, vmid=210, keepJobs=true]",
             "Drain[node=pve-1, mode=migrate, always=false, agreed=null, timeout=600, windowed=true]",
-            "Drain[node=pve-1, mode=migrate, always=false, agreed=null, timeout=600, windowed=true, shutDown=[104]]",
-            "[empty, pve-1, [104], [], [], [], false], loses=[LostSnapshot[guest=104, taken=null, words=web]]");
+            "Drain[node=pve-1, mode=migrate, always=false, agreed=null, timeout=600, windowed=true, shutDown=[104]]");
   }
 
   @Test

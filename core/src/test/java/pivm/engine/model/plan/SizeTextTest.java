@@ -48,6 +48,6 @@ class SizeTextTest {
         "restart vm 203 db: power running → running | restarted"
       })
   void theHistoryShowsWhatTheJournalRecordedInTheSameWay(String recorded, String shown) {
-    assertThat(PastChanges.unnamed(EarlierNames.change(recorded))).isEqualTo(shown);
+    assertThat(PastChanges.unnamed(Described.change(recorded))).isEqualTo(shown);
   }
 }

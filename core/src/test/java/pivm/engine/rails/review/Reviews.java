@@ -9,6 +9,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.Described;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.Actor;
@@ -32,7 +33,7 @@ public final class Reviews {
 
   public static ReviewedPlan unconfirmed(Plan plan, String step) {
     var confirmation =
-        new Question(
+        Described.question(
             "c1",
             "lxc 210",
             "destroy lxc 210",

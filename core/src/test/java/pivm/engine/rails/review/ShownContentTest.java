@@ -8,7 +8,6 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.model.operation.NetworkOperation;
@@ -16,7 +15,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.model.plan.EarlierNames;
+import pivm.engine.model.plan.Described;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.rails.Actor;
@@ -53,7 +52,7 @@ class ShownContentTest {
     var field = new FieldChange("what", null, value, ChangeEffect.LIVE, "");
     return new Change(
         kind,
-        EarlierNames.subject(subject),
+        Described.subject(subject),
         node,
         ChangeAction.CHANGE,
         "asked",
@@ -90,7 +89,7 @@ class ShownContentTest {
   }
 
   private static Question stored(Question asked, String subject, String words, String content) {
-    return new Question(
+    return Described.question(
         asked.id(),
         subject,
         words,
@@ -110,24 +109,6 @@ class ShownContentTest {
     assertThat(approves(reworded, destroyed(4, 2))).isFalse();
     assertThat(reworded.key()).isEqualTo(asked.key());
     assertThat(Answer.decline(reworded, new Actor.Human("eva"), World.NOW).answers(asked)).isTrue();
-  }
-
-  @Test
-  void anApprovalOfAnEarlierReleaseCoversWhatItsWordsSaid() {
-    Question asked = review(destroyed(2, 2)).openConfirmations().getFirst();
-    String hash =
-        new TextDigest()
-            .add("210/configure")
-            .add("Configure[type=LXC, vmid=210, set={cores=Value[text=2]}, delete=[], revert=[]]")
-            .add("210/destroy")
-            .add("Destroy[type=LXC, vmid=210]")
-            .hex(8);
-    Question earlier = stored(asked, asked.subject(), asked.question(), hash);
-
-    assertThat(approves(earlier, destroyed(2, 2))).isTrue();
-    assertThat(approves(earlier, destroyed(4, 2))).isFalse();
-    assertThat(approves(stored(asked, asked.subject(), "restart it", hash), destroyed(2, 2)))
-        .isFalse();
   }
 
   @Test

@@ -14,7 +14,7 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.model.plan.EarlierNames;
+import pivm.engine.model.plan.Described;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.FreshReadings;
 import pivm.engine.rails.Rail;
@@ -142,7 +142,7 @@ class SharedVolumesTest {
   @Test
   void whoCouldNotBeAskedIsNamed() {
     World world = DestructiveRailTest.world().step("it", new Operation.Destroy(LXC, 210));
-    var unread = new UnreadPart(EarlierNames.subject("lxc 211 other"), "the node is offline");
+    var unread = new UnreadPart(Described.subject("lxc 211 other"), "the node is offline");
     world.uses = new VolumeUses(List.of(), List.of(unread));
     assertThat(judged(world))
         .contains(

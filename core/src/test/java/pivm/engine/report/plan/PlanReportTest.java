@@ -16,7 +16,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Coverage;
-import pivm.engine.model.plan.EarlierNames;
+import pivm.engine.model.plan.Described;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Step;
@@ -32,7 +32,7 @@ public class PlanReportTest {
   private static final Change PROXY =
       new Change(
           ObjectKind.GUESTS,
-          EarlierNames.subject("lxc 210 proxy-01"),
+          Described.subject("lxc 210 proxy-01"),
           "pve-02",
           ChangeAction.CREATE,
           "declared",
@@ -44,7 +44,7 @@ public class PlanReportTest {
   private static final Change WORKER =
       new Change(
           ObjectKind.GUESTS,
-          EarlierNames.subject("vm 310 worker-01"),
+          Described.subject("vm 310 worker-01"),
           "pve-01",
           ChangeAction.CHANGE,
           "drift",
@@ -85,7 +85,7 @@ public class PlanReportTest {
               new Verdict(Rail.SNAPSHOT, "310/snapshot", Verdict.Result.ALLOWED, "310 snapshot"),
               new Verdict(Rail.DESTRUCTIVE, "310/x", Verdict.Result.CONFIRM, "ask first")),
           List.of(
-              new Question(
+              Described.question(
                   "ab12",
                   "vm 310 worker-01",
                   "stop vm 310",
@@ -96,7 +96,7 @@ public class PlanReportTest {
                   Question.Loss.SERVICE)),
           new TreeMap<>(),
           List.of(Subject.guest(GuestType.LXC, 105, "dns").on("pve-01")),
-          List.of(UnreadPart.offline(EarlierNames.subject("node pve-03"), "offline")),
+          List.of(UnreadPart.offline(Described.subject("node pve-03"), "offline")),
           Coverage.of(2, List.of()),
           new PlanReport.Observed(3, 41, Duration.ofMillis(212)),
           "",
@@ -135,7 +135,7 @@ public class PlanReportTest {
                 List.of(
                     new Change(
                         ObjectKind.GUESTS,
-                        EarlierNames.subject("vm 1"),
+                        Described.subject("vm 1"),
                         null,
                         ChangeAction.CHANGE,
                         "drift",
@@ -183,7 +183,7 @@ public class PlanReportTest {
                 List.of(
                     new Change(
                         ObjectKind.GUESTS,
-                        EarlierNames.subject(evil),
+                        Described.subject(evil),
                         evil,
                         ChangeAction.CHANGE,
                         evil,

@@ -316,7 +316,7 @@ public final class AnswerStore {
 
   /** True if an approval belongs to a stored plan. */
   public boolean isReserved(Answer approval) {
-    return reserved.contains(approval);
+    return reserved.stream().anyMatch(one -> one.key().equals(approval.key()));
   }
 
   /** Returns the stored form of an approval. */

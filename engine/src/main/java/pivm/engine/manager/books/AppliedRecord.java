@@ -32,7 +32,6 @@ import pivm.proxmox.ProxmoxException;
  * lock, before its first step. An instance reads it at most once.
  */
 public final class AppliedRecord {
-  /** Earlier releases neither import nor change a pool with such a name. */
   public static final String POOL = Cluster.LOCK_POOLS + "applied";
 
   private static final String TITLE = "PIVM: what runs have set, which no timer reverts. ";

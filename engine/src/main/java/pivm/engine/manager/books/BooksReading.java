@@ -17,15 +17,12 @@ import pivm.engine.rails.SharedValue;
 /**
  * The holds in each place, and what follows from them.
  *
- * @param nodes empty unless they were read over ssh
  * @param cluster null if the pools can't be seen
  */
-record BooksReading(
-    Map<Integer, Copy> own, Map<Integer, Copy> nodes, @Nullable Map<Integer, Hold> cluster) {
+record BooksReading(Map<Integer, Copy> own, @Nullable Map<Integer, Hold> cluster) {
 
   private SortedSet<Integer> keys() {
     var keys = new TreeSet<>(own.keySet());
-    keys.addAll(nodes.keySet());
     if (cluster != null) {
       keys.addAll(cluster.keySet());
     }
@@ -41,8 +38,7 @@ record BooksReading(
       if (counts != null && counts.hasExpired(now)) {
         // It must not hide a hold that is waiting to be sent.
         counts =
-            Stream.of(nodes.getOrDefault(vmid, Copy.NONE), here)
-                .map(Copy::shared)
+            Stream.of(here.shared())
                 .filter(one -> cluster == null || one.isChanged())
                 .flatMap(one -> Stream.ofNullable(one.value()))
                 .filter(one -> !one.hasExpired(now))
@@ -60,8 +56,7 @@ record BooksReading(
   /** Returns every hold on a guest that one of the places has, whether it counts or not. */
   Stream<Hold> everywhere() {
     return Stream.concat(
-            Stream.concat(own.values().stream(), nodes.values().stream())
-                .flatMap(copy -> Stream.ofNullable(copy.hold())),
+            own.values().stream().flatMap(copy -> Stream.ofNullable(copy.hold())),
             cluster == null ? Stream.of() : cluster.values().stream())
         .filter(hold -> hold.vmid() != HoldForm.ASSISTANTS);
   }
@@ -79,11 +74,7 @@ record BooksReading(
 
   @Nullable Hold merged(int key) {
     SharedValue<Hold> here = own.getOrDefault(key, Copy.NONE).shared();
-    SharedValue<Hold> there = nodes.getOrDefault(key, Copy.NONE).shared();
-    if (cluster == null) {
-      return there.value() == null ? here.value() : there.value();
-    }
-    return here.merged(there.merged(cluster.get(key)));
+    return cluster == null ? here.value() : here.merged(cluster.get(key));
   }
 
   /**

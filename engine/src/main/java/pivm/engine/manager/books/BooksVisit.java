@@ -7,66 +7,57 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.manager.books.StoredHolds.Copy;
 import pivm.engine.rails.Hold;
-import pivm.engine.store.Documents;
 import pivm.proxmox.ProxmoxException;
 
-/** One operation on the holds: it goes to each place, and notes which of them it has missed. */
+/** One operation on the holds: it goes to the store and the pools, and notes if it misses those. */
 final class BooksVisit {
   static final String NO_CONNECTION = "there is no connection to the cluster";
 
   private final StoredHolds own;
   private final @Nullable Pools pools;
-  private final @Nullable StoredHolds nodes;
   private @Nullable HoldPools seen;
   private @Nullable String clusterFailure;
-  private @Nullable String nodesFailure;
 
-  BooksVisit(StoredHolds own, @Nullable Pools pools, @Nullable Documents nodes) {
+  BooksVisit(StoredHolds own, @Nullable Pools pools) {
     this.own = own;
     this.pools = pools;
-    this.nodes = nodes == null ? null : new StoredHolds(nodes, "");
   }
 
-  Reach reach(boolean tokenOnly) {
-    return new Reach(clusterFailure, nodesFailure, tokenOnly);
+  Reach reach() {
+    return new Reach(clusterFailure);
   }
 
   /**
-   * Reads all places, and updates this machine's copy.
+   * Reads both places, and updates this machine's copy.
    *
    * @param expectsPools false if the cluster has just been seen without holds
    */
   BooksReading read(boolean expectsPools) {
-    // The copies come first, or a hold that was set in between would look released.
+    // The copy comes first, or a hold that was set in between would look released.
     Map<Integer, Copy> here = own.read();
-    var there = new TreeMap<Integer, Copy>();
-    onNodes(copy -> there.putAll(copy.read()));
     if (pools == null) {
-      return new BooksReading(here, there, null);
+      return new BooksReading(here, null);
     }
-    boolean agreed =
-        Stream.concat(here.values().stream(), there.values().stream())
-            .anyMatch(copy -> copy.agreed() != null);
+    boolean agreed = here.values().stream().anyMatch(copy -> copy.agreed() != null);
     if (!expectsPools && !agreed) {
-      return new BooksReading(here, there, Map.of());
+      return new BooksReading(here, Map.of());
     }
     HoldPools cluster = seen(pools);
     if (agreed && !cluster.isComplete()) {
-      return new BooksReading(here, there, null);
+      return new BooksReading(here, null);
     }
     try {
       own.follow(here, cluster.holds());
     } catch (UncheckedIOException readOnly) {
       // Without quorum, the copy stays behind. The reading is right nevertheless.
     }
-    return new BooksReading(here, there, cluster.holds());
+    return new BooksReading(here, cluster.holds());
   }
 
   private HoldPools seen(Pools from) {
@@ -98,16 +89,9 @@ final class BooksVisit {
                   ? new Copy(copy.hold(), copy.lapsed(), shared.get(key))
                   : copy);
     }
-    onNodes(there ->
-        there.change(
-            keys,
-            (key, copy) ->
-                affected.test(copy)
-                    ? new Copy(shared.get(key), false, sent ? shared.get(key) : copy.agreed())
-                    : copy));
   }
 
-  /** Sends the changes that the cluster lacks, and brings the copies up to date. */
+  /** Sends the changes that the cluster lacks, and brings the copy up to date. */
   void share(BooksReading reading, Predicate<Hold> inForce) {
     if (reading.cluster() == null) {
       return;
@@ -125,7 +109,6 @@ final class BooksVisit {
       holds.forEach(hold -> cluster.put(hold.vmid(), hold));
       own.follow(reading.own(), cluster);
     }
-    onNodes(there -> there.follow(reading.nodes(), cluster));
   }
 
   private boolean send(Set<Integer> keys, Collection<Hold> holds) {
@@ -144,15 +127,5 @@ final class BooksVisit {
       clusterFailure = Pools.reason(failed);
     }
     return false;
-  }
-
-  private void onNodes(Consumer<StoredHolds> work) {
-    try {
-      if (nodes != null && nodesFailure == null) {
-        work.accept(nodes);
-      }
-    } catch (UncheckedIOException away) {
-      nodesFailure = away.getMessage();
-    }
   }
 }

@@ -33,9 +33,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.ReviewRequest;
-import pivm.engine.store.Documents;
 import pivm.engine.store.MachineName;
-import pivm.engine.store.NodeStore;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Checkout;
 import pivm.proxmox.ProxmoxException;
@@ -54,7 +52,6 @@ public final class ClusterBooks {
   private final @Nullable Pools pools;
   private final @Nullable Observer observer;
   private final @Nullable SshNodes ssh;
-  private final boolean tokenOnly;
   private final Consumer<String> remarks;
   private final TimeSource time = TimeSource.system();
   private final Set<String> remarked = ConcurrentHashMap.newKeySet();
@@ -65,7 +62,6 @@ public final class ClusterBooks {
       @Nullable Pools pools,
       @Nullable Observer observer,
       @Nullable SshNodes ssh,
-      boolean tokenOnly,
       Consumer<String> remarks) {
     this.store = store;
     this.own = new StoredHolds(store, place);
@@ -73,7 +69,6 @@ public final class ClusterBooks {
     this.zone = new ClusterZone(pools == null ? null : pools.proxmox(), store);
     this.observer = observer;
     this.ssh = ssh;
-    this.tokenOnly = tokenOnly;
     this.remarks = remarks;
   }
 
@@ -86,7 +81,6 @@ public final class ClusterBooks {
       Store store,
       @Nullable Checkout checkout,
       Consumer<String> remarks) {
-    boolean onNode = store instanceof NodeStore;
     return new ClusterBooks(
         store,
         checkout == null ? "" : MachineName.get() + " " + checkout.name(),
@@ -95,14 +89,13 @@ public final class ClusterBooks {
                 connection.proxmox(), connection::pools, "root@pam".equals(connection.user()))
             : null,
         connection.hasApi() ? connection.observer() : null,
-        onNode ? null : connection.ssh(),
-        !onNode && !connection.hasRoot(),
+        connection.ssh(),
         remarks);
   }
 
   /** Returns this machine's copy, for work that can't wait for the cluster. */
   public static ClusterBooks offline(Store store) {
-    return new ClusterBooks(store, "", null, null, null, true, _ -> {});
+    return new ClusterBooks(store, "", null, null, null, _ -> {});
   }
 
   /** See {@link ClusterZone}. */
@@ -112,24 +105,18 @@ public final class ClusterBooks {
 
   /** Returns the holds, including those that have expired or whose entries have changed. */
   public SortedMap<Integer, Hold> holds() {
-    return read(visit(true), true).holds(time.now());
+    return visit().read(true).holds(time.now());
   }
 
-  /**
-   * Like {@link #holds()}, but sends no request if a fresh inventory shows that there are none.
-   *
-   * @param overSsh false to do without those that only the nodes' copy has
-   */
-  public SortedMap<Integer, Hold> holds(Inventory seen, boolean overSsh) {
-    return read(visit(overSsh), hasHolds(seen)).holds(time.now());
+  /** Like {@link #holds()}, but sends no request if a fresh inventory shows that there are none. */
+  public SortedMap<Integer, Hold> holds(Inventory seen) {
+    return visit().read(hasHolds(seen)).holds(time.now());
   }
 
-  /**
-   * Returns the holds for a shutdown on battery, which neither ssh nor a damaged pool may delay.
-   */
+  /** Returns the holds for a shutdown on battery, which a damaged pool must not delay. */
   public SortedMap<Integer, Hold> holdsOrCopy() {
     try {
-      return visit(false).read(true).holds(time.now());
+      return visit().read(true).holds(time.now());
     } catch (ProxmoxException | PivmException unread) {
       return offline(store).holds();
     }
@@ -145,7 +132,7 @@ public final class ClusterBooks {
   }
 
   public Reach hold(Collection<Hold> holds) {
-    BooksVisit visit = visit(true);
+    BooksVisit visit = visit();
     var byGuest = new TreeMap<Integer, Hold>();
     Map<Integer, ObservedGuest> guests = guests(holds);
     holds.forEach(hold ->
@@ -157,7 +144,7 @@ public final class ClusterBooks {
     if (!holds.isEmpty()) {
       visit.write(byGuest.keySet(), byGuest, _ -> true);
     }
-    Reach reach = visit.reach(tokenOnly);
+    Reach reach = visit.reach();
     if (holds.stream().anyMatch(hold -> hold.cause() != Hold.Cause.UNFINISHED)) {
       warn(reach.warning("the hold"));
     }
@@ -198,7 +185,7 @@ public final class ClusterBooks {
         return name + " is still held in the cluster.";
       }
       if (found.contains(vmid)) {
-        return name + (reach.cluster() == null ? " is released." : " is released on this machine.");
+        return name + (reach.isComplete() ? " is released." : " is released on this machine.");
       }
       return name
           + (reach.isComplete() ? " was not held." : " has no hold that this machine can see.");
@@ -210,13 +197,13 @@ public final class ClusterBooks {
   }
 
   public Release releaseIf(Predicate<Hold> which) {
-    BooksVisit visit = visit(true);
+    BooksVisit visit = visit();
     BooksReading reading;
     try {
       reading = visit.read(true);
     } catch (ProxmoxException away) {
       // The release is sent later.
-      reading = new BooksVisit(own, null, null).read(false);
+      reading = new BooksVisit(own, null).read(false);
     }
     SortedMap<Integer, Hold> holds = reading.holds(time.now());
     var found = new TreeSet<Integer>();
@@ -229,23 +216,22 @@ public final class ClusterBooks {
         .forEach(hold -> keys.add(hold.vmid()));
     Set<Hold> known = reading.everywhere().collect(Collectors.toSet());
     visit.write(keys, Map.of(), known::contains);
-    Reach reach = visit.reach(tokenOnly);
+    Reach reach = visit.reach();
     Set<Integer> inCluster = keys.stream().filter(reading::isInCluster).collect(Collectors.toSet());
     found.addAll(inCluster);
     if (!inCluster.isEmpty()) {
       warn(reach.warning("the release"));
     }
-    return new Release(found, reach.cluster() == null ? Set.of() : inCluster, reach);
+    return new Release(found, reach.isComplete() ? Set.of() : inCluster, reach);
   }
 
   /** Tells whoever asked for a change whom it has missed, unless that has been said. */
   public void explain(Reach reach, String change) {
-    reach.remark(change).ifPresent(this::remark);
+    warn(reach.warning(change));
   }
 
   /**
-   * Before a run: sends the changes that the cluster lacks, such as the holds of an earlier
-   * release.
+   * Before a run: sends the changes that the cluster lacks.
    *
    * @param ended this machine's holds that no longer bind others, since their entries have changed
    */
@@ -266,7 +252,7 @@ public final class ClusterBooks {
               copy.equals(turning.get(vmid))
                   ? new Copy(copy.hold(), !copy.lapsed(), copy.agreed())
                   : copy);
-      BooksVisit visit = visit(!review.plan().steps().isEmpty() || !review.holds().isEmpty());
+      BooksVisit visit = visit();
       visit.share(visit.read(hasHolds(review.inventory())), inForce::contains);
     } catch (UncheckedIOException | ProxmoxException away) {
       // The next run tries again.
@@ -274,6 +260,11 @@ public final class ClusterBooks {
     if (review.actor() instanceof Actor.Commit) {
       source().share();
     }
+  }
+
+  /** True if this machine has a change of a hold that it has yet to send. */
+  public boolean hasUnsentHolds() {
+    return own.read().values().stream().anyMatch(copy -> copy.shared().isChanged());
   }
 
   /** Returns the changes that people have refused, on any machine. */
@@ -317,50 +308,50 @@ public final class ClusterBooks {
     var gone = new HashSet<>(agreed);
     here.forEach(one -> gone.remove(one.key()));
     if (added.isEmpty() && gone.isEmpty()) {
-      return new Reach(null, null, false);
+      return Reach.ALL;
     }
     try {
       MarkerPools<Answer> cluster =
           pools == null ? null : new MarkerPools<>(pools, RefusalPools.KIND);
       if (cluster == null || !cluster.isComplete()) {
-        return new Reach(cluster == null ? BooksVisit.NO_CONNECTION : Pools.RIGHTS, null, true);
+        return new Reach(cluster == null ? BooksVisit.NO_CONNECTION : Pools.RIGHTS);
       }
       cluster.add(added);
       answers.agree(added, Set.of());
       cluster.remove(one -> gone.contains(one.key()));
       answers.agree(List.of(), gone);
-      return new Reach(null, null, false);
+      return Reach.ALL;
     } catch (ProxmoxException | PivmException | UncheckedIOException failed) {
-      return new Reach(Pools.reason(failed), null, true);
+      return new Reach(Pools.reason(failed));
     }
   }
 
   /** Reads the emergency stop, and so brings the store's {@code AssistantPolicy} up to date. */
   public boolean assistantsStopped() {
-    return visit(false).read(true).assistantsStopped();
+    return visit().read(true).assistantsStopped();
   }
 
   /** Like {@link #assistantsStopped}, but also passes on what only a copy has. */
   public boolean shareEmergencyStop() {
-    BooksVisit visit = visit(true);
-    BooksReading reading = read(visit, true);
+    BooksVisit visit = visit();
+    BooksReading reading = visit.read(true);
     visit.share(reading, _ -> false);
     return reading.assistantsStopped();
   }
 
   /** Turns the emergency stop on or off. */
   public Reach stopAssistants(boolean stopped) {
-    BooksVisit visit = visit(true);
+    BooksVisit visit = visit();
     visit.write(
         Set.of(HoldForm.ASSISTANTS),
         stopped ? Map.of(HoldForm.ASSISTANTS, HoldForm.STOP) : Map.of(),
         _ -> true);
-    return visit.reach(tokenOnly);
+    return visit.reach();
   }
 
   /** Returns the record of the repository that the cluster follows. */
   public SourceRecord source() {
-    return new SourceRecord(store, pools, nodes());
+    return new SourceRecord(store, pools, ssh);
   }
 
   /** Returns the record of what runs have set. */
@@ -373,22 +364,8 @@ public final class ClusterBooks {
     return new StartRecord(pools, observer, time, this::remark);
   }
 
-  private BooksVisit visit(boolean overSsh) {
-    return new BooksVisit(own, pools, overSsh ? nodes() : null);
-  }
-
-  private @Nullable Documents nodes() {
-    return ssh == null ? null : new NodeDocuments(ssh);
-  }
-
-  private BooksReading read(BooksVisit visit, boolean expectsPools) {
-    BooksReading reading = visit.read(expectsPools);
-    warn(
-        Optional.ofNullable(visit.reach(tokenOnly).nodes())
-            .map(why ->
-                "holds that PIVM 1.2.0 or earlier has set on the nodes are unknown, because "
-                    + why));
-    return reading;
+  private BooksVisit visit() {
+    return new BooksVisit(own, pools);
   }
 
   private void warn(Optional<String> warning) {

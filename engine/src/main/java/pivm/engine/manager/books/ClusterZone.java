@@ -30,7 +30,7 @@ public final class ClusterZone {
 
   /** Returns the zone without asking the cluster; null if it has never been read. */
   public static @Nullable ZoneId known(Store store) {
-    if (store instanceof NodeStore) {
+    if (store.plain() instanceof NodeStore) {
       return ZoneId.systemDefault();
     }
     String stored = store.read(DOCUMENT).asObject().text("zone");
@@ -42,7 +42,7 @@ public final class ClusterZone {
     if (zone == null) {
       ZoneId known = known(store);
       ZoneId read =
-          proxmox == null || store instanceof NodeStore
+          proxmox == null || store.plain() instanceof NodeStore
               ? null
               : NodeClock.zone(proxmox, "localhost");
       if (read != null && !read.equals(known)) {

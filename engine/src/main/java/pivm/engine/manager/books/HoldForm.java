@@ -21,9 +21,6 @@ final class HoldForm {
   static final Hold STOP =
       new Hold(ASSISTANTS, Instant.EPOCH, Hold.Cause.HELD, "emergency stop", Hold.ANY_ENTRY);
 
-  /** Releases up to 1.2.0 only respect a hold for another entry if it has an end. */
-  private static final Instant NO_END = Instant.parse("9999-01-01T00:00:00Z");
-
   private HoldForm() {}
 
   /** The form in a pool, which guests that were held together have in common. */
@@ -51,10 +48,7 @@ final class HoldForm {
   }
 
   static Json.Obj inStore(Hold hold) {
-    Json.Obj form = single(hold).with("entry", Json.of(hold.entry()));
-    return hold.isForAnyEntry() && hold.until() == null
-        ? form.with("until", Json.of(NO_END.toString()))
-        : form;
+    return single(hold).with("entry", Json.of(hold.entry()));
   }
 
   /**
@@ -68,16 +62,15 @@ final class HoldForm {
     String reason = form.text("reason", "");
     try {
       Instant until = form.get("until").isNull() ? null : Instant.parse(form.text("until", ""));
-      boolean endless = NO_END.equals(until);
       return guest == ASSISTANTS
           ? STOP
           : new Hold(
               guest,
               Instant.parse(form.text("since", "")),
-              Hold.Cause.stored(form.text("cause"), reason),
+              Hold.Cause.stored(form.text("cause")),
               reason.replaceAll("\\p{Cc}", " "),
-              endless ? Hold.ANY_ENTRY : form.text("entry", Hold.ANY_ENTRY),
-              endless ? null : until,
+              form.text("entry", Hold.ANY_ENTRY),
+              until,
               GuestIdentity.parseOrNull(
                   form.get(GUESTS).asObject().text(Integer.toString(guest), "")));
     } catch (DateTimeParseException wrong) {

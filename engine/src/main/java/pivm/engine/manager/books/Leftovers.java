@@ -1,18 +1,14 @@
 package pivm.engine.manager.books;
 
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import pivm.engine.PivmException;
-import pivm.engine.manager.connection.ClusterConnection;
-import pivm.engine.manager.connection.SshNodes;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.observe.NodeClock;
 import pivm.engine.run.lock.AbandonedLock;
-import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
@@ -20,24 +16,6 @@ import pivm.proxmox.ProxmoxException;
 /** Tidies PIVM's records in the cluster when a machine logs out. */
 public final class Leftovers {
   private Leftovers() {}
-
-  /**
-   * Removes the empty files that released holds leave on the nodes, and returns sentences about the
-   * others.
-   */
-  public static List<String> removeFiles(Workspace workspace) {
-    try (ClusterConnection connection = ClusterConnection.open(workspace)) {
-      SshNodes ssh = connection.ssh();
-      return ssh == null
-          ? List.of()
-          : new NodeDocuments(ssh)
-              .removeEmpty().stream()
-                  .map(place -> place + " stays, since other machines read it.")
-                  .toList();
-    } catch (UncheckedIOException | PivmException away) {
-      return List.of("Copies of holds may be left in /etc/pve/priv/pivm: " + away.getMessage());
-    }
-  }
 
   /**
    * Removes the machine's abandoned lock, and expired holds.

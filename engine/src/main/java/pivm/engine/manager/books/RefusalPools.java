@@ -53,7 +53,6 @@ final class RefusalPools {
             form.text("id", ""),
             at,
             Question.Loss.SERVICE,
-            "",
             new Question.Target(about, words, new TreeSet<>(vmid == 0 ? Set.of() : Set.of(vmid))),
             new TreeSet<>(List.of(form.text("changes", "").split(" "))));
     return new Answer(

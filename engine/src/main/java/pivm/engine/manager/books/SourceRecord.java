@@ -1,13 +1,14 @@
 package pivm.engine.manager.books;
 
-import java.io.UncheckedIOException;
+import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.connection.SshNodes;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.store.Documents;
 import pivm.engine.store.RecordCodec;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.json.Json;
 
 /**
  * Records which repository a cluster follows. Unlike a hold, it is never copied from the pool into
@@ -18,19 +19,16 @@ public final class SourceRecord {
 
   private final Documents own;
   private final @Nullable Pools pools;
-  private final @Nullable Documents nodes;
+  private final @Nullable SshNodes ssh;
 
-  SourceRecord(Documents own, @Nullable Pools pools, @Nullable Documents nodes) {
+  SourceRecord(Documents own, @Nullable Pools pools, @Nullable SshNodes ssh) {
     this.own = own;
     this.pools = pools;
-    this.nodes = nodes;
+    this.ssh = ssh;
   }
 
-  /**
-   * @param overSsh true to find an agent on a node that hasn't written the pool, as up to 1.2.0
-   * @return null if the cluster follows none
-   */
-  public @Nullable GitSource read(boolean overSsh) {
+  /** Returns null if the cluster follows none. */
+  public @Nullable GitSource read() {
     GitSource source = GitSource.of(own);
     String comment =
         source != null || pools == null ? "" : pools.comments().get().getOrDefault(POOL, "");
@@ -38,12 +36,7 @@ public final class SourceRecord {
       return Optional.ofNullable(GitSource.ofComment(comment))
           .orElseThrow(() -> Pools.damaged(POOL, "whether this cluster follows git"));
     }
-    try {
-      return source == null && overSsh && nodes != null ? GitSource.of(nodes) : source;
-    } catch (UncheckedIOException away) {
-      // The plan warns that ssh fails.
-      return null;
-    }
+    return source;
   }
 
   /**
@@ -57,9 +50,9 @@ public final class SourceRecord {
   }
 
   /** Removes all that a lost agent has left, as far as this machine reaches. */
-  public void removeEverywhere() {
-    if (nodes != null) {
-      nodes.change(GitSource.DOCUMENT, _ -> Json.Null.NULL);
+  public void removeEverywhere() throws IOException, InterruptedException {
+    if (ssh != null) {
+      ssh.output(List.of("rm", "-f", "/etc/pve/priv/pivm/" + GitSource.DOCUMENT + ".json"));
     }
     change(null);
   }

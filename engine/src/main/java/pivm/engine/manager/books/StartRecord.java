@@ -38,7 +38,6 @@ import pivm.proxmox.TimeSource;
  * still lack a value. Runs write it under the cluster's lock, and delete it once it is empty.
  */
 public final class StartRecord {
-  /** Earlier releases neither import nor change a pool with such a name. */
   public static final String POOL = Cluster.LOCK_POOLS + "restarts";
 
   private static final String TITLE = "PIVM: the values that guests keep until they restart. ";

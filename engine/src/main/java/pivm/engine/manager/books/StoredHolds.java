@@ -21,16 +21,15 @@ import pivm.proxmox.json.Json;
 
 /**
  * A store's copy of the holds and the emergency stop. What was agreed is in the same document as
- * the value, so the two change together, and a deleted file releases nothing. Earlier releases keep
- * the parts that they don't know.
+ * the value, so the two change together, and a deleted file releases nothing.
  *
  * @param place names the machine and its manifest folder; empty for a followed repository, whose
  *     entries are the same everywhere. Nodes and folders share a store, and their entries may
  *     differ without any edit, so only the entry in the place of a hold can end it
  */
 record StoredHolds(Documents documents, String place) {
-  static final String HOLDS = "consents";
-  static final String POLICY = "assistant";
+  private static final String HOLDS = "consents";
+  private static final String POLICY = "assistant";
 
   private static final String HOLD = "hold";
   private static final String PLACE = "place";

@@ -4,9 +4,8 @@
  * the only way to change them.
  *
  * <p>They are kept in the comments of empty resource pools, the one place that both a token and
- * root can write. Each store has a copy, in the documents that releases up to 1.2.0 use. What
- * differs from the last agreement with the pools is a change that is yet to be sent, whether the
- * cluster was away or such a release made it. A machine with ssh also tends the nodes' copy.
+ * root can write. Each store has a copy. What differs from the last agreement with the pools is a
+ * change that is yet to be sent, such as because the cluster was away.
  */
 @NullMarked
 package pivm.engine.manager.books;

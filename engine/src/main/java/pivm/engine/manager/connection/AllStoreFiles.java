@@ -3,9 +3,10 @@ package pivm.engine.manager.connection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.Stream;
+import pivm.engine.migration.MigratingStore;
+import pivm.engine.migration.SharedFolder;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.store.FileStore;
-import pivm.engine.store.FileStores;
 import pivm.engine.store.StoreFiles;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Stores;
@@ -30,10 +31,20 @@ public final class AllStoreFiles {
     CertificateFingerprint cluster =
         node == null ? null : new ClusterFilesystem(node.pmxcfs()).authority();
     if (node != null && cluster != null) {
-      FileStore own = FileStores.of(StateFolder.of(workspace), cluster.text());
+      FileStore own = SharedFolder.filesOf(StateFolder.of(workspace), cluster.text());
       all.put(own, new StoreFiles(own, node.pmxcfs()));
     }
     return List.copyOf(all.values());
+  }
+
+  /**
+   * Brings the files that are in use up to the current format, so that a copy takes all of them.
+   */
+  public static void migrate(Workspace workspace) {
+    of(workspace).stream()
+        .map(StoreFiles::withoutMoved)
+        .filter(StoreFiles::hasRecords)
+        .forEach(files -> new MigratingStore(files.contents()).migrate());
   }
 
   private AllStoreFiles() {}

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.migration.SharedFolder;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
@@ -25,7 +26,6 @@ import pivm.engine.run.settle.GuestUnlocker;
 import pivm.engine.secret.SecretSource;
 import pivm.engine.secret.SecretUnavailable;
 import pivm.engine.store.FileStore;
-import pivm.engine.store.FileStores;
 import pivm.engine.store.MachineName;
 import pivm.engine.store.Store;
 import pivm.engine.store.StoreFiles;
@@ -461,7 +461,7 @@ public record ClusterConnection(
   }
 
   private static Store store(Workspace workspace, String cluster, @Nullable Path shared) {
-    FileStore local = FileStores.of(StateFolder.of(workspace), cluster);
+    FileStore local = SharedFolder.filesOf(StateFolder.of(workspace), cluster);
     return Stores.open(
         workspace,
         new StoreFiles(local, shared),

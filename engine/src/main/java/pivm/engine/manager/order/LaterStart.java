@@ -12,12 +12,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.action.Action;
 import pivm.engine.text.calendar.CalendarExpression;
 
-/**
- * The time at which an approved order starts; see {@link ScheduledPlans}.
- *
- * @param automatic false for the plans of a release in which an approval didn't start them
- */
-public record LaterStart(Instant at, boolean automatic) {
+/** The time at which an approved order starts; see {@link ScheduledPlans}. */
+public record LaterStart(Instant at) {
 
   private static final DateTimeFormatter DAY =
       DateTimeFormatter.ofPattern("EEE uuuu-MM-dd HH:mm z", Locale.ROOT);

@@ -47,7 +47,7 @@ public record Order(
   }
 
   public Order startingAt(Instant time) {
-    return new Order(task, edits, request, options, new LaterStart(time, true));
+    return new Order(task, edits, request, options, new LaterStart(time));
   }
 
   /**
@@ -90,7 +90,7 @@ public record Order(
 
   /** True if an approval is enough for it to start at its time. */
   public boolean isScheduled() {
-    return start != null && start.automatic();
+    return start != null;
   }
 
   /** True if it destroys guests, whose entries are removed afterwards. */

@@ -82,11 +82,10 @@ public final class OrderDraft implements AutoCloseable {
   /**
    * Plans the order.
    *
-   * @param exact false to let edits apply their guests' whole entries, as earlier releases did
    * @param grant null if the order isn't approved
    * @throws PivmException if it can't be declared or planned
    */
-  void plan(boolean exact, @Nullable Grant grant) throws InterruptedException {
+  void plan(@Nullable Grant grant) throws InterruptedException {
     List<String> notes = new ArrayList<>();
     if (copy != null) {
       List<OpenSecret> open = OpenSecret.in(order);
@@ -102,13 +101,10 @@ public final class OrderDraft implements AutoCloseable {
     Request request =
         OrderRequests.of(grant != null && adapts ? onApprovedGuests(grant) : order, manager);
     // An order that adapts was approved for its guests, not for any values.
-    if (exact
-        && order.is(Action.RESTART)
-        && depth != Depth.IDENTITY
-        && request instanceof Request.Act act) {
+    if (order.is(Action.RESTART) && depth != Depth.IDENTITY && request instanceof Request.Act act) {
       request = new WaitingEdits(manager).inPlan(act);
     }
-    if (exact && copy != null && request instanceof Request.Reconcile all) {
+    if (copy != null && request instanceof Request.Reconcile all) {
       request =
           all.only(
               RequestedChanges.fields(

@@ -41,7 +41,7 @@ public final class OrderForm {
         EDITS.list(Edit.class, form.get("changes")),
         form.has("request") ? RequestForm.read(form.get("request").asObject()) : null,
         new RunOptions(form.flag("one_by_one"), form.flag("grow_file_systems")),
-        start == null ? null : new LaterStart(Instant.parse(start), form.flag("automatic")));
+        start == null ? null : new LaterStart(Instant.parse(start)));
   }
 
   private static Task task(Json.Obj form) {
@@ -51,11 +51,7 @@ public final class OrderForm {
     }
     var values = new EnumMap<Parameter, String>(Parameter.class);
     for (Parameter parameter : action.parameters()) {
-      // Earlier releases stored the snapshot that they chose under "name".
-      String value =
-          form.has("name") && parameter != Parameter.NOTE
-              ? form.text("name")
-              : form.text(member(parameter));
+      String value = form.text(member(parameter));
       if (value != null
           && !(parameter == Parameter.BACKUP && value.matches("(?i)|last|latest|last night"))) {
         values.put(parameter, value.strip());
@@ -90,12 +86,13 @@ public final class OrderForm {
     }
     LaterStart start = order.start();
     if (start != null) {
-      form.put("start", start.at().toString()).put("automatic", start.automatic());
+      // Nothing reads "automatic", but the ids of stored plans are made from this form.
+      form.put("start", start.at().toString()).put("automatic", true);
     }
     return form.build();
   }
 
-  /** A stored plan's id comes from this form, and earlier releases had no files. */
+  /** Leaves out an empty list of files, which would change the ids of stored plans. */
   private static Json.Obj write(Edit edit) {
     Json.Builder form = Json.object();
     EDITS

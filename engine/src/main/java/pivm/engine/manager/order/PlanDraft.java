@@ -15,10 +15,12 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanApprovals;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.assistant.ApprovalNeed;
 import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.order.PlanRecord.Grant;
 import pivm.engine.manager.pipeline.PipelineContext;
+import pivm.engine.migration.FormerPlans;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.ObjectSecret;
@@ -57,7 +59,7 @@ public final class PlanDraft implements AutoCloseable {
    */
   public static PlanDraft of(Workspace workspace, List<Order> orders, ManagerCaller caller)
       throws InterruptedException {
-    return new PlanDraft(caller, Map.of()).planned(workspace, orders, 0, true, null);
+    return new PlanDraft(caller, Map.of()).planned(workspace, orders, 0, null);
   }
 
   /**
@@ -146,37 +148,28 @@ public final class PlanDraft implements AutoCloseable {
       throws InterruptedException {
     int done = plan.progress().done();
     List<Order> rest = plan.orders().subList(done, end);
-    Store store = manager.context().store();
     var caller =
         new ManagerCaller(
             plan.actor(), manager.context().settings().version(), NetworkConfirmation.NOBODY);
     return new PlanDraft(caller.with(answers), typed)
-        .planned(
-            plan.workspace(manager.workspace()),
-            rest,
-            done,
-            plan.earlier().isEmpty(),
-            grant(store, plan));
+        .planned(plan.workspace(manager.workspace()), rest, done, grant(plan));
   }
 
   private static List<Answer> answers(Store store, PlanRecord plan) {
     List<Grant> grants = plan.progress().grants();
     return !plan.approved()
         ? List.of()
-        : grants.isEmpty() ? EarlierPlans.answers(store, plan) : plan.progress().grant().answers();
+        : grants.isEmpty()
+            ? FormerPlans.answers(store, plan.id()).stream().map(AnswerStore::approval).toList()
+            : plan.progress().grant().answers();
   }
 
   /** Returns what the next order may do; null if only the plan's id says that. */
-  private static @Nullable Grant grant(Store store, PlanRecord plan) {
-    if (!plan.progress().grants().isEmpty()) {
-      return plan.progress().grant();
-    }
-    PlanEffect updated = EarlierPlans.updated(store, plan);
-    return updated == null ? null : new Grant(updated, answers(store, plan));
+  private static @Nullable Grant grant(PlanRecord plan) {
+    return plan.progress().grants().isEmpty() ? null : plan.progress().grant();
   }
 
-  private PlanDraft planned(
-      Workspace workspace, List<Order> rest, int done, boolean exact, @Nullable Grant grant)
+  private PlanDraft planned(Workspace workspace, List<Order> rest, int done, @Nullable Grant grant)
       throws InterruptedException {
     boolean planned = false;
     try {
@@ -189,7 +182,7 @@ public final class PlanDraft implements AutoCloseable {
         orders.add(draft);
         List<Integer> awaited = awaited(order, created);
         if (awaited.isEmpty()) {
-          draft.plan(exact, orders.size() == 1 ? grant : null);
+          draft.plan(orders.size() == 1 ? grant : null);
         } else {
           draft.defer(awaited);
         }
@@ -293,7 +286,7 @@ public final class PlanDraft implements AutoCloseable {
       }
     }
     // An approval covers the typed secrets, which only the approver's own run has.
-    Grant grant = next().lacksSecrets() ? null : grant(context().store(), plan);
+    Grant grant = next().lacksSecrets() ? null : grant(plan);
     if (next().lacksSecrets() && orders.size() < plan.orders().size()) {
       return null;
     }
@@ -318,9 +311,17 @@ public final class PlanDraft implements AutoCloseable {
       return plan.trackedId(prepared().getFirst().planned().plan().id()).equals(plan.id())
           || (plan.asked().isScheduled() && id(plan.user()).equals(plan.id()));
     }
-    return plan.earlier().isEmpty()
-        ? id(plan.user()).equals(plan.id())
-        : EarlierPlans.hasId(next(), plan);
+    return id(plan.user()).equals(plan.id())
+        || FormerPlans.hasId(
+            context().store(), plan.id(), plan.by() + "\n" + plan.user(), this::formerEffects);
+  }
+
+  private List<String> formerEffects() {
+    PreparedPlan next = next().prepared();
+    return next == null
+        ? List.of("\n" + String.join("\n", next().editedBefore().values()))
+        : FormerPlans.effects(
+            next().order()::is, next.planned().plan(), next.planned().inventory());
   }
 
   /** Returns what the plan needs before it can be applied. */
@@ -378,7 +379,7 @@ public final class PlanDraft implements AutoCloseable {
   }
 
   private List<Question> implied(PlanRecord plan) {
-    Grant grant = grant(context().store(), plan);
+    Grant grant = grant(plan);
     return grant == null || !plan.approved()
         ? List.of()
         : next().implied(grant, plan.orders().subList(0, plan.progress().done()));

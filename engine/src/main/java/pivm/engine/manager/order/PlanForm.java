@@ -3,7 +3,6 @@ package pivm.engine.manager.order;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.order.PlanRecord.Grant;
@@ -13,9 +12,8 @@ import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.rails.Answer;
 import pivm.engine.store.RecordCodec;
 import pivm.proxmox.json.Json;
-import pivm.proxmox.json.JsonText;
 
-/** The stored form of plans. Members that earlier releases didn't write are optional. */
+/** The stored form of plans. */
 final class PlanForm {
 
   private static final RecordCodec CODEC =
@@ -34,8 +32,7 @@ final class PlanForm {
       form.put("asked", OrderForm.write(plan.asked()))
           .put("wish", orders.getFirst())
           .put("then", Json.array(orders.subList(1, orders.size())))
-          .put("user", plan.user())
-          .put("earlier", plan.earlier());
+          .put("user", plan.user());
     }
     form.put("by", plan.by())
         .put("at", plan.at().toString())
@@ -76,7 +73,6 @@ final class PlanForm {
         Instant.parse(form.text("at", "")),
         Path.of(form.text("directory", "")),
         CODEC.map(String.class, form.get("options")),
-        command ? "" : form.text("earlier", JsonText.write(first)),
         command && !form.has("state") ? Progress.open(Needs.NOTHING) : progress(form));
   }
 
@@ -90,10 +86,7 @@ final class PlanForm {
         form.text("person", ""),
         CODEC.list(Grant.class, form.get("grants")),
         (int) form.integer("done", 0),
-        Stream.concat(Stream.of(form.get("run")), form.list("runs").stream())
-            .map(run -> Objects.toString(run.asText(), ""))
-            .filter(run -> !run.isEmpty())
-            .toList(),
+        form.list("runs").stream().map(run -> String.valueOf(run.asText())).toList(),
         form.text("told", ""),
         Fulfilment.valueOf(form.text("fulfilment", Fulfilment.MET.name())));
   }

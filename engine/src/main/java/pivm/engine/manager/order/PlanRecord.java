@@ -37,8 +37,6 @@ import pivm.proxmox.config.RedactedValue;
  * @param directory the folder in which PIVM was called; {@link #ANYWHERE} for the manifests of
  *     whichever process runs the plan
  * @param options the options that name manifests
- * @param earlier for a plan of an earlier release, the text from which its id was made; otherwise
- *     empty
  */
 public record PlanRecord(
     String id,
@@ -49,7 +47,6 @@ public record PlanRecord(
     Instant at,
     Path directory,
     Map<String, String> options,
-    String earlier,
     Progress progress) {
 
   public static final Path ANYWHERE = Path.of("");
@@ -205,7 +202,6 @@ public record PlanRecord(
         at,
         workspace.directory(),
         options,
-        "",
         Progress.open(needs));
   }
 
@@ -220,7 +216,6 @@ public record PlanRecord(
         at,
         ANYWHERE,
         Map.of(),
-        "",
         Progress.open(Needs.NOTHING).approvedBy(person, List.of(new Grant(effect, List.of()))));
   }
 
@@ -230,16 +225,7 @@ public record PlanRecord(
    */
   public PlanRecord tracked(Needs needs) {
     return new PlanRecord(
-        trackedId(id),
-        asked,
-        orders,
-        by,
-        user,
-        at,
-        directory,
-        options,
-        earlier,
-        Progress.open(needs));
+        trackedId(id), asked, orders, by, user, at, directory, options, Progress.open(needs));
   }
 
   String trackedId(String plan) {
@@ -271,12 +257,12 @@ public record PlanRecord(
   }
 
   public PlanRecord with(Progress other) {
-    return new PlanRecord(id, asked, orders, by, user, at, directory, options, earlier, other);
+    return new PlanRecord(id, asked, orders, by, user, at, directory, options, other);
   }
 
   /** Returns a copy that uses the manifests of whichever process runs it. */
   public PlanRecord anywhere() {
-    return new PlanRecord(id, asked, orders, by, user, at, ANYWHERE, Map.of(), earlier, progress);
+    return new PlanRecord(id, asked, orders, by, user, at, ANYWHERE, Map.of(), progress);
   }
 
   /** Returns the order that is next, or the last one. */

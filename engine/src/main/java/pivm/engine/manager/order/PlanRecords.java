@@ -125,7 +125,6 @@ public record PlanRecords(Store store) {
   }
 
   private Stream<Json.Obj> forms() {
-    EarlierPlans.takeOverMaintenance(this);
     return Stream.of(SHARED, LOCAL).flatMap(name -> store.read(name).objects().stream());
   }
 

@@ -26,6 +26,8 @@ import pivm.engine.memory.Duty;
 import pivm.engine.memory.OpenRequest;
 import pivm.engine.memory.Owed;
 import pivm.engine.memory.RestoreProgress;
+import pivm.engine.memory.Run;
+import pivm.engine.migration.FormerJournals;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
@@ -187,29 +189,20 @@ public final class Resumption {
     if (recorded != null) {
       return finish(requests().owed(recorded));
     }
-    EarlierRun earlier =
-        EarlierRun.latest(
-            manager.context().store(), manager.context().time().now(), manager.declared());
-    if (earlier == null) {
-      return tried.isEmpty() ? client.nothingLeft() : ExitCode.DONE;
+    Run last = new History(manager.context().store()).before(null).findFirst().orElse(null);
+    if (last != null && FormerJournals.cannotResume(last)) {
+      client.warn(
+          "Run "
+              + last.id()
+              + " recorded too little to be finished. Repeat its command, such as pivm apply.");
+      return ExitCode.PARTLY_DONE;
     }
-    earlier
-        .lost()
-        .forEach(change ->
-            client.warn(
-                "warning: an earlier release recorded too little to finish this, so repeat its command: "
-                    + PrintableText.line(change.sentence())));
-    earlier.takeOver(requests());
-    return finish();
+    return tried.isEmpty() ? client.nothingLeft() : ExitCode.DONE;
   }
 
   private ExitCode finish(Owed owed) throws IOException, InterruptedException {
     owed.run().requireIntact();
     OpenRequest begun = owed.open();
-    // Release 1.1 also held the guests whose sets follow an action.
-    SortedSet<Integer> followers = begun.guests();
-    followers.removeAll(begun.targets());
-    new ActionHolds(manager.books()).release(followers);
     owed.omissions().stream().filter(warned::add).forEach(one -> client.warn("warning: " + one));
     Request rest = owed.rest();
     Request sets = owed.sets();

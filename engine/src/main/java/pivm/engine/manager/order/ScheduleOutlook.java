@@ -12,15 +12,8 @@ import pivm.engine.workspace.Workspace;
 /** Tells whether anything on this machine will start a scheduled plan. */
 public final class ScheduleOutlook {
 
-  /** Explains a plan that has a start time, but isn't {@link LaterStart#automatic automatic}. */
-  public static final String NOT_AUTOMATIC =
-      "An earlier version of PIVM made this plan, so it only starts if you have set its timer with systemd-run. For an automatic start, ask the assistant to plan it again.";
-
   /** Says whether an approved plan will start. */
   public static String outlook(Workspace workspace, PlanRecord plan) {
-    if (!plan.order().isScheduled()) {
-      return NOT_AUTOMATIC;
-    }
     String starter = starter(workspace, plan.order());
     String when = Objects.requireNonNull(plan.order().start()).calendar();
     return starter.isEmpty()

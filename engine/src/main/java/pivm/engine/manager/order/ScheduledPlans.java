@@ -118,9 +118,6 @@ public record ScheduledPlans(Store store) {
 
   /** Tells the assistant and the approver what happens after the approval. */
   static List<String> notes(OrderDraft draft, LaterStart start) {
-    if (!start.automatic()) {
-      return List.of(ScheduleOutlook.NOT_AUTOMATIC);
-    }
     Workspace workspace = draft.workspace();
     String how = "Once approved, it starts automatically on " + start.calendar();
     String starter = ScheduleOutlook.starter(workspace, draft.order());

@@ -30,11 +30,7 @@ final class BaseForm {
 
   static Base read(Json.Obj own, Map<Integer, SharedGuest> shared) {
     return new Base(
-        texts(own.get("objects")),
-        words(own.list("kinds")),
-        texts(own.get("identities")),
-        texts(own.get("earlier")),
-        shared);
+        texts(own.get("objects")), words(own.list("kinds")), texts(own.get("identities")), shared);
   }
 
   static Json write(Base base, String folder, String commit, List<String> left) {
@@ -45,7 +41,6 @@ final class BaseForm {
         .put("kinds", array(base.kinds()))
         .put("objects", object(base.objects()))
         .put("identities", object(base.identities()))
-        .put("earlier", object(base.earlier()))
         .build();
   }
 
@@ -68,7 +63,6 @@ final class BaseForm {
     return guests;
   }
 
-  /** Earlier releases on other nodes read this too. */
   static Json writeShared(Map<Integer, SharedGuest> guests) {
     List<Json> lines = new ArrayList<>();
     new TreeMap<>(guests)
@@ -85,7 +79,7 @@ final class BaseForm {
     return Json.array(lines);
   }
 
-  static Map<String, String> texts(Json object) {
+  private static Map<String, String> texts(Json object) {
     var texts = new HashMap<String, String>();
     for (Map.Entry<String, Json> member : object.asObject().members().entrySet()) {
       texts.put(member.getKey(), Objects.toString(member.getValue().asText(), ""));

@@ -12,12 +12,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.migration.FormerBase;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.Base.SharedGuest;
 import pivm.engine.model.plan.NextBase;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Checkout;
@@ -29,7 +35,6 @@ import pivm.proxmox.json.Json;
  */
 public final class BaseStore {
   private static final String SHARED = "declared";
-  private static final String OF_EARLIER_RELEASES = "synced-values";
   private static final String OF_REPOSITORY = "base";
   private static final String OF_FOLDERS = "local/bases/";
   private static final Duration ABANDONED = Duration.ofDays(30);
@@ -71,8 +76,11 @@ public final class BaseStore {
    * @throws UncheckedIOException if a record is damaged
    */
   public Base read() {
+    return read(home().read(document()));
+  }
+
+  private Base read(Json own) {
     String head = head();
-    Json own = home().read(document());
     Base base = base(own, BaseForm.readShared(store.read(SHARED)), head);
     doubted = isOfOtherBranch(own, head);
     stored = !isNew() && head.equals(own.asObject().text(BaseForm.COMMIT)) ? base : null;
@@ -85,10 +93,10 @@ public final class BaseStore {
 
   private Base base(Json own, Map<Integer, SharedGuest> shared, String head) {
     if (isNew()) {
-      return new Base(Map.of(), Set.of(Base.EVERY_KIND), Map.of(), Map.of(), shared);
+      return new Base(Map.of(), Set.of(Base.EVERY_KIND), Map.of(), shared);
     }
     if (own.isNull()) {
-      return new Base(Map.of(), Set.of(), Map.of(), earlier(), shared);
+      return new Base(Map.of(), Set.of(), Map.of(), shared);
     }
     if (!BaseForm.isValid(own)) {
       String message =
@@ -127,13 +135,21 @@ public final class BaseStore {
     return doubted;
   }
 
-  private Map<String, String> earlier() {
-    try {
-      return BaseForm.texts(store.local().read(OF_EARLIER_RELEASES));
-    } catch (UncheckedIOException damaged) {
-      // Earlier releases went on without it too.
-      return Map.of();
+  /** Like {@link #read}, but first adds what is stored in an earlier format. */
+  public Base read(Supplier<DesiredState> entries, Observer observer) {
+    Json own = home().read(document());
+    FormerBase former = FormerBase.of(store, own);
+    if (isNew() || former.hashes().isEmpty()) {
+      return read(own);
     }
+    Inventory seen = observer.observe(ObservationRequest.of(former.guests()));
+    try {
+      change(next -> former.addTo(next, entries.get(), seen));
+      FormerBase.retire(store);
+    } catch (UncheckedIOException readOnly) {
+      // The next plan tries again.
+    }
+    return read();
   }
 
   /**
@@ -220,15 +236,9 @@ public final class BaseStore {
         });
   }
 
-  /**
-   * The earlier record only fits one checkout, and a build server makes a new checkout for each
-   * job.
-   */
+  /** A build server makes a new checkout for each job. */
   private void tidy() {
-    if (!earlier().isEmpty()) {
-      store.local().change(OF_EARLIER_RELEASES, _ -> Json.object().build());
-    }
-    if (checkout == null || !(home() instanceof FileStore files)) {
+    if (checkout == null || !(home().plain() instanceof FileStore files)) {
       return;
     }
     try (Stream<Path> all = Files.list(files.folder().resolve(OF_FOLDERS))) {

@@ -15,6 +15,7 @@ import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.RunOptionSteps;
 import pivm.engine.kinds.guest.compare.WithheldValues;
 import pivm.engine.kinds.keep.KeepRules;
+import pivm.engine.migration.FormerAnswers;
 import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.identity.GuestMatches;
 import pivm.engine.model.inventory.Inventory;
@@ -50,6 +51,7 @@ import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.consequence.ClusterConsequences;
 import pivm.engine.rails.move.MoveNotes;
 import pivm.engine.rails.review.Rails;
+import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.workers.firstboot.DueSetups;
 import pivm.engine.workers.guestfile.GuestFileReading;
 import pivm.engine.workers.oci.ContainerImages;
@@ -365,7 +367,11 @@ public final class Pipeline {
             .withGiven(given)
             .withApprovals(approvals)
             .withSecretMarks(new ReviewFacts(context).secretMarks(planned.reviewed()));
-    return planned.withReview(request, Rails.review(request));
+    ReviewedPlan reviewed = Rails.review(request);
+    ReviewRequest renewed = FormerAnswers.renewed(context.store(), request, reviewed);
+    return renewed == null
+        ? planned.withReview(request, reviewed)
+        : planned.withReview(renewed, Rails.review(renewed));
   }
 
   /** Adds the guests' templates, and the values that they started with. */

@@ -250,7 +250,7 @@ final class RailGuard implements StepGuard {
    * because it is being rolled back, that hold doesn't block the rollback.
    */
   private SortedMap<Integer, Hold> holds(Step step, Inventory seen) {
-    var all = new TreeMap<>(context.books().holds(seen, false));
+    var all = new TreeMap<>(context.books().holds(seen));
     SortedSet<String> finished = finished();
     boolean destroys = step.operation().destroysGuest();
     if (reviewed.plan().steps().stream()

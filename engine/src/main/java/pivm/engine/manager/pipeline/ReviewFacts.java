@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.pipeline.Pipeline.ReviewInput;
+import pivm.engine.migration.FormerAnswers;
+import pivm.engine.migration.FormerHolds;
 import pivm.engine.model.identity.GuestMatches;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
@@ -61,10 +63,16 @@ record ReviewFacts(PipelineContext context) {
       ReviewInput input,
       Duration took)
       throws InterruptedException {
+    FormerHolds.tie(context.store(), desired);
     ReviewRequest request = request(plan, inventory, promised, input);
     SortedMap<Integer, Preflight> preflights = preflights(request, inventory);
     request = request.withPreflights(preflights);
     ReviewedPlan reviewed = Rails.review(request);
+    ReviewRequest renewed = FormerAnswers.renewed(context.store(), request, reviewed);
+    if (renewed != null) {
+      request = renewed;
+      reviewed = Rails.review(request);
+    }
     SortedMap<Integer, Instant> lastMade =
         CreationTimes.lastMade(context.proxmox(), inventory, reviewed.losingData());
     if (!lastMade.isEmpty()) {
@@ -170,7 +178,7 @@ record ReviewFacts(PipelineContext context) {
   private SortedMap<Integer, Hold> holds(Plan plan, Inventory inventory) {
     return SshFacts.isOfPowerCut(plan)
         ? context.books().holdsOrCopy()
-        : context.books().holds(inventory, !plan.steps().isEmpty());
+        : context.books().holds(inventory);
   }
 
   /** A hold or a safety copy only expires if the node's clock agrees. */

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.request.RequestForm;
@@ -19,7 +18,7 @@ import pivm.proxmox.json.Json;
 
 /** The JSON format of open requests. */
 final class OpenRequestForm {
-  static final RecordCodec PARTS =
+  private static final RecordCodec PARTS =
       RecordCodec.COMMON.with(
           new RecordCodec.Adapter<>(
               Request.class, RequestForm::write, form -> RequestForm.read(form.asObject())),
@@ -56,28 +55,23 @@ final class OpenRequestForm {
     return all.isEmpty() ? Json.Null.NULL : CODEC.json(all);
   }
 
-  static OpenRequest read(Json.Obj form) {
-    return CODEC.read(OpenRequest.class, form);
-  }
-
   /**
-   * @throws PivmException if the document holds anything but records that the reader understands
+   * @throws PivmException if the document holds anything but open requests
    */
-  static List<OpenRequest> read(
-      String name, Json document, Function<Json.Obj, OpenRequest> reader) {
+  static List<OpenRequest> read(Json document) {
     List<OpenRequest> all = new ArrayList<>();
     for (Json form :
         document.isNull() || document instanceof Json.Arr
             ? document.elements()
             : List.of(document)) {
       try {
-        all.add(reader.apply(form.asObject()));
+        all.add(CODEC.read(OpenRequest.class, form.asObject()));
       } catch (RuntimeException unreadable) {
         throw new PivmException(
             ExitCode.FAILED,
             List.of(
-                "Record %d in %s.json, PIVM's list of unfinished work, is damaged or from a later version. Nothing was changed."
-                    .formatted(all.size() + 1, name),
+                "Record %d in requests.json, PIVM's list of unfinished work, is damaged. Nothing was changed."
+                    .formatted(all.size() + 1),
                 "To give that work up, remove the record or the file. It is in PIVM's state folder, or on a node in /etc/pve/priv/pivm."),
             unreadable);
       }

@@ -34,7 +34,6 @@ import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
-import pivm.proxmox.json.Json;
 
 /** Stores the requests that have duties left, oldest first. All nodes share them. */
 public record OpenRequests(Store store, TimeSource time) {
@@ -44,20 +43,13 @@ public record OpenRequests(Store store, TimeSource time) {
   private static final int MOST = 5;
 
   public List<OpenRequest> all() {
-    return stored(store.read(DOCUMENT), EarlierRecords.read(store)).stream()
+    return OpenRequestForm.read(store.read(DOCUMENT)).stream()
         .filter(one -> !hasExpired(one))
         .toList();
   }
 
   private boolean hasExpired(OpenRequest open) {
     return !open.until().isAfter(time.now());
-  }
-
-  private static List<OpenRequest> stored(Json document, List<OpenRequest> earlier) {
-    List<OpenRequest> own = OpenRequestForm.read(DOCUMENT, document, OpenRequestForm::read);
-    return Stream.concat(
-            earlier.stream().filter(one -> own.stream().noneMatch(one::isSame)), own.stream())
-        .toList();
   }
 
   /** Returns what the requests with a kind of duty still owe. */
@@ -176,13 +168,12 @@ public record OpenRequests(Store store, TimeSource time) {
   }
 
   private void write(UnaryOperator<OpenRequest> change, List<OpenRequest> added) {
-    List<OpenRequest> earlier = EarlierRecords.read(store);
     store.change(
         DOCUMENT,
         document -> {
           var all =
               new ArrayList<>(
-                  Stream.concat(stored(document, earlier).stream().map(change), added.stream())
+                  Stream.concat(OpenRequestForm.read(document).stream().map(change), added.stream())
                       .filter(one -> !one.duties().isEmpty())
                       .toList());
           all.removeAll(
@@ -194,9 +185,6 @@ public record OpenRequests(Store store, TimeSource time) {
           all.removeAll(all.reversed().stream().filter(this::hasExpired).skip(MOST).toList());
           return OpenRequestForm.write(all);
         });
-    if (!earlier.isEmpty()) {
-      EarlierRecords.clear(store);
-    }
   }
 
   /**

@@ -93,7 +93,7 @@ public final class RequestRecords {
     return change;
   }
 
-  /** Earlier releases only kept a request with its plan, until that expired. */
+  /** If the journal doesn't name the request, as on another node, its stored plan may. */
   public JournalRecord.Requested requested(Run run) {
     JournalRecord.Requested line = run.requested();
     if (line != null) {

@@ -35,7 +35,7 @@ public record SmartReadings(
   /**
    * @param at when the disks were read
    * @param failed when a later reading failed; null if none did
-   * @param lost disks that the node no longer shows; null in an earlier release's reading
+   * @param lost disks that the node no longer shows; null for none
    */
   public record Disks(
       Instant at, List<PhysicalDisk> all, @Nullable Instant failed, @Nullable LostDisks lost) {

@@ -50,8 +50,7 @@ public record NodeRestart(NodeSession node, List<String> healthChecks, int minut
    * A node's state right before its restart.
    *
    * @param boot its boot id; empty if it was read without a shell
-   * @param at the time on the node's own clock; null in the records of earlier releases, which
-   *     always have a boot id
+   * @param at the time on the node's own clock; may be null if there is a boot id
    * @param failed services that had already failed
    * @param services Proxmox's services that were running
    * @param storages the active storages

@@ -27,9 +27,6 @@ public final class OperationForm {
               .withNames(JournalNames.COMPONENTS)
               .withFlat(Work.journalParts())
               .with(
-                  // The first versions of PIVM didn't record the guest type, because only
-                  // containers were
-                  // supported.
                   new Adapter<>(
                       GuestType.class,
                       type -> Json.of(type.apiName()),

@@ -1,11 +1,9 @@
 package pivm.engine.run.history;
 
 import java.util.Map;
-import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.JournalRecord;
+import pivm.engine.migration.FormerJournals;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.ChangeAction;
@@ -31,12 +29,6 @@ final class RecordForm {
               action -> Json.of(action.word()),
               json -> ChangeAction.of(String.valueOf(json.asText()))),
           Adapter.word(Verdict.Result.class, Verdict.Result::word));
-
-  private static final Set<String> ADDRESSES = Set.of("summaries", "steps");
-
-  /** Earlier releases named the approver only at the end of the message. */
-  private static final Pattern EARLIER_APPROVER =
-      Pattern.compile("; (?:approved by |confirmed by human:)(\\S+)$");
 
   private static final RecordVariants<JournalRecord> RECORDS =
       new RecordVariants<>(
@@ -65,17 +57,7 @@ final class RecordForm {
 
   static Json.Obj write(JournalRecord journalRecord) {
     Json.Builder form = Json.object().put("at", journalRecord.at().toString());
-    // A start that was read from an earlier release, or shortened, is written as it was.
-    boolean bare =
-        journalRecord instanceof JournalRecord.RunStarted start && start.steps().isEmpty();
-    RECORDS
-        .write(journalRecord)
-        .members()
-        .forEach((name, value) -> {
-          if (!bare || !ADDRESSES.contains(name)) {
-            form.put(name, value);
-          }
-        });
+    RECORDS.write(journalRecord).members().forEach(form::put);
     return form.build();
   }
 
@@ -88,7 +70,7 @@ final class RecordForm {
     if (!form.has("at")) {
       throw new IllegalArgumentException("a journal record has no timestamp");
     }
-    return RECORDS.read(form);
+    return RECORDS.read(FormerJournals.converted(form));
   }
 
   private static Json verdict(Verdict verdict) {
@@ -107,9 +89,6 @@ final class RecordForm {
       return null;
     }
     StoredVerdict stored = CODEC.read(StoredVerdict.class, json.asObject());
-    Matcher named = EARLIER_APPROVER.matcher(stored.message());
-    String approver =
-        stored.approver() == null && named.find() ? named.group(1) : stored.approver();
     return new Verdict(
         stored.rail(),
         stored.step(),
@@ -118,7 +97,7 @@ final class RecordForm {
         stored.message(),
         Advice.NONE,
         null,
-        approver);
+        stored.approver());
   }
 
   /** The format in which journals store a verdict, including its complete message. */

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.store.Store;
+import pivm.engine.store.StoreFormat;
 import pivm.engine.store.StoreUnavailable;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
@@ -21,6 +22,9 @@ record RecordTransfer(CopySide source, CopySide target, Store notes, boolean ove
   private static final String DIGESTS = "copied-documents";
 
   StoreCopy.Differences compare() {
+    for (CopySide side : List.of(source, target)) {
+      StoreFormat.isCurrent(side.read(StoreFormat.DOCUMENT), "the stored document format");
+    }
     List<String> conflicts = new ArrayList<>();
     return new StoreCopy.Differences(documents(conflicts), journals(conflicts), conflicts);
   }

@@ -13,9 +13,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.manager.books.ClusterBooks;
+import pivm.engine.model.plan.Described;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.BootTime;
@@ -24,7 +23,6 @@ import pivm.engine.rails.Question;
 import pivm.engine.rails.QuestionBinding;
 import pivm.engine.store.FileStore;
 import pivm.proxmox.GuestType;
-import pivm.proxmox.json.Json;
 
 class AnswerStoreTest {
   private static final Instant NOW = Instant.parse("2026-01-17T12:00:00.123Z");
@@ -40,7 +38,7 @@ class AnswerStoreTest {
   }
 
   private static Question question(String id) {
-    return new Question(
+    return Described.question(
         id,
         "lxc 210 web",
         "destroy with its disks: lxc 210 web",
@@ -86,7 +84,8 @@ class AnswerStoreTest {
   @Test
   void aQuestionComesBackAsItWasAsked() {
     Question whole =
-        new Question("b", "plan 1", "destroy 2", set("x"), null, "", NOW, Question.Loss.RESTART);
+        Described.question(
+            "b", "plan 1", "destroy 2", set("x"), null, "", NOW, Question.Loss.RESTART);
     store().asked(List.of(question("a"), whole), NOW);
     assertThat(store().find("a")).isEqualTo(question("a"));
     assertThat(store().find("b")).isEqualTo(whole);
@@ -153,31 +152,6 @@ class AnswerStoreTest {
     assertThat(books().release(210).found()).containsExactly(210);
     assertThat(books().release(210).found()).isEmpty();
     assertThat(books().holds()).containsOnlyKeys(211);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "held by human:root, HELD",
-    "rolled back to pre_automation_backup by human:root, ROLLED_BACK",
-    "'it didn''t work after run c3d4', UNHEALTHY",
-    "shut down by mara@pam, SWITCHED",
-    "powered off by mara@pam, SWITCHED",
-    "started by human:root, SWITCHED",
-    "moved to pve-2 by human:root, CHANGED",
-    "undone by human:root, CHANGED"
-  })
-  void aHoldOfAnEarlierReleaseHasItsCause(String reason, Hold.Cause cause) {
-    Json.Obj hold =
-        Json.object()
-            .put("vmid", 210)
-            .put("since", NOW.toString())
-            .put("reason", reason)
-            .put("entry", "9c829490a289")
-            .build();
-    Json.Obj entry = Json.object().put("kind", "hold").put("value", hold).build();
-    new FileStore(folder.resolve("state")).change("consents", _ -> Json.array(List.of(entry)));
-    assertThat(books().holds())
-        .containsEntry(210, new Hold(210, NOW, cause, reason, "9c829490a289"));
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
+import org.eclipse.jetty.server.Response;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -170,7 +171,7 @@ class ClusterBooksTest {
                       calls.add(call);
                       return api.answer(call);
                     })
-                .holds(seen, true))
+                .holds(seen))
         .isEmpty();
     assertThat(calls).isEmpty();
   }

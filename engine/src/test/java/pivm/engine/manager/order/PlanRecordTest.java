@@ -24,7 +24,7 @@ class PlanRecordTest {
       {"id":"a1b2c3d4e5f0","asked":{"task":"start","targets":["web"]},\
       "wish":{"task":"start","targets":["102"]},"by":"assistant:gemini","user":"ops@pve",\
       "at":"2026-12-01T10:00:00Z","directory":"/etc/pivm","options":{},"state":"DONE",\
-      "person":"mara@pve","run":"20261201T100000Z-c3d4","told":"It is done.","needs":"person"}\
+      "person":"mara@pve","runs":["20261201T100000Z-c3d4"],"told":"It is done.","needs":"person"}\
       """;
 
   private static PlanRecord read(String stored) {
@@ -37,10 +37,9 @@ class PlanRecordTest {
   }
 
   @Test
-  void anEarlierPlanOfAnAssistantLosesNothingWhenItIsStoredAgain() {
+  void aPlanOfAnAssistantLosesNothingWhenItIsStoredAgain() {
     PlanRecord plan = read(OF_AN_ASSISTANT);
     assertThat(PlanForm.read(PlanForm.write(plan))).isEqualTo(plan);
-    assertThat(plan.earlier()).isEqualTo("{\"task\":\"start\",\"targets\":[\"102\"]}");
     assertThat(plan.run()).isEqualTo("20261201T100000Z-c3d4");
   }
 

@@ -63,7 +63,6 @@ class PlanRecordsTest {
             at,
             folder,
             Map.of(),
-            "",
             PlanRecord.Progress.open(PlanRecord.Needs.PERSON)));
   }
 

@@ -16,6 +16,7 @@ import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.memory.Duty;
 import pivm.engine.memory.OpenRequest;
+import pivm.engine.migration.MigratingStore;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.request.Request;
@@ -29,7 +30,7 @@ class OpenRequestsTest {
 
   OpenRequestsTest(@TempDir Path folder) {
     store = new FileStore(folder);
-    requests = new OpenRequests(store, TimeSource.system());
+    requests = new OpenRequests(new MigratingStore(store), TimeSource.system());
   }
 
   private void keep(String document, String text) {

@@ -20,7 +20,7 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.inventory.VolumeUses;
-import pivm.engine.model.plan.EarlierNames;
+import pivm.engine.model.plan.Described;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.review.PreflightText;
 import pivm.engine.testing.FakeProxmox;
@@ -349,7 +349,7 @@ class PreflightReaderTest {
                 new VolumeUses(
                     List.of(),
                     List.of(
-                        new UnreadPart(EarlierNames.subject("lxc 105 old"), "pve-03 is offline"))));
+                        new UnreadPart(Described.subject("lxc 105 old"), "pve-03 is offline"))));
     Preflight check =
         new PreflightReader(container(), ContainerShell.none(), new Clock())
             .read(guest(GuestType.LXC), seen);

@@ -20,6 +20,7 @@ import pivm.engine.memory.Run;
 import pivm.engine.memory.RunChanges;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.Described;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
@@ -43,7 +44,10 @@ class HistoryTest {
               "1.0.0",
               "AA:BB",
               List.of("create lxc 210"),
-              List.of(new Verdict(Rail.RAM, "210/create", Verdict.Result.ALLOWED, "61 % free"))),
+              List.of(new Verdict(Rail.RAM, "210/create", Verdict.Result.ALLOWED, "61 % free")),
+              null,
+              List.of(Described.change("create lxc 210")),
+              List.of()),
           new JournalRecord.Intent(
               AT, "210/start", 1, new Operation.Start(VM, 210), "a", "abc", "qm start 210"),
           new JournalRecord.TaskKnown(AT, "210/start", "UPID:x"),
@@ -134,7 +138,18 @@ class HistoryTest {
 
   private static JournalRecord started(Instant at) {
     return new JournalRecord.RunStarted(
-        at, "run", "plan", "human:root", null, "1.0.0", null, List.of(), List.of());
+        at,
+        "run",
+        "plan",
+        "human:root",
+        null,
+        "1.0.0",
+        null,
+        List.of(),
+        List.of(),
+        null,
+        List.of(),
+        List.of());
   }
 
   @Test

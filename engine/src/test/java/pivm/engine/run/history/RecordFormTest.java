@@ -14,12 +14,14 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.ChangeSummary;
+import pivm.engine.model.plan.Described;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.StepId;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.engine.testing.StoredText;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 class RecordFormTest {
@@ -37,9 +39,13 @@ class RecordFormTest {
               List.of("change vm 203 db-01: cores 2 → 4"),
               List.of(
                   Verdict.allowed(Rail.RAM, "203/configure", "it fits"),
-                  Verdict.blocked(Rail.PLAN, null, "no memory"))),
+                  Verdict.blocked(Rail.PLAN, null, "no memory")),
+              null,
+              List.of(Described.change("change vm 203 db-01: cores 2 → 4")),
+              List.of()),
           new JournalRecord.RunStarted(
-              AT, "run-2", "ab12", "timer", null, "1.0", null, List.of(), List.of()),
+              AT, "run-2", "ab12", "timer", null, "1.0", null, List.of(), List.of(), null,
+              List.of(), List.of()),
           new JournalRecord.Intent(
               AT,
               "203/start",
@@ -73,6 +79,13 @@ class RecordFormTest {
         RECORDS,
         one -> JsonText.write(RecordForm.write(one)),
         line -> RecordForm.read(JsonText.read(line).asObject()));
+  }
+
+  @Test
+  void aStartThatOnlyHasWordsIsReadAsData() {
+    Json.Obj inWords = RecordForm.write(RECORDS.getFirst()).without("summaries").without("steps");
+
+    assertThat(RecordForm.read(inWords)).isEqualTo(RECORDS.getFirst());
   }
 
   @Test

@@ -25,7 +25,6 @@ import pivm.engine.manager.order.PlanNotes;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.manager.order.PlanRecords;
-import pivm.engine.manager.order.ScheduleOutlook;
 import pivm.engine.manager.order.Task;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.Visibility;
@@ -177,9 +176,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
               + " has approved it. "
               + (stored.order().start() == null
                   ? "The assistant can now apply the plan, but only once."
-                  : stored.order().isScheduled()
-                      ? "The plan starts automatically at that time."
-                      : ScheduleOutlook.NOT_AUTOMATIC);
+                  : "The plan starts automatically at that time.");
       case RUNNING -> "It is being applied.";
       case DONE -> "It is applied.";
       case FAILED ->

@@ -446,8 +446,8 @@ public final class ClusterCache {
       return new View(
           prepared,
           NextChanges.report(planned),
-          sharing != null && store instanceof PostgresStore shared
-              ? new LastKnownStore(shared, () -> databaseAway() != null)
+          sharing != null && store.plain() instanceof PostgresStore shared
+              ? new LastKnownStore(store, shared.documents(), () -> databaseAway() != null)
               : store,
           dates,
           commit,

@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.store.Store;
 import pivm.engine.store.StoreUnavailable;
-import pivm.engine.store.postgres.PostgresStore;
 import pivm.proxmox.json.Json;
 import pivm.server.service.ServiceUnavailable;
 
@@ -19,14 +18,14 @@ import pivm.server.service.ServiceUnavailable;
  * then.
  */
 public final class LastKnownStore implements Store {
-  private final PostgresStore store;
+  private final Store store;
   private final BooleanSupplier away;
   private final Map<String, Json> documents;
 
-  LastKnownStore(PostgresStore store, BooleanSupplier away) {
+  LastKnownStore(Store store, Map<String, Json> stored, BooleanSupplier away) {
     this.store = store;
     this.away = away;
-    this.documents = new ConcurrentHashMap<>(store.documents());
+    this.documents = new ConcurrentHashMap<>(stored);
   }
 
   /** Names no address, since any user may read it. */

@@ -29,7 +29,6 @@ import pivm.engine.model.plan.StepIds;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.progress.CurrentAction;
-import pivm.engine.rails.Actor;
 import pivm.engine.rails.Verdict;
 import pivm.engine.report.PastChanges;
 import pivm.engine.run.history.History;
@@ -244,14 +243,6 @@ public final class PastRuns {
 
   private static long since(Instant begin, Instant moment) {
     return Math.max(0, Duration.between(begin, moment).toMillis());
-  }
-
-  /** Returns the commit that a run applies; null if there is none. */
-  static @Nullable String commit(JournalRecord.RunStarted start) {
-    // Earlier releases only recorded the commit if the git agent had started the run.
-    return start.commit() == null && Actor.parse(start.actor()) instanceof Actor.Commit own
-        ? own.id()
-        : start.commit();
   }
 
   private PastRuns() {}

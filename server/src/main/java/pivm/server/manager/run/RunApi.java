@@ -176,7 +176,7 @@ public record RunApi(
     ClusterCache.View view = cache.view();
     JournalRecord.RunStarted start = PastRuns.start(run);
     Actor actor = Actor.parse(start.actor());
-    String commit = PastRuns.commit(start);
+    String commit = start.commit();
     var records = RequestRecords.in(view.store());
     String undoneBy = records.undoneSince(start.at()).get(run.id());
     CommitLine line =

@@ -367,7 +367,7 @@ public final class RunTracker implements RunEventListener {
           new History(store)
               .run(run)
               .map(Run::started)
-              .map(start -> Objects.requireNonNullElse(PastRuns.commit(start), ""))
+              .map(start -> Objects.requireNonNullElse(start.commit(), ""))
               .orElse(null);
     }
     return commit == null || run.isEmpty() ? "" : commit;

@@ -15,10 +15,8 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.RawLines;
-import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.FileRole;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.OperationCalls;
@@ -102,6 +100,12 @@ public final class GuestSides {
                     .values(matches)
                     .stamped(stamp),
             requested(entry, options));
+  }
+
+  /** Returns the values of both sides, without comparing them. */
+  public static ObjectValues values(
+      DesiredGuest entry, ObservedGuest guest, Inventory inventory, Base base) {
+    return new GuestSides(entry, guest, List.of(), inventory, Sides.NONE.with(base)).values;
   }
 
   /**
@@ -273,9 +277,6 @@ public final class GuestSides {
     if (entry.node() != null && inventory.cluster().isOutOfService(entry.node())) {
       values.own("node");
     }
-    if (sides.base().hasEarlierValues(guest.vmid())) {
-      values.assume(this::earlierSide);
-    }
     if (Stream.of(DueWork.values()).anyMatch(work -> work.isIn(guest.value(DueWork.KEY)))) {
       Stream.concat(declared.keySet().stream(), actual.keySet().stream()).forEach(values::own);
     }
@@ -429,26 +430,5 @@ public final class GuestSides {
           List.of(key),
           Handling.CORRECTED);
     }
-  }
-
-  /** Earlier releases only recorded the guest's side, with one hash for each key. */
-  private Side earlierSide(String path) {
-    if (path.equals(Difference.EXISTENCE)) {
-      return Side.MANIFEST;
-    }
-    if (FileRole.isCopy(path)) {
-      return Side.PROXMOX;
-    }
-    String key = DeclaredField.recorded(guest.type(), path);
-    if (key.equals(GuestConfig.RAW) || path.startsWith(RULES)) {
-      return Side.UNKNOWN;
-    }
-    String wanted =
-        entry.settings().containsKey(key)
-            ? Setting.values(entry.settings()).get(key)
-            : declared.get(path);
-    return sides.base().hadEarlier(guest.vmid(), key, guest.value(key))
-        ? Side.MANIFEST
-        : sides.base().hadEarlier(guest.vmid(), key, wanted) ? Side.PROXMOX : Side.UNKNOWN;
   }
 }

@@ -1,4 +1,4 @@
-package pivm.engine.store;
+package pivm.engine.migration;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,17 +11,21 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.store.FileStore;
+import pivm.engine.store.FileStores;
+import pivm.engine.store.OwnerOnly;
+import pivm.engine.store.RecordCodec;
+import pivm.engine.store.Store;
 import pivm.proxmox.files.AtomicFile;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Migrates data from versions that kept the state of all clusters together. Each cluster gets a
- * copy of the data, except for the runs that name another cluster. This ensures that no hold is
- * lost. If a cluster inherits a hold that it doesn't need, the hold ends when the guest's manifest
- * entry next changes.
+ * Format 1 kept the state of all clusters in one folder. Each cluster gets a copy, except for the
+ * runs that name another cluster, so that no hold is lost. If a cluster inherits a hold that it
+ * doesn't need, the hold ends when the guest's entry next changes.
  */
-final class SharedRecords {
+public final class SharedFolder {
   private static final String RUNS = "runs";
   private static final Path DOWNLOADS = Path.of("images", "cache");
 
@@ -42,7 +46,15 @@ final class SharedRecords {
 
   private record FirstLine(@Nullable String cluster) {}
 
-  static boolean exist(Path state) {
+  /** Returns a cluster's files, like {@link FileStores#of}, with what was kept for all clusters. */
+  public static FileStore filesOf(Path state, String identity) {
+    FileStore own = FileStores.of(state, identity);
+    return Files.isDirectory(own.folder()) || !exist(state)
+        ? own
+        : new FileStore(takeAlong(state, own.folder(), identity));
+  }
+
+  private static boolean exist(Path state) {
     return Stream.concat(Stream.of(RUNS), NAMES.stream())
         .anyMatch(name -> Files.exists(state.resolve(name)));
   }
@@ -53,7 +65,7 @@ final class SharedRecords {
    * @return the new folder. If a run of an earlier version is in progress or nothing can be
    *     written, the old folder is returned instead, so that its data stays in use
    */
-  static Path takeAlong(Path state, Path folder, String cluster) {
+  private static Path takeAlong(Path state, Path folder, String cluster) {
     try (var _ = new FileStore(state).lock("upgrade of its records")) {
       if (!Files.isDirectory(folder)) {
         Path clusters = folder.resolveSibling("");
@@ -132,5 +144,5 @@ final class SharedRecords {
     }
   }
 
-  private SharedRecords() {}
+  private SharedFolder() {}
 }
