@@ -39,15 +39,16 @@ final class TarFile {
     var files = new KitFiles();
     try (var tar = new TarArchiveInputStream(new ByteArrayInputStream(archive), "UTF-8")) {
       for (var entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
-        // isFile() is also true for links and devices.
-        if (entry.getLinkFlag() == TarArchiveEntry.LF_NORMAL) {
+        // isFile() is also true for links and devices. A sparse file unpacks to any size.
+        if (entry.getLinkFlag() == TarArchiveEntry.LF_NORMAL && !entry.isSparse()) {
           files.put(
               entry.getName().replaceFirst("^\\./", ""),
               tar.readAllBytes(),
               (entry.getMode() & 0100) != 0);
         }
       }
-    } catch (IOException damaged) {
+    } catch (IOException | StackOverflowError damaged) {
+      // The library follows a chain of long names by recursion.
       throw new IllegalArgumentException("it contains no complete tar archive", damaged);
     }
     return files;

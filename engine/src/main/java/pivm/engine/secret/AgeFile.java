@@ -35,9 +35,12 @@ public final class AgeFile {
    *
    * @param recipients public keys {@code age1…}; any one of the matching private keys can decrypt
    *     it
-   * @throws IllegalArgumentException if a recipient is invalid
+   * @throws IllegalArgumentException if a recipient is invalid, or there is none
    */
   public static byte[] encrypt(byte[] content, List<String> recipients) {
+    if (recipients.isEmpty()) {
+      throw new IllegalArgumentException("it lists no recipient, so nobody could decrypt a secret");
+    }
     List<RecipientStanzaWriter> writers = recipients.stream().map(AgeFile::writer).toList();
     var file = new ByteArrayOutputStream(content.length);
     try (var channel =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -203,5 +204,17 @@ class KitFileTest {
             RecordCodec.COMMON.read(
                 KitSummary.class, RecordCodec.COMMON.write(kit.summary()).without("provided")))
         .isEqualTo(kit.summary());
+  }
+
+  @Test
+  void anEndlessChainOfLongNamesIsNoKit() {
+    var files = new KitFiles();
+    files.put("long/".repeat(30) + "name", "");
+    byte[] longName = TarFile.write(files, Instant.EPOCH);
+    var chain = new ByteArrayOutputStream();
+    IntStream.range(0, 20_000).forEach(_ -> chain.write(longName, 0, 1024));
+
+    assertThatThrownBy(() -> open(AgeFile.encrypt(chain.toByteArray(), List.of(KEY.recipient()))))
+        .hasMessageContaining("is not a kit");
   }
 }

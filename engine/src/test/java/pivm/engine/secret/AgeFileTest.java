@@ -51,6 +51,12 @@ class AgeFileTest {
   }
 
   @Test
+  void nothingIsEncryptedForNobody() {
+    assertThatThrownBy(() -> AgeFile.encrypt(CONTENT, List.of()))
+        .hasMessageContaining("no recipient");
+  }
+
+  @Test
   void aFileThatEndsEarlyIsNotTakenForAnotherKeys() {
     byte[] file = AgeFile.encrypt(CONTENT, recipients);
     for (int end = 0; end < file.length; end++) {
@@ -89,12 +95,16 @@ class AgeFileTest {
   void theProgramAgeReadsAndWritesTheSame() throws Exception {
     assumeTrue(Files.isExecutable(Path.of("/usr/bin/age")), "age isn't installed");
     Path key = Files.writeString(folder.resolve("key"), offline.secret() + "\n");
-    Path file = Files.write(folder.resolve("file"), AgeFile.encrypt(CONTENT, recipients));
-    assertThat(age("-d", "-i", key.toString(), file.toString())).isEqualTo(CONTENT);
+    // The format has chunks of 64 KiB, and marks the last one.
+    for (int size : List.of(0, 15, 65_536, 65_537, 131_072)) {
+      byte[] content = Arrays.copyOf(CONTENT, size);
+      Path file = Files.write(folder.resolve("file"), AgeFile.encrypt(content, recipients));
+      assertThat(age("-d", "-i", key.toString(), file.toString())).isEqualTo(content);
 
-    Path plain = Files.write(folder.resolve("plain"), CONTENT);
-    byte[] theirs = age("-r", manager.recipient(), "-r", offline.recipient(), plain.toString());
-    assertThat(AgeFile.decrypt(theirs, manager)).isEqualTo(CONTENT);
+      Path plain = Files.write(folder.resolve("plain"), content);
+      byte[] theirs = age("-r", manager.recipient(), "-r", offline.recipient(), plain.toString());
+      assertThat(AgeFile.decrypt(theirs, manager)).isEqualTo(content);
+    }
   }
 
   private static byte[] age(String... arguments) throws IOException, InterruptedException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,5 +73,15 @@ class LineDiffTest {
       letters.append((char) ('a' + chance.nextInt(3)));
     }
     return letters.toString();
+  }
+
+  @Test
+  void longTextsShowOnlyTheirChangesUnlessThoseAreTooManyToSearch() {
+    List<String> old = IntStream.range(0, 30_000).mapToObj(Integer::toString).toList();
+    List<String> few = old.stream().map(line -> line.endsWith("50") ? "x" : line).toList();
+    List<String> many = old.stream().map(line -> line.endsWith("5") ? line : "x").toList();
+
+    assertThat(LineDiff.of(old, few)).hasSize(600).startsWith("- 50", "+ x", "- 150");
+    assertThat(LineDiff.of(old, many)).hasSize(60_000).contains("- 5", "+ 5");
   }
 }
