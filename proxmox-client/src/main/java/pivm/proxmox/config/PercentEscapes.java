@@ -3,6 +3,8 @@ package pivm.proxmox.config;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.function.IntPredicate;
+import org.apache.hc.core5.net.PercentCodec;
 
 /**
  * Percent-encodes the values of URL-encoded config keys, and the description lines in config files.
@@ -17,13 +19,7 @@ public final class PercentEscapes {
    * be encoded a second time when it is sent in a form or query.
    */
   public static String url(String text) {
-    var encoded = new StringBuilder();
-    for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
-      char c = (char) (b & 0xff);
-      boolean letterOrDigit = c < 0x80 && Character.isLetterOrDigit(c);
-      append(encoded, b, letterOrDigit || "-_.~".indexOf(c) >= 0);
-    }
-    return encoded.toString();
+    return PercentCodec.encode(text, StandardCharsets.UTF_8);
   }
 
   /**
@@ -31,19 +27,20 @@ public final class PercentEscapes {
    * '%'.
    */
   public static String line(String text) {
-    var encoded = new StringBuilder();
-    for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
-      append(encoded, b, b >= 0x20 && b < 0x7f && b != '%' && b != ':');
-    }
-    return encoded.toString();
+    return encode(text, one -> one >= 0x20 && one < 0x7f && one != '%' && one != ':');
   }
 
-  private static void append(StringBuilder encoded, byte b, boolean plain) {
-    if (plain) {
-      encoded.append((char) b);
-    } else {
-      encoded.append('%').append(HEX.toHexDigits(b));
+  /** Encodes all but the ASCII characters that may stay plain. */
+  public static String encode(String text, IntPredicate plain) {
+    var encoded = new StringBuilder(text.length() + 16);
+    for (byte one : text.getBytes(StandardCharsets.UTF_8)) {
+      if (one >= 0 && plain.test(one)) {
+        encoded.append((char) one);
+      } else {
+        encoded.append('%').append(HEX.toHexDigits(one));
+      }
     }
+    return encoded.toString();
   }
 
   /**

@@ -9,6 +9,7 @@ import org.apache.hc.core5.http.HttpRequest;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.TimeSource;
+import pivm.proxmox.config.PercentEscapes;
 import pivm.proxmox.json.Json;
 
 /** Adds authentication to each request. */
@@ -78,7 +79,7 @@ sealed interface ApiSession {
         return;
       }
       CachedTicket current = current();
-      request.addHeader("Cookie", "PVEAuthCookie=" + UrlEncoding.encode(current.ticket(), "-_.~"));
+      request.addHeader("Cookie", "PVEAuthCookie=" + PercentEscapes.url(current.ticket()));
       if (!call.isRead()) {
         request.addHeader("CSRFPreventionToken", current.csrf());
       }

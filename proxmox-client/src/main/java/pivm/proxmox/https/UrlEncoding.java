@@ -1,12 +1,11 @@
 package pivm.proxmox.https;
 
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.config.PercentEscapes;
 
 /** URL encoding of paths, queries and forms. */
 final class UrlEncoding {
-  private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
   private static final String IN_PATHS = "-_.~/:@!$&'()*+,;=";
 
   private UrlEncoding() {}
@@ -16,7 +15,8 @@ final class UrlEncoding {
    * at the end of the path.
    */
   static String path(String path) {
-    return encode(path, IN_PATHS);
+    return PercentEscapes.encode(
+        path, one -> Character.isLetterOrDigit(one) || IN_PATHS.indexOf(one) >= 0);
   }
 
   /**
@@ -33,21 +33,10 @@ final class UrlEncoding {
                   if (!form.isEmpty()) {
                     form.append('&');
                   }
-                  form.append(encode(name, "-_.~")).append('=').append(encode(value, "-_.~"));
+                  form.append(PercentEscapes.url(name))
+                      .append('=')
+                      .append(PercentEscapes.url(value));
                 }));
     return form.toString();
-  }
-
-  static String encode(String text, String plain) {
-    var encoded = new StringBuilder(text.length() + 16);
-    for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
-      char c = (char) (b & 0xff);
-      if ((c < 0x80 && Character.isLetterOrDigit(c)) || plain.indexOf(c) >= 0) {
-        encoded.append(c);
-      } else {
-        encoded.append('%').append(HEX.toHexDigits(b));
-      }
-    }
-    return encoded.toString();
   }
 }
