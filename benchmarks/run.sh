@@ -8,8 +8,8 @@ set -eu
 here=$(cd -P -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd)
 root=${here%/*}
 rounds=${1:-5}
-released=16d747133
-all=(plans release release-pages datacenter firewall timers clusters fleet runs ssh system store images page idle planner needs)
+released=30be8bc40
+all=(plans start release release-pages datacenter firewall timers clusters fleet runs ssh system store images page idle planner needs)
 parts=("${@:2}")
 ((${#parts[@]})) || parts=("${all[@]}")
 for part in "${parts[@]}"; do
@@ -39,7 +39,7 @@ if [[ ! -e $target/built || -n $(find "$root/pom.xml" "$root"/*/pom.xml "$root"/
 fi
 
 earlier=$target/release-$released
-if [[ " ${parts[*]} " == *" release"* ]]; then
+if [[ " ${parts[*]} " == *" "@(release|start)* ]]; then
   if [[ ! -d $earlier ]]; then
     git -C "$root" archive -o "$target/release.tar" "$released" || {
       printf 'benchmarks: comparing with the last release needs a clone with commit %s\n' "$released" >&2

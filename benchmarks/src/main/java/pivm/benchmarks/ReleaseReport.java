@@ -55,6 +55,23 @@ final class ReleaseReport {
     withRecord();
   }
 
+  /** Compares the short commands, and a large plan. */
+  void start() throws IOException, InterruptedException {
+    String limit = "1.15 ×";
+    try (Processes.Cluster cluster = current.cluster(10)) {
+      Path folder = released.declared("ten", cluster);
+      for (List<String> words :
+          List.of(
+              List.of("plan"), List.of("status"), List.of("completion", "words", "guest set 1"))) {
+        compare(
+            words.getFirst() + " for 10 unchanged guests",
+            limit,
+            one -> one.run(folder, cluster.environment(), words.toArray(String[]::new)).seconds());
+      }
+    }
+    compare("plan", "at the simulator's own pace", limit);
+  }
+
   private void withRecord() throws IOException, InterruptedException {
     Path files = current.work().resolve("recorded-node");
     try (Processes.Cluster cluster = current.cluster(1000, "--files", files.toString())) {

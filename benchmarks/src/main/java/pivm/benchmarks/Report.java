@@ -72,6 +72,7 @@ public final class Report {
     var earlier = new Processes(released, Files.createDirectories(work.resolve("release")));
     switch (part) {
       case "plans" -> overHttps();
+      case "start" -> new ReleaseReport(installed(processes), installed(earlier), rounds).start();
       case "release" -> new ReleaseReport(processes, earlier, rounds).measure();
       case "release-pages" -> new ReleasedPagesReport(processes, earlier, rounds).measure();
       case "datacenter" -> new DatacenterReport(processes, rounds).measure();
@@ -108,10 +109,15 @@ public final class Report {
     }
   }
 
+  private static Processes installed(Processes built) throws IOException {
+    Path folder = Files.createTempDirectory(built.work(), "installed");
+    return new Processes(Installed.launcher(built.launcher(), folder), folder);
+  }
+
   /** Alternates between the measurements, so that all of them run under the same conditions. */
   private void start() throws IOException, InterruptedException {
     var program = new MinimalProgram(work.resolve("smallest"));
-    var installed = new Processes(Installed.launcher(launcher, work.resolve("installed")), work);
+    Processes installed = installed(processes);
     var theirs = new ArrayList<Double>();
     var ours = new ArrayList<Double>();
     for (int i = 0; i <= 4 * rounds; i++) {
