@@ -45,9 +45,7 @@ final class AotTraining {
       if (List.of(args).contains("mcp")) {
         assistant(folder);
       } else if (List.of(args).contains("quick")) {
-        declare(
-            folder,
-            "{\"guests\": [{\"type\": \"lxc\", \"vmid\": 210, \"hostname\": \"web-1\"}]}\n");
+        declare(folder, USUAL_GUESTS);
         run(folder, Map.of(), QUICK);
       } else {
         TlsConnector.warmUp();
@@ -93,6 +91,24 @@ final class AotTraining {
         "rails": {"ramHeadroomPercent": 20, "requireBackupBeforeDestroy": "block"},
         "health": {}
       }
+      """;
+
+  /** Completion reads the whole manifest, so its cache needs the readers of the usual fields. */
+  private static final String USUAL_GUESTS =
+      """
+      // Guests
+      {"defaults": {"lxc": {"cores": 1}},
+       "guests": [
+        {"type": "lxc", "vmid": 210, "hostname": "web-1", "template": "local:vztmpl/EXISTING",
+         "memory": 512, "storage": "local-lvm:8", "state": "running", "node": "pve-1",
+         "net0": "name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:64:01,ip=192.0.2.10/24,gw=192.0.2.1",
+         "tags": ["web"], "needs": [211], "others": "report",
+         "options": {"onboot": true, "unprivileged": 1, "features": "nesting=1",
+                     "mp0": "local-lvm:4,mp=/srv", "startup": "order=2"}},
+        {"type": "vm", "vmid": 211, "hostname": "db-1", "template": "local:iso/EXISTING",
+         "memory": 2048, "storage": "local-lvm:32", "net0": "virtio,bridge=vmbr0",
+         "cloud_init": {"user": "admin"},
+         "options": {"boot": "order=scsi0;net0", "ostype": "l26", "agent": "1"}}]}
       """;
 
   private static final String HA_GUEST =
@@ -170,6 +186,7 @@ final class AotTraining {
           List.of("--help"),
           List.of("help", "plan"),
           List.of("completion", "words", "guest set 2"),
+          List.of("completion", "words", "plan w"),
           List.of("completion", "words", "guest set 210 mem"));
 
   private static final List<List<String>> PLAIN =

@@ -2,6 +2,10 @@ package pivm.proxmox.json;
 
 import java.io.InputStream;
 import java.io.StringWriter;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,10 +17,13 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonRecyclerPools;
 
 /** Parses and writes {@link Json}. */
 public final class JsonText {
-  private static final JsonFactory STRICT = new JsonFactory();
+  /** The default pool of buffers is slow until the optimizing compiler has seen it. */
+  static final JsonFactory STRICT =
+      JsonFactory.builder().recyclerPool(JsonRecyclerPools.threadLocalPool()).build();
 
   private JsonText() {}
 
@@ -24,6 +31,10 @@ public final class JsonText {
   public static final class Malformed extends RuntimeException {
     Malformed(JacksonException cause) {
       super(cause.getMessage(), cause);
+    }
+
+    Malformed(CharacterCodingException cause) {
+      super("it is not UTF-8 text", cause);
     }
   }
 
@@ -42,7 +53,14 @@ public final class JsonText {
    * @throws Malformed if the text is not valid JSON
    */
   public static Json read(byte[] utf8) {
-    return first(() -> STRICT.createParser(ObjectReadContext.empty(), utf8));
+    try {
+      // Jackson has a second parser for bytes, which each start would have to compile as well.
+      CharBuffer text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8));
+      return first(
+          () -> STRICT.createParser(ObjectReadContext.empty(), text.array(), 0, text.limit()));
+    } catch (CharacterCodingException other) {
+      throw new Malformed(other);
+    }
   }
 
   /**
