@@ -22,6 +22,7 @@ import pivm.engine.manager.connection.SimulatedNodes;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.observe.UserPermissions;
 import pivm.engine.text.ManifestFormatter;
+import pivm.engine.text.UserText;
 import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ProxmoxException;
@@ -325,7 +326,7 @@ public final class AssistantConnectCommand implements Command {
 
   private static Json merged(Path file, String before, Json.Obj part) {
     try {
-      return before.isBlank() ? part : merged(JsonText.read(before), part);
+      return before.isBlank() ? part : merged(JsonText.read(UserText.withoutMark(before)), part);
     } catch (JsonText.Malformed commented) {
       throw new PivmException(
           ExitCode.FAILED,

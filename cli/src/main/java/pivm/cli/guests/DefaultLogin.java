@@ -1,7 +1,6 @@
 package pivm.cli.guests;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +10,7 @@ import pivm.cli.terminal.OwnSshKey;
 import pivm.engine.model.boot.SystemImage;
 import pivm.engine.model.manifest.edit.NewGuestDefaults;
 import pivm.engine.text.UserText;
+import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.GuestType;
 
 /**
@@ -47,7 +47,7 @@ record DefaultLogin(
               + ".");
       fields.put(
           container ? "ssh_keys" : "cloud_init.sshkeys",
-          UserText.forUnix(UserText.decode(Files.readAllBytes(key), key.toString())).strip());
+          UserText.forUnix(SafeFile.read(key)).strip());
     }
   }
 

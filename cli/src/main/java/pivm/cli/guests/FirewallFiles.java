@@ -1,7 +1,6 @@
 package pivm.cli.guests;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +19,7 @@ import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.MaintainedSet;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.GuestSelector;
+import pivm.engine.workspace.SafeFile;
 
 /** Reads the {@code .fw} files that {@code pivm import} names. */
 final class FirewallFiles {
@@ -38,11 +38,7 @@ final class FirewallFiles {
         call.parsed().parameters().stream().filter(one -> isFile(call, one)).toList()) {
       Path file = call.workspace().directory().resolve(word).normalize();
       FirewallScope owner = owner(call, file, inventory);
-      List<String> lines =
-          new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
-              .replace("\uFEFF", "")
-              .lines()
-              .toList();
+      List<String> lines = SafeFile.readWithoutMark(file).lines().toList();
       FirewallConfig config = FirewallFile.parse(lines);
       skipped(lines).forEach(reason -> leftOut.add(word + ":" + reason));
       fields.put(

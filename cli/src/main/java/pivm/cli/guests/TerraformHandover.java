@@ -1,7 +1,6 @@
 package pivm.cli.guests;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +20,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.request.Request;
+import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.json.Json;
 
@@ -62,18 +62,17 @@ final class TerraformHandover {
     }
     Path path = call.shell().directory().resolve(file);
     try {
-      TerraformState state = TerraformState.read(Files.readString(path));
+      TerraformState state = TerraformState.read(SafeFile.readWithoutMark(path));
       if (state.guests().isEmpty()) {
         throw new IllegalArgumentException(
             "it has no guests from the providers bpg/proxmox or Telmate/proxmox");
       }
       return new TerraformHandover(call, state);
-    } catch (IllegalArgumentException | java.nio.charset.CharacterCodingException unusable) {
-      String why = unusable instanceof IllegalArgumentException ? unusable.getMessage() : "no text";
+    } catch (IllegalArgumentException unusable) {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              file + " can't be used: " + why + ".",
+              file + " can't be used: " + unusable.getMessage() + ".",
               "Write the state into a file first: terraform state pull > terraform-copy.json"),
           unusable);
     }

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.rails.Actor;
-import pivm.engine.text.UserText;
 import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.GuestKeys;
@@ -34,7 +34,7 @@ final class TypedFields {
     }
     try {
       List<String> keys =
-          UserText.decode(Files.readAllBytes(file), file.toString())
+          SafeFile.readWithoutMark(file)
               .lines()
               .map(String::strip)
               .filter(line -> !line.isEmpty() && !line.startsWith("#"))

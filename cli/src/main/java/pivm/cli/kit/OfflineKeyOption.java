@@ -2,7 +2,6 @@ package pivm.cli.kit;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.List;
 import pivm.cli.terminal.Actors;
@@ -13,6 +12,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kit.OfflineKey;
 import pivm.engine.secret.AgeKey;
+import pivm.engine.text.UserText;
 import pivm.engine.workspace.SafeFile;
 
 /** The option {@code --key}: the offline key from a file, standard input or a prompt. */
@@ -63,6 +63,8 @@ public final class OfflineKeyOption {
   }
 
   private static String text(InputStream stream) throws IOException {
-    return new String(stream.readNBytes(MOST_BYTES), StandardCharsets.US_ASCII);
+    byte[] content = stream.readNBytes(MOST_BYTES);
+    // The key is ASCII, so the notes around it needn't be valid.
+    return new String(content, UserText.charset(content));
   }
 }

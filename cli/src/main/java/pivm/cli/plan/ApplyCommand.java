@@ -125,7 +125,7 @@ public final class ApplyCommand implements Command {
     if (words.size() == 1) {
       Path file = call.shell().directory().resolve(words.getFirst());
       if (Files.isRegularFile(file)) {
-        SavedPlan savedPlan = read(SafeFile.read(file));
+        SavedPlan savedPlan = read(SafeFile.readWithoutMark(file));
         if (savedPlan == null) {
           throw call.parsed().usage(words.getFirst() + " is not a saved plan");
         }

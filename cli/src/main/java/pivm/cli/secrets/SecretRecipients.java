@@ -34,7 +34,8 @@ final class SecretRecipients {
               "To create it on the machine where PIVM runs: pivm secret init"),
           null);
     }
-    return Files.readAllLines(call.workspace().trusted(file)).stream()
+    return SafeFile.readWithoutMark(call.workspace().trusted(file))
+        .lines()
         .map(line -> line.replaceFirst("#.*", "").strip())
         .filter(line -> !line.isEmpty())
         .toList();

@@ -10,6 +10,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.connection.NodeAccess;
+import pivm.engine.workspace.SafeFile;
 import pivm.server.web.PemKeys;
 
 /**
@@ -112,6 +113,6 @@ final class ShownCertificate {
   }
 
   private static String joined(Path certificate, Path key) throws IOException {
-    return Files.readString(certificate) + "\n" + Files.readString(key);
+    return SafeFile.readWithoutMark(certificate) + "\n" + SafeFile.readWithoutMark(key);
   }
 }

@@ -2,6 +2,7 @@ package pivm.cli.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -93,6 +94,22 @@ class FolderCommitsTest {
             "Change wiki (101): cores 3 → 1",
             "Add web in pools",
             "Change nightly in backup jobs: schedule 03:30");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+  void filesThatWindowsHasSavedAreEditedAndCommitted(String charset) throws Exception {
+    switchedFolder();
+    for (String name : List.of("variables.json", "compute/guest/proxmox_dsc_state.json")) {
+      Path file = git.folder().resolve(name);
+      Files.writeString(file, "\uFEFF" + Files.readString(file), Charset.forName(charset));
+    }
+    git.commit("Save with a byte order mark");
+
+    done("guest set wiki cores=3 --apply --yes");
+
+    assertThat(git.run("log", "-1", "--format=%s")).contains("Change wiki (101): cores 1 → 3");
+    assertThat(git.run("status", "--porcelain")).isEmpty();
   }
 
   @ParameterizedTest

@@ -60,10 +60,8 @@ public final class JsonTreeReader {
    * @throws Malformed if it is not valid JSON
    */
   public static JsonTree read(String text) {
-    // Replaces a byte order mark with a space, which preserves all positions.
-    String plain = text.startsWith("\uFEFF") ? " " + text.substring(1) : text;
     try {
-      JsonTree tree = JsonTokens.read(plain, tokens -> new JsonTreeReader(plain, tokens).whole());
+      JsonTree tree = JsonTokens.read(text, tokens -> new JsonTreeReader(text, tokens).whole());
       ReadValues.report(() -> texts(tree));
       return tree;
     } catch (JacksonException malformed) {
@@ -71,7 +69,7 @@ public final class JsonTreeReader {
       throw new Malformed(
           place == null ? 1 : Math.max(1, place.getLineNr()),
           place == null ? 1 : Math.max(1, place.getColumnNr()),
-          YAML.matcher(plain).lookingAt()
+          YAML.matcher(UserText.withoutMark(text)).lookingAt()
               ? "is YAML, but PIVM reads JSON; convert it, or move it to another folder"
               : "is not JSON: " + JsonFault.words(malformed));
     }

@@ -32,7 +32,7 @@ public final class ManifestFormatter {
    * @throws IllegalArgumentException if it is not valid JSON; the message includes line and column
    */
   public static String format(String manifest) {
-    String text = manifest.startsWith("\uFEFF") ? manifest.substring(1) : manifest;
+    String text = UserText.withoutMark(manifest);
     JsonTree tree = JsonTreeReader.parse(text);
     var formatter = new ManifestFormatter(text, true);
     formatter.document(tree);

@@ -1,36 +1,37 @@
 package pivm.engine.text;
 
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** Reads text files as people's editors and shells save them. */
 public final class UserText {
+  /** Follows the name of a file that can't be decoded. */
+  public static final String NOT_TEXT = " is not UTF-8 text; save it as UTF-8";
+
   private UserText() {}
 
   /**
    * Decodes UTF-8, or UTF-16 with a byte order mark, which Windows PowerShell writes. A UTF-8 file
-   * keeps its mark, so that it can be copied as it is.
+   * keeps its mark, so that it can be edited or copied as it is.
    *
-   * @throws IOException for anything else; the message is part of a sentence
+   * @throws CharacterCodingException for anything else
    */
-  public static String decode(byte[] content, String name) throws IOException {
-    int mark = content.length < 2 ? 0 : ByteBuffer.wrap(content).getChar();
-    var charset =
-        mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
-    String problem = name + " is not UTF-8 text; save it as UTF-8";
-    try {
-      String text = charset.newDecoder().decode(ByteBuffer.wrap(content)).toString();
-      // Without its mark, UTF-16 passes for UTF-8 in which every second character is null.
-      if (text.chars().limit(2).anyMatch(one -> one == 0)) {
-        throw new IOException(problem);
-      }
-      return text;
-    } catch (CharacterCodingException other) {
-      throw new IOException(problem, other);
+  public static String decode(byte[] content) throws CharacterCodingException {
+    String text = charset(content).newDecoder().decode(ByteBuffer.wrap(content)).toString();
+    // Without its mark, UTF-16 passes for UTF-8 in which every second character is null.
+    if (text.startsWith("\0") || text.startsWith("\0", 1)) {
+      throw new CharacterCodingException();
     }
+    return text;
+  }
+
+  /** Returns the encoding that the byte order mark names. Java's UTF-16 reads the order itself. */
+  public static Charset charset(byte[] content) {
+    int mark = content.length < 2 ? 0 : ByteBuffer.wrap(content).getChar();
+    return mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
   }
 
   public static String withoutMark(String text) {
@@ -45,9 +46,9 @@ public final class UserText {
   /** Like {@link #decode}; null for binary content. */
   public static @Nullable String ifText(byte[] content) {
     try {
-      String text = decode(content, "");
+      String text = decode(content);
       return text.indexOf(0) < 0 ? text : null;
-    } catch (IOException binary) {
+    } catch (CharacterCodingException binary) {
       return null;
     }
   }

@@ -1,9 +1,7 @@
 package pivm.engine.secret;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -18,6 +16,7 @@ import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReader;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.SecretVariables;
+import pivm.engine.text.UserText;
 
 /** Reads secrets from the environment, files, systemd credentials and encrypted values. */
 public final class SecretSource implements SecretReader {
@@ -92,7 +91,7 @@ public final class SecretSource implements SecretReader {
                   "an encrypted secret can only be used in a manifest",
                   "use another source here");
         };
-    String text = secret.endsWith("\n") ? secret.substring(0, secret.length() - 1) : secret;
+    String text = secret.replaceFirst("\r?\n\\z", "");
     if (text.isEmpty()) {
       throw new SecretUnavailable(reference, "it is empty", "give it a value");
     }
@@ -218,12 +217,11 @@ public final class SecretSource implements SecretReader {
             file + " is too large for a secret",
             "use a file that contains only the secret");
       }
-      byte[] content = Files.readAllBytes(file);
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
+      return UserText.withoutMark(UserText.decode(Files.readAllBytes(file)));
     } catch (NoSuchFileException gone) {
       throw new SecretUnavailable(reference, "there is no " + file, next);
     } catch (CharacterCodingException binary) {
-      throw new SecretUnavailable(reference, file + " is not UTF-8 text", next);
+      throw new SecretUnavailable(reference, file + " is not UTF-8 text", "save it as UTF-8");
     } catch (IOException unreadable) {
       throw new SecretUnavailable(
           reference, file + " can't be read (" + unreadable.getClass().getSimpleName() + ")", next);

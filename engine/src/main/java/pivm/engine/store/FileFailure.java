@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import pivm.engine.text.UserText;
 
 /** A failed read or write, with its file and what to do. Java's own exceptions may lack both. */
 public final class FileFailure extends FileSystemException {
@@ -24,7 +25,7 @@ public final class FileFailure extends FileSystemException {
   /** Returns the system's words for a failure, with advice if there is any. */
   public static String reason(IOException cause) {
     if (cause instanceof CharacterCodingException) {
-      return "it is not UTF-8 text; save it as UTF-8";
+      return "it" + UserText.NOT_TEXT;
     }
     String reason =
         cause instanceof FileSystemException file && file.getReason() != null

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.AppliedTexts;
 import pivm.engine.report.PrintableText;
+import pivm.engine.text.UserText;
 import pivm.proxmox.command.CommandRunner;
 
 /**
@@ -331,9 +332,11 @@ public final class FolderRepository {
                   .redirectInput(Files.writeString(in, input).toFile())
                   .redirectOutput(out.toFile())
                   .redirectError(errors.toFile()));
+      // The output may be a user's file.
+      byte[] output = Files.readAllBytes(out);
       return new CommandRunner.Result(
           code,
-          new String(Files.readAllBytes(out), StandardCharsets.UTF_8),
+          new String(output, UserText.charset(output)),
           new String(Files.readAllBytes(errors), StandardCharsets.UTF_8));
     } finally {
       for (Path file : List.of(in, out, errors, streams)) {

@@ -231,7 +231,7 @@ public final class ManifestFile<T> {
   static String text(Workspace workspace, Path file) {
     try {
       String supposed = workspace.supposed().text(file);
-      return supposed != null ? supposed : Files.readString(ManifestSize.checked(workspace, file));
+      return supposed != null ? supposed : SafeFile.read(ManifestSize.checked(workspace, file));
     } catch (IOException unreadable) {
       throw new PivmException(
           ExitCode.BAD_MANIFEST,

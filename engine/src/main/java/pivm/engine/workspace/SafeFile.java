@@ -12,6 +12,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.store.FileFailure;
+import pivm.engine.text.UserText;
 import pivm.proxmox.files.AtomicFile;
 
 /**
@@ -35,13 +36,18 @@ public final class SafeFile {
     }
   }
 
-  /** Reads UTF-8 text. A failure names the file. */
+  /** Reads a file as {@link UserText#decode} does. A failure names the file. */
   public static String read(Path file) throws IOException {
     try {
-      return Files.readString(file);
+      return UserText.decode(Files.readAllBytes(file));
     } catch (IOException failed) {
       throw FileFailure.of(file, failed);
     }
+  }
+
+  /** Reads a file that isn't written again, without its byte order mark. */
+  public static String readWithoutMark(Path file) throws IOException {
+    return UserText.withoutMark(read(file));
   }
 
   /** Writes a file and replaces any earlier content. */
@@ -82,7 +88,7 @@ public final class SafeFile {
           if (!exists) {
             Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rw-r--r--"));
           }
-          if (before != null && exists && !Files.readString(file).equals(before)) {
+          if (before != null && exists && !read(file).equals(before)) {
             throw new Changed(named);
           }
           return alike;

@@ -76,8 +76,7 @@ final class SettingsFile {
       return VariablesFile.none();
     }
     try {
-      return VariablesFile.read(
-          workspace.relative(file), Files.readString(workspace.trusted(file)));
+      return VariablesFile.read(workspace.relative(file), SafeFile.read(workspace.trusted(file)));
     } catch (IOException unreadable) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,

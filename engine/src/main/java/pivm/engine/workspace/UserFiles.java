@@ -1,6 +1,7 @@
 package pivm.engine.workspace;
 
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.settings.GitKeys;
+import pivm.engine.store.FileFailure;
 import pivm.engine.text.UserText;
 
 /**
@@ -50,7 +52,11 @@ public final class UserFiles {
    * @throws pivm.engine.PivmException if another user can write to it
    */
   public String text(String path) throws IOException {
-    return UserText.decode(bytes(path), workspace.relative(checked(path)));
+    try {
+      return UserText.decode(bytes(path));
+    } catch (CharacterCodingException other) {
+      throw new IOException(workspace.relative(checked(path)) + UserText.NOT_TEXT, other);
+    }
   }
 
   /** Like {@link #text}, for a file that may be binary. */
@@ -62,7 +68,12 @@ public final class UserFiles {
 
   /** Returns the text of a file as it is stored, so that writing it gives the same bytes. */
   public String exactText(String path) throws IOException {
-    return SafeFile.read(checked(path));
+    Path file = checked(path);
+    try {
+      return Files.readString(file);
+    } catch (IOException failed) {
+      throw FileFailure.of(file, failed);
+    }
   }
 
   /** True if other users can't read the file. */

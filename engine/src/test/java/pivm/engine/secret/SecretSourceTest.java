@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,5 +82,13 @@ class SecretSourceTest {
     assertThatThrownBy(() -> source(environment).read(new SecretReference(source, locator)))
         .isInstanceOf(SecretUnavailable.class)
         .hasMessageContaining(message);
+  }
+
+  @Test
+  void aFileFromWindowsHasTheSameSecret() throws IOException {
+    for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+      Files.writeString(folder.resolve("pw"), "\uFEFFsécret\r\n", charset);
+      assertThat(source(Map.of()).read(new SecretReference(Source.FILE, "pw"))).isEqualTo("sécret");
+    }
   }
 }

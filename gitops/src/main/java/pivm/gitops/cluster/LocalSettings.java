@@ -23,6 +23,7 @@ import pivm.engine.secret.SecretSource;
 import pivm.engine.secret.SecretUnavailable;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.text.ManifestFormatter;
+import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.Json;
 
 /**
@@ -121,7 +122,7 @@ record LocalSettings(Path folder, Path keys, Map<String, String> environment) {
     if (!Files.exists(file())) {
       return null;
     }
-    var variables = VariablesFile.read(file().toString(), Files.readString(file()));
+    var variables = VariablesFile.read(file().toString(), SafeFile.read(file()));
     return Settings.resolve(Map.of(), Map.of(), variables).findings().stream()
             .anyMatch(Finding::isError)
         ? null
@@ -174,7 +175,7 @@ record LocalSettings(Path folder, Path keys, Map<String, String> environment) {
   /** Edits only what differs. Files outside the cluster's folder are never overwritten. */
   void write(PortableSettings wanted) throws IOException {
     VariablesFile before = variables();
-    String text = before == null ? "{}\n" : Files.readString(file());
+    String text = before == null ? "{}\n" : SafeFile.read(file());
     for (SettingKey key : SHARED) {
       String old = text(before, key);
       Map<String, String> contents = wanted.contentsOf(key);

@@ -21,6 +21,7 @@ import pivm.engine.model.settings.Settings;
 import pivm.engine.model.settings.StoreKeys;
 import pivm.engine.model.settings.VariablesFile;
 import pivm.engine.workspace.PageAddress;
+import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
@@ -187,7 +188,7 @@ public final class ManagedClusters {
     try {
       if (Files.isRegularFile(file)) {
         configuredKeys =
-            VariablesFile.read(file.toString(), Files.readString(file)).entries().keySet();
+            VariablesFile.read(file.toString(), SafeFile.read(file)).entries().keySet();
       }
     } catch (IOException unreadable) {
       // The settings reader reports the error.

@@ -17,6 +17,7 @@ import pivm.engine.PivmException;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
+import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.TimeSource;
@@ -110,7 +111,7 @@ public final class SharedClusters {
     if (Files.exists(local.file())
         && (own == null || (!own.equals(shared) && !own.digest().equals(local.exchanged())))) {
       Path kept = local.file().resolveSibling("variables.replaced.json");
-      OwnerOnly.replace(kept, Files.readString(local.file()));
+      OwnerOnly.replace(kept, SafeFile.read(local.file()));
       workspace.remark(
           "warning: "
               + local.file()

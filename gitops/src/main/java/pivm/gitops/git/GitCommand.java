@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.text.UserText;
 
 /** Runs git on a repository, ignoring all user and system settings, hooks and helpers. */
 final class GitCommand {
@@ -46,7 +47,7 @@ final class GitCommand {
     }
 
     String text() {
-      return new String(output, StandardCharsets.UTF_8);
+      return new String(output, UserText.charset(output));
     }
 
     boolean done() {

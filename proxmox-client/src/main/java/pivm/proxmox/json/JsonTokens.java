@@ -11,7 +11,8 @@ import tools.jackson.core.json.JsonReadFeature;
 /** The tokens of a JSON text, with their places. */
 public final class JsonTokens {
   private static final JsonFactory LENIENT =
-      JsonFactory.builder()
+      JsonText.STRICT
+          .rebuild()
           .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
           .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
           .build();
@@ -23,12 +24,18 @@ public final class JsonTokens {
   }
 
   /**
-   * Passes a text's tokens to a reader. The text may have comments and trailing commas.
+   * Passes a text's tokens to a reader. The text may have comments, trailing commas and a byte
+   * order mark.
    *
    * @throws tools.jackson.core.JacksonException if the reader reaches invalid JSON
    */
   public static <T> T read(String text, Function<JsonTokens, T> reader) {
-    try (JsonParser parser = LENIENT.createParser(ObjectReadContext.empty(), text.toCharArray())) {
+    char[] letters = text.toCharArray();
+    if (text.startsWith("\uFEFF")) {
+      // A space preserves all positions.
+      letters[0] = ' ';
+    }
+    try (JsonParser parser = LENIENT.createParser(ObjectReadContext.empty(), letters)) {
       return reader.apply(new JsonTokens(parser));
     }
   }

@@ -99,7 +99,7 @@ public final class ConfiguredEndpoints {
     try {
       if (problem == null) {
         return new Renewals(
-            Files.readString(Path.of(file)),
+            SafeFile.readWithoutMark(Path.of(file)),
             MachineTrust.of(workspace.environment()),
             Set.of(),
             null);

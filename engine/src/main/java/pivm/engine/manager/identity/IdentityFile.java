@@ -49,8 +49,7 @@ public record IdentityFile(Path file) {
         throw new IOException("it is larger than 1 MiB");
       }
       JsonTree.Member list =
-          JsonTreeReader.parse(Files.readString(file).replace("\uFEFF", ""))
-                  instanceof JsonTree.Obj top
+          JsonTreeReader.parse(SafeFile.read(file)) instanceof JsonTree.Obj top
               ? top.find(LIST)
               : null;
       if (list == null || !(list.value() instanceof JsonTree.Arr all)) {

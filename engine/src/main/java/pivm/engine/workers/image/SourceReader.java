@@ -9,6 +9,7 @@ import pivm.engine.kinds.image.OfferedFile;
 import pivm.engine.kinds.image.WebAddresses;
 import pivm.engine.kinds.image.WebListing;
 import pivm.engine.model.manifest.Checksum;
+import pivm.engine.text.UserText;
 
 /** Finds files on the web. */
 final class SourceReader {
@@ -178,7 +179,7 @@ final class SourceReader {
         WebAddresses.shown(list.address().toString())
             + (list.text().indexOf(0) < 0
                 ? " has no checksum for " + file.name() + " in the form HEX NAME; mend it"
-                : " is not UTF-8 text; save it as UTF-8")
+                : UserText.NOT_TEXT)
             + ", or declare the image's checksum",
         true,
         null);

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.ImageReference;
+import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
@@ -24,7 +25,8 @@ final class RegistryLogins {
     }
     Json.Obj logins;
     try {
-      logins = JsonText.read(Files.readString(Path.of(file))).asObject().get("auths").asObject();
+      logins =
+          JsonText.read(SafeFile.readWithoutMark(Path.of(file))).asObject().get("auths").asObject();
     } catch (JsonText.Malformed | IOException unreadable) {
       throw new IOException("the logins in " + file + " can't be read", unreadable);
     }
