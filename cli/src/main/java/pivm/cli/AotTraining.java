@@ -97,14 +97,14 @@ final class AotTraining {
   private static final String USUAL_GUESTS =
       """
       // Guests
-      {"defaults": {"lxc": {"cores": 1}},
+      {"defaults": {"cores": 1},
        "guests": [
         {"type": "lxc", "vmid": 210, "hostname": "web-1", "template": "local:vztmpl/EXISTING",
          "memory": 512, "storage": "local-lvm:8", "state": "running", "node": "pve-1",
          "net0": "name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:64:01,ip=192.0.2.10/24,gw=192.0.2.1",
-         "tags": ["web"], "needs": [211], "others": "report",
+         "needs": [211], "others": "report",
          "options": {"onboot": true, "unprivileged": 1, "features": "nesting=1",
-                     "mp0": "local-lvm:4,mp=/srv", "startup": "order=2"}},
+                     "mp0": "local-lvm:4,mp=/srv", "tags": ["web"]}},
         {"type": "vm", "vmid": 211, "hostname": "db-1", "template": "local:iso/EXISTING",
          "memory": 2048, "storage": "local-lvm:32", "net0": "virtio,bridge=vmbr0",
          "cloud_init": {"user": "admin"},
