@@ -2,16 +2,18 @@ package pivm.cli.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.EarlierRelease;
 import pivm.cli.terminal.Terminal;
@@ -23,7 +25,17 @@ import pivm.simulator.state.Guest;
 /** Whatever was waiting, approved, scheduled or interrupted in the last releases continues. */
 @Tag("long")
 class LastReleaseTest {
-  static final List<String> RELEASES = List.of("def09b44", "c8b6b7b86", "16d747133");
+  /** These also have assistants' edits, bases, observed changes and a secret. */
+  static final List<String> SINCE_1_3 =
+      List.of("30be8bc40", "30be8bc40-node", "30be8bc40-database");
+
+  /** These also have the imported datacenter. */
+  static final List<String> SINCE_1_1 =
+      Stream.concat(Stream.of("c8b6b7b86", "16d747133", "16d747133-database"), SINCE_1_3.stream())
+          .toList();
+
+  static final List<String> RELEASES =
+      Stream.concat(Stream.of("def09b44"), SINCE_1_1.stream()).toList();
 
   @TempDir Path folder;
 
@@ -57,6 +69,22 @@ class LastReleaseTest {
                   + (guest.isRunning() ? " running " : " stopped ")
                   + guest.config().get("memory", "");
         });
+  }
+
+  private static void inProxmox(EarlierRelease release, int vmid, String key, String value) {
+    release
+        .simulation()
+        .cluster()
+        .change(
+            cluster -> Objects.requireNonNull(cluster.findGuest(vmid)).config().put(key, value));
+    release.simulation().mirror();
+  }
+
+  private static String value(EarlierRelease release, int vmid, String key) {
+    return release
+        .simulation()
+        .cluster()
+        .with(cluster -> Objects.requireNonNull(cluster.findGuest(vmid)).config().get(key, ""));
   }
 
   private static String applyAsAssistant(EarlierRelease release, String plan) {
@@ -126,9 +154,9 @@ class LastReleaseTest {
     try (var release = EarlierRelease.open(name, folder)) {
       InProcess pivm = release.pivm();
       assertThat(run(pivm, ExitCode.DONE, "approve"))
-          .contains(
-              "Declined by root: destroy with its disks: lxc 108",
-              "destroy with its disks: vm 105");
+          .containsPattern(
+              "Declined by root: destroy (with its disks: lxc 108|lxc 108 ct108 with its disks)")
+          .containsPattern("destroy (with its disks: vm 105|vm 105 vm105 with its disks)");
       run(pivm, ExitCode.UNCONFIRMED, "apply 108 111 --yes");
       run(
           typing(release, "vm111 without backup\n"),
@@ -142,16 +170,22 @@ class LastReleaseTest {
     }
   }
 
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void anApprovalDoesNotCountOnceMoreWouldBeLost(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
+      inProxmox(release, 105, "scsi1", "local-lvm:vm-105-disk-1,size=64G");
+      run(release.pivm(), ExitCode.UNCONFIRMED, "apply 105 --yes");
+      assertThat(guest(release, 105)).isEqualTo("pve-3 stopped 2048");
+    }
+  }
+
   /** A person has approved {@code "restart": "allowed"} in the entry of 109. */
   @ParameterizedTest
   @FieldSource("RELEASES")
   void theStandingApprovalStillCounts(String name) throws Exception {
     try (var release = EarlierRelease.open(name, folder)) {
-      release
-          .simulation()
-          .cluster()
-          .change(
-              cluster -> Objects.requireNonNull(cluster.findGuest(109)).config().put("cores", "2"));
+      inProxmox(release, 109, "cores", "2");
       InProcess assistant = release.pivm("GEMINI_CLI", "1");
       assertThat(summary(assistant, 109).integer("change")).isEqualTo(1);
       assertThat(summary(assistant, 109).integer("confirm")).isZero();
@@ -206,6 +240,23 @@ class LastReleaseTest {
     }
   }
 
+  /** A commit that destroys 102 has been approved, and assistants have been stopped since. */
+  @Test
+  void theAgentGoesOnAndOtherMachinesSeeTheRepositoryAndTheEmergencyStop() throws Exception {
+    try (var release = EarlierRelease.open("30be8bc40-followed", folder)) {
+      InProcess other =
+          InProcess.asPerson(Files.createDirectory(folder.resolve("other")), release.simulation());
+      run(other, ExitCode.DONE, "init --no-git");
+      assertThat(run(other, ExitCode.DONE, "assistant allow")).contains("stopped");
+      assertThat(other.run("gitops", "status").toString()).contains("follows", "infra");
+
+      run(release.pivm(), ExitCode.DONE, "gitops run --once");
+      assertThat(guest(release, 102)).isEqualTo("gone");
+      assertThat(guest(release, 100)).isEqualTo("pve-1 running 768");
+      assertThat(run(release.pivm(), ExitCode.DONE, "assistant allow")).contains("stopped");
+    }
+  }
+
   /** The process was killed after it had moved 103 from pve-1, and before it moved 100. */
   @Test
   void theInterruptedMaintenanceIsFinishedAndEnded() throws Exception {
@@ -226,7 +277,7 @@ class LastReleaseTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"c8b6b7b86", "16d747133"})
+  @FieldSource("SINCE_1_1")
   void theApprovedRemovalOfABackupJobStillCountsAndImportedObjectsStayInSync(String name)
       throws Exception {
     try (var release = EarlierRelease.open(name, folder)) {
@@ -236,6 +287,101 @@ class LastReleaseTest {
           release.pivm(),
           ExitCode.DONE,
           "plan backup-jobs storages sdn node-options --detailed-exitcode");
+    }
+  }
+
+  @ParameterizedTest
+  @FieldSource("SINCE_1_3")
+  void theHoldBindsTimersAndOtherMachinesUntilItIsReleased(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
+      InProcess timer = release.pivm("PIVM_ACTOR", "timer:pivm-iac");
+      assertThat(timer.run("apply", "103", "--yes").toString()).contains("held by human:root");
+      assertThat(guest(release, 103)).isEqualTo("pve-1 running 2048");
+      InProcess other =
+          timer.with(
+              InProcess.asPerson(folder.resolve("other"), release.simulation()).environment());
+      assertThat(run(other, ExitCode.DONE, "guest list")).containsPattern("vm103 .* held");
+
+      assertThat(run(release.pivm(), ExitCode.DONE, "guest release 103")).contains("is released");
+      assertThat(run(other, ExitCode.DONE, "guest list")).doesNotContainPattern("vm103 .* held");
+      assertThat(summary(release.pivm(), 103).integer("blocked")).isZero();
+    }
+  }
+
+  /**
+   * An assistant has given three containers more memory. The approval for 112 was withdrawn, 114
+   * was declined, and the emergency stop ended the run for 118.
+   */
+  @ParameterizedTest
+  @FieldSource("SINCE_1_3")
+  void anAssistantsEditsWaitForAPerson(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
+      String[] apply = {"apply", "112", "114", "118", "--yes"};
+      var timer = release.pivm("PIVM_ACTOR", "timer:pivm-iac").run(apply);
+      for (int vmid : List.of(112, 114, 118)) {
+        run(release.pivm("GEMINI_CLI", "1"), ExitCode.UNCONFIRMED, "apply " + vmid + " --yes");
+        assertThat(value(release, vmid, "memory")).as("%d: %s", vmid, timer).isEqualTo("512");
+      }
+
+      run(typing(release, "y\n"), ExitCode.DONE, "apply 112 114 118");
+      for (int vmid : List.of(112, 114, 118)) {
+        assertThat(value(release, vmid, "memory")).isEqualTo("640");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @FieldSource("SINCE_1_1")
+  void aFinishedRunIsUndone(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
+      run(release.pivm(), ExitCode.DONE, "undo 1ae5 --yes");
+      assertThat(guest(release, 100)).isEqualTo("pve-1 running 512");
+      run(release.pivm(), ExitCode.DONE, "plan 100 --detailed-exitcode");
+    }
+  }
+
+  /** Somebody has halved the swap of 110 in Proxmox. Only the record has its earlier value. */
+  @ParameterizedTest
+  @FieldSource("SINCE_1_3")
+  void anObservedChangeIsListedAndUndone(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
+      inProxmox(release, 104, "swap", "128");
+      String changes = release.pivm().run("changes").out();
+      assertThat(changes)
+          .containsPattern(release.plan("observed") + " .* ct110: swap 512 → 256 MiB")
+          .contains("ct104: swap 512 → 128 MiB");
+
+      run(release.pivm(), ExitCode.DONE, "undo " + release.plan("observed") + " --yes");
+      assertThat(value(release, 110, "swap")).isEqualTo("512");
+    }
+  }
+
+  @ParameterizedTest
+  @FieldSource("SINCE_1_3")
+  void theBaseTellsOnWhichSideADifferenceArose(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
+      Json plan = JsonText.read(release.pivm().run("plan", "--json").out());
+      assertThat(plan.asObject().get("differences").objects())
+          .extracting(one -> one.text("id") + " " + one.text("field") + " " + one.text("side"))
+          .contains("110 swap proxmox", "112 memory manifest");
+    }
+  }
+
+  /** The entry of 217, which doesn't exist yet, has an encrypted password. */
+  @ParameterizedTest
+  @FieldSource("SINCE_1_3")
+  void theStoredKeyOpensASecretInTheManifest(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
+      var sent = new CopyOnWriteArrayList<String>();
+      release
+          .simulation()
+          .cluster()
+          .intercept((request, answer) -> {
+            sent.add(request.parameters().toString());
+            return answer.apply(request);
+          });
+      run(release.pivm(), ExitCode.DONE, "apply 217 --yes");
+      assertThat(sent).anyMatch(one -> one.contains("correct horse battery"));
     }
   }
 }

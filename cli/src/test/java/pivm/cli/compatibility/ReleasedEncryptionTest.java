@@ -21,9 +21,7 @@ import pivm.simulator.shape.Shape;
 
 /** The databases and the recovery kits that earlier releases have encrypted can still be used. */
 class ReleasedEncryptionTest {
-  static final List<String> RELEASES = List.of("c8b6b7b86", "16d747133");
-
-  private static final Set<String> LOCAL = Set.of("cluster-locks.json", "synced-values.json");
+  static final List<String> RELEASES = List.of("c8b6b7b86", "16d747133", "30be8bc40");
 
   @TempDir Path folder;
 
@@ -33,13 +31,18 @@ class ReleasedEncryptionTest {
     return result.out();
   }
 
+  private static boolean isInDatabase(Path name) {
+    String within = name.subpath(3, name.getNameCount()).toString();
+    return !EarlierRelease.NOT_IN_DATABASE.matcher(within).matches();
+  }
+
   /** {@link LastReleaseTest} goes on from these records. */
   @ParameterizedTest
   @FieldSource("RELEASES")
   void theDatabaseHasTheSameRecordsAsTheFiles(String name) throws IOException {
     Path release = EarlierRelease.STORED.resolve(name);
     try (var database = new TestDatabase();
-        Stream<Path> files = Files.walk(release.resolve("state"))) {
+        Stream<Path> files = Files.walk(release.resolve("state/clusters"))) {
       database.execute(Files.readString(release.resolve("database.sql")));
       var environment = new HashMap<>(database.environment());
       environment.put("PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
@@ -50,7 +53,7 @@ class ReleasedEncryptionTest {
       assertThat(
               files
                   .filter(Files::isRegularFile)
-                  .filter(file -> !LOCAL.contains(file.getFileName().toString())))
+                  .filter(file -> isInDatabase(release.relativize(file))))
           .isNotEmpty()
           .allSatisfy(file ->
               assertThat(folder.resolve(release.relativize(file))).hasSameTextualContentAs(file));
@@ -73,6 +76,13 @@ class ReleasedEncryptionTest {
       String identity = fresh.cluster().with(cluster -> cluster.authority().fingerprint());
       InProcess.Result rebuilt =
           pivm.run("rebuild", "--kit", kit.toString(), "--key", key, "--identity", identity);
+      if (name.equals("30be8bc40")) {
+        // Only this kit has a hold.
+        assertThat(rebuilt.out()).contains("lxc 101 wiki has been on hold");
+        done(pivm, "guest", "release", "101");
+        rebuilt =
+            pivm.run("rebuild", "--kit", kit.toString(), "--key", key, "--identity", identity);
+      }
       assertThat(done(pivm, "guest", "list")).as("%s", rebuilt).contains("wiki", "dns-2", "erp");
       assertThat(done(pivm, "ha-rule", "list")).contains("dns-apart");
       assertThat(done(pivm, "history")).contains("snapshot");

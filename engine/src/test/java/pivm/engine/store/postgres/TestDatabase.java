@@ -1,11 +1,16 @@
 package pivm.engine.store.postgres;
 
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.settings.DatabaseAddress;
+import pivm.engine.store.JournalLines;
 
 /**
  * An empty database for one test. The tests of a JVM share a server, unless they bring their own.
@@ -72,6 +77,65 @@ public final class TestDatabase implements AutoCloseable {
 
   public void execute(String statements) {
     server.execute(name, statements);
+  }
+
+  /**
+   * Changes the name of each store, and the text of each document and journal line. It goes past
+   * {@link Database}, so that the rows keep the format in which a release has written them.
+   */
+  public void rewrite(UnaryOperator<String> change) {
+    var key = new StoreKey(KEY);
+    try (Connection connection = server.connect(name)) {
+      var sql = new Sql(connection);
+      for (Row one :
+          sql.list(
+              "select 'document', store, name, body, 0 from pivm_documents where body is not null",
+              row -> Row.of(row, key))) {
+        sql.update(
+            "update pivm_documents set body = ? where store = ? and name = ?",
+            one.changed(key, change),
+            one.store(),
+            one.name());
+      }
+      for (Row one :
+          sql.list(
+              "select 'journal', store, name, body, position from pivm_lines join pivm_journals on id = journal",
+              row -> Row.of(row, key))) {
+        sql.update(
+            "update pivm_lines set body = ? where position = ?",
+            one.changed(key, change),
+            one.position());
+        for (String vmid : JournalLines.guests(one.text()).toList()) {
+          sql.update(
+              "update pivm_mentions set tag = ? where tag = ?",
+              key.tag("guest " + change.apply(one.store()) + "/" + vmid),
+              key.tag("guest " + one.store() + "/" + vmid));
+        }
+      }
+      for (String store : sql.texts("select name from pivm_stores")) {
+        String renamed = change.apply(store);
+        sql.update("update pivm_stores set name = ? where name = ?", renamed, store);
+        sql.update("update pivm_documents set store = ? where store = ?", renamed, store);
+        sql.update("update pivm_journals set store = ? where store = ?", renamed, store);
+      }
+    } catch (SQLException failed) {
+      throw new IllegalStateException(failed);
+    }
+  }
+
+  /** A decrypted document or journal line. */
+  private record Row(String kind, String store, String name, String text, long position) {
+    static Row of(ResultSet row, StoreKey key) throws SQLException {
+      String kind = row.getString(1);
+      String store = row.getString(2);
+      String name = row.getString(3);
+      String text = key.open(kind + " " + store + "/" + name, row.getBytes(4));
+      return new Row(kind, store, name, text, row.getLong(5));
+    }
+
+    byte[] changed(StoreKey key, UnaryOperator<String> change) {
+      return key.seal(kind + " " + change.apply(store) + "/" + name, change.apply(text));
+    }
   }
 
   /** Lets all leases expire now. */

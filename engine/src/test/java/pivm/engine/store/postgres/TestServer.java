@@ -111,10 +111,13 @@ public final class TestServer implements AutoCloseable {
     }
   }
 
+  Connection connect(String database) throws SQLException {
+    return java.sql.DriverManager.getConnection(
+        "jdbc:postgresql://127.0.0.1:" + port + "/" + database, "pivm", PASSWORD);
+  }
+
   void execute(String database, String statements) {
-    try (Connection connection =
-            java.sql.DriverManager.getConnection(
-                "jdbc:postgresql://127.0.0.1:" + port + "/" + database, "pivm", PASSWORD);
+    try (Connection connection = connect(database);
         var statement = connection.createStatement()) {
       statement.execute(statements);
     } catch (SQLException failed) {
