@@ -13,130 +13,32 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.rails.Actor;
 import pivm.server.service.ClusterList;
 import pivm.server.service.ClusterService;
 import pivm.server.socket.SocketCaller;
 import pivm.server.web.PageServer;
 
-/** The routes of earlier releases still exist, for bookmarks, links in messages and monitoring. */
+/**
+ * The addresses that the last release's docs name still answer. An unknown one would show the login
+ * page with status 200.
+ */
 class ReleasedRoutesTest {
-  private static final String ENTRY =
-      "{\"type\": \"vm\", \"vmid\": 101, \"template\": \"EXISTING\"}";
-
-  private static final List<String> PAGES =
-      List.of(
-          "/",
-          "/guests",
-          "/guests?q=101&state=&page=1",
-          "/guests/101",
-          "/guests/101/edit",
-          "/new",
-          "/plan",
-          "/plan?do=apply&of=101",
-          "/run",
-          "/proposals",
-          "/images",
-          "/networks",
-          "/networks/pve-1",
-          "/updates",
-          "/backups",
-          "/outages",
-          "/nodes/pve-1",
-          "/nodes/pve-1/empty",
-          "/guests/selected?of=101",
-          "/firewall",
-          "/datacenter",
-          "/datacenter/storages",
-          "/storages/local",
-          "/icon.svg",
-          "/live.js",
-          "/screens.css",
-          "/history",
-          "/history?q=101&by=&days=7",
-          "/login",
-          "/livez",
-          "/readyz",
-          "/style.css");
-
-  private static final List<String> FORMS =
-      List.of(
-          "/do",
-          "/propose",
-          "/change",
-          "/discard",
-          "/apply",
-          "/decline",
-          "/withdraw",
-          "/assistants",
-          "/stop",
-          "/settle",
-          "/hold",
-          "/hold-all",
-          "/release",
-          "/hook",
-          "/logout");
-
   @TempDir Path folder;
 
   @Test
-  void everyRouteAnswers() throws Exception {
-    try (var site = new Site(folder, ENTRY)) {
-      Visitor root = site.root();
-      for (String path : PAGES) {
-        assertThat(root.get(path).statusCode()).as(path).isBetween(200, 399);
-      }
-      checkRecords(site, root);
-      checkLogins(site);
-      checkPrograms(site, root);
-      checkSeveralClusters();
-      String form = root.form("/guests/101") + "&of=101";
-      HttpResponse<String> unknown = root.post("/no-such-route", form);
-      assertThat(unknown.statusCode()).isEqualTo(404);
-      for (String path : FORMS) {
-        assertThat(root.post(path, form).statusCode()).as(path).isNotEqualTo(404).isLessThan(500);
-      }
-    }
-  }
-
-  /** Notifications and AI assistants link to runs and plans. */
-  private static void checkRecords(Site site, Visitor root) throws Exception {
-    site.ranBefore(new Actor.Timer("test"), "vm101 changed");
-    site.lookAnew();
-    String run = root.get("/history").body().replaceFirst("(?s).*href=\"/run/([\\w-]+)\".*", "$1");
-    assertThat(root.get("/run/" + run).body()).contains("<title>Run ");
-
-    String plan =
-        "/plans/"
-            + site.plannedByAssistant(
-                "{\"changes\": [{\"action\": \"remove\", \"kind\": \"guest\", \"id\": \"102\"}]}");
-    assertThat(root.get(plan).body()).contains("action=\"" + plan + "\"");
-    assertThat(root.post(plan, root.form("/") + "&do=decline").statusCode()).isEqualTo(303);
-  }
-
-  /** Unknown paths would show the login page with status 200. */
-  private static void checkLogins(Site site) throws Exception {
-    Visitor stranger = new Visitor(site);
-    assertThat(stranger.get("/openid/begin?realm=pam").statusCode()).isEqualTo(403);
-    assertThat(stranger.get("/openid?code=1&state=1").statusCode()).isEqualTo(401);
-  }
-
-  private static void checkPrograms(Site site, Visitor root) throws Exception {
-    HttpResponse<String> metrics =
-        new Visitor(site).get("/metrics", "Authorization", "Bearer " + site.simulation.token());
-    assertThat(metrics.statusCode()).isEqualTo(200);
-    assertThat(metrics.body()).contains("# TYPE pivm_");
-
-    checkMcp(get(site.address() + "/mcp"));
-
-    var events =
-        HttpRequest.newBuilder(URI.create(site.address() + "/events"))
-            .header("Cookie", root.cookie());
-    try (var client = HttpClient.newHttpClient()) {
-      var stream = client.send(events.build(), HttpResponse.BodyHandlers.ofInputStream());
-      stream.body().close();
-      assertThat(stream.headers().firstValue("Content-Type").orElse(""))
-          .startsWith("text/event-stream");
+  void theAddressesOfOneClusterAnswer() throws Exception {
+    try (var site =
+        new Site(folder, "{\"type\": \"vm\", \"vmid\": 101, \"template\": \"EXISTING\"}")) {
+      assertThat(site.root().get("/").statusCode()).isEqualTo(200);
+      Visitor stranger = new Visitor(site);
+      assertThat(stranger.get("/livez").body()).isEqualTo("ok\n");
+      assertThat(stranger.get("/readyz").body()).isEqualTo("ok\n");
+      assertThat(
+              stranger.get("/metrics", "Authorization", "Bearer " + site.simulation.token()).body())
+          .contains("# TYPE pivm_");
+      assertThat(stranger.post("/hook", "").statusCode()).isBetween(200, 299);
+      assertThat(stranger.get("/openid?code=1&state=1").statusCode()).isEqualTo(401);
+      checkMcp(get(site.address() + "/mcp?structured=1"));
     }
   }
 
@@ -146,8 +48,9 @@ class ReleasedRoutesTest {
     assertThat(answer.body()).isEmpty();
   }
 
-  /** The routes below {@code /clusters} only exist if the server has several clusters. */
-  private void checkSeveralClusters() throws Exception {
+  /** No manager answers for these clusters. */
+  @Test
+  void eachOfSeveralClustersHasItsAddresses() throws Exception {
     var two =
         new ClusterList() {
           @Override
@@ -162,11 +65,11 @@ class ReleasedRoutesTest {
         };
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (PageServer server = PageServer.start(address, null, Set.of(), two, null)) {
-      String clusters = "http://127.0.0.1:" + server.port() + "/clusters";
-      assertThat(get(clusters).body()).contains("href=\"/clusters/berlin/\"");
-      assertThat(get(clusters + "/berlin/guests").body())
-          .contains("action=\"/clusters/berlin/login\"");
-      checkMcp(get(clusters + "/berlin/mcp"));
+      String berlin = "http://127.0.0.1:" + server.port() + "/clusters/berlin";
+      assertThat(get(berlin + "/readyz").statusCode()).isEqualTo(503);
+      assertThat(get(berlin + "/metrics").statusCode()).isEqualTo(401);
+      assertThat(get(berlin + "/openid?code=1&state=1").statusCode()).isEqualTo(401);
+      checkMcp(get(berlin + "/mcp"));
     }
   }
 

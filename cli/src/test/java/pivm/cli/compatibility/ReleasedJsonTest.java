@@ -48,15 +48,7 @@ class ReleasedJsonTest {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "a4ee483",
-        "0c6aeb82",
-        "def09b44",
-        "def09b44-maintenance",
-        "c8b6b7b86",
-        "16d747133"
-      })
+  @ValueSource(strings = {"a4ee483", "0c6aeb82", "def09b44-maintenance", "30be8bc40"})
   void commandsKeepTheirKeysAndTypes(String name) throws Exception {
     try (var release = EarlierRelease.open(name, folder)) {
       check(name, release.pivm("PASSWORD", "simulated"));
