@@ -107,6 +107,7 @@ class LastReleaseTest {
   void aChangeThatWaitsForAHoldCountsAsBlocked(String name) throws Exception {
     try (var release = EarlierRelease.open(name, folder)) {
       InProcess pivm = release.pivm();
+      pivm.run("guest", "release", "118");
       assertThat(pivm.run("plan", "103").out()).contains("held by human:root");
       assertThat(summary(pivm, 103).integer("blocked")).isEqualTo(1);
       assertThat(JsonText.read(pivm.run("status", "--json").out()).asObject().integer("blocked"))
@@ -309,22 +310,21 @@ class LastReleaseTest {
   }
 
   /**
-   * An assistant has given three containers more memory. The approval for 112 was withdrawn, 114
-   * was declined, and the emergency stop ended the run for 118.
+   * An assistant has given two containers more memory. The approval for 112 was withdrawn, and 114
+   * was declined.
    */
   @ParameterizedTest
   @FieldSource("SINCE_1_3")
   void anAssistantsEditsWaitForAPerson(String name) throws Exception {
     try (var release = EarlierRelease.open(name, folder)) {
-      String[] apply = {"apply", "112", "114", "118", "--yes"};
-      var timer = release.pivm("PIVM_ACTOR", "timer:pivm-iac").run(apply);
-      for (int vmid : List.of(112, 114, 118)) {
+      var timer = release.pivm("PIVM_ACTOR", "timer:pivm-iac").run("apply", "112", "114", "--yes");
+      for (int vmid : List.of(112, 114)) {
         run(release.pivm("GEMINI_CLI", "1"), ExitCode.UNCONFIRMED, "apply " + vmid + " --yes");
         assertThat(value(release, vmid, "memory")).as("%d: %s", vmid, timer).isEqualTo("512");
       }
 
-      run(typing(release, "y\n"), ExitCode.DONE, "apply 112 114 118");
-      for (int vmid : List.of(112, 114, 118)) {
+      run(typing(release, "y\n"), ExitCode.DONE, "apply 112 114");
+      for (int vmid : List.of(112, 114)) {
         assertThat(value(release, vmid, "memory")).isEqualTo("640");
       }
     }
@@ -382,6 +382,21 @@ class LastReleaseTest {
           });
       run(release.pivm(), ExitCode.DONE, "apply 217 --yes");
       assertThat(sent).anyMatch(one -> one.contains("correct horse battery"));
+    }
+  }
+
+  /** Assistants may add memory unasked in this mode, so only the stop keeps 118 from a timer. */
+  @ParameterizedTest
+  @FieldSource("SINCE_1_3")
+  void noTimerFinishesWhatTheEmergencyStopHasEnded(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
+      run(typing(release, "yes\n"), ExitCode.DONE, "assistant allow operate");
+      var timer = release.pivm("PIVM_ACTOR", "timer:pivm-iac").run("apply", "118", "--yes");
+      assertThat(value(release, 118, "memory")).as("%s", timer).isEqualTo("512");
+
+      run(release.pivm(), ExitCode.DONE, "guest release 118");
+      run(typing(release, "y\n"), ExitCode.DONE, "apply 118");
+      assertThat(value(release, 118, "memory")).isEqualTo("640");
     }
   }
 }
