@@ -11,6 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.identity.GuestIdentity;
 import pivm.engine.model.identity.GuestTasks;
@@ -51,12 +53,21 @@ public final class IdentityReader {
   private @Nullable List<NodeLog> logs;
 
   /**
+   * @param tasks by VMID; a plan asks for those of every guest without a MAC address
    * @param ahead how far the node's clock is ahead of this machine's
    * @param from the time from which the log is complete
    * @param problem why it is incomplete anyway; empty if it isn't
    */
   private record NodeLog(
-      String node, List<NodeTask> tasks, Duration ahead, Instant from, String problem) {}
+      String node,
+      Map<Integer, List<NodeTask>> tasks,
+      Duration ahead,
+      Instant from,
+      String problem) {
+    Stream<NodeTask> of(int vmid) {
+      return tasks.getOrDefault(vmid, List.of()).stream();
+    }
+  }
 
   public IdentityReader(Proxmox proxmox, Inventory seen, @Nullable Instant now) {
     this.proxmox = proxmox;
@@ -116,8 +127,7 @@ public final class IdentityReader {
               ? Instant.EPOCH
               : log.ahead.isNegative() ? here.plus(log.ahead) : here;
       Instant latest = (log.ahead.isNegative() ? here : here.plus(log.ahead)).plus(ROUNDING);
-      log.tasks.stream()
-          .filter(task -> task.vmid() == vmid)
+      log.of(vmid)
           .filter(task ->
               task.upid().type().endsWith("create")
                   ? task.start().isAfter(latest)
@@ -137,10 +147,9 @@ public final class IdentityReader {
   public boolean wasDestroyed(int vmid, Instant since) {
     return logs().stream()
         .anyMatch(log ->
-            log.tasks.stream()
+            log.of(vmid)
                 .anyMatch(task ->
-                    task.vmid() == vmid
-                        && task.upid().type().endsWith("destroy")
+                    task.upid().type().endsWith("destroy")
                         && task.time().minus(log.ahead).isAfter(since)));
   }
 
@@ -158,17 +167,17 @@ public final class IdentityReader {
     if (!seen.online(node)) {
       return new NodeLog(
           node,
-          List.of(),
+          Map.of(),
           Duration.ZERO,
           Instant.EPOCH,
           "the tasks of " + node + " can't be read while it is offline");
     }
     List<UnreadPart> unread = new ArrayList<>();
     List<NodeTask> all = new TaskLists(proxmox, seen, unread::add).of(node, call -> call);
-    List<NodeTask> tasks =
+    Map<Integer, List<NodeTask>> tasks =
         all.stream()
             .filter(task -> task.hasSucceeded() && TYPES.matcher(task.upid().type()).matches())
-            .toList();
+            .collect(Collectors.groupingBy(NodeTask::vmid));
     return new NodeLog(
         node,
         tasks,
