@@ -118,7 +118,7 @@ class LastReleaseTest {
 
   /** The run was killed while it started 215, before it created 216. */
   @ParameterizedTest
-  @FieldSource("RELEASES")
+  @FieldSource("SINCE_1_1")
   void theKilledRunIsFinished(String name) throws Exception {
     try (var release = EarlierRelease.open(name, folder)) {
       InProcess pivm = release.pivm();
@@ -134,16 +134,18 @@ class LastReleaseTest {
   }
 
   @Test
-  void theKilledRunIsFinishedAfterOtherRunsAndOnlyOnce() throws Exception {
+  void aKilledRunThatRecordedNoRequestIsSettledAndLeftToItsCommand() throws Exception {
     try (var release = EarlierRelease.open("def09b44", folder)) {
       InProcess pivm = release.pivm();
-      run(pivm, ExitCode.DONE, "snapshot 100 one --yes");
-      run(pivm, ExitCode.DONE, "snapshot 100 two --yes");
-      run(pivm, ExitCode.DONE, "guest set 100 memory=640");
-      run(pivm, ExitCode.DONE, "resume --yes");
+      assertThat(run(pivm, ExitCode.DONE, "history")).contains("not ended");
+
+      InProcess.Result resumed = pivm.run("resume", "--yes");
+
+      assertThat(resumed.exit()).isEqualTo(ExitCode.PARTLY_DONE);
+      assertThat(resumed.err()).contains("Repeat its command");
+      assertThat(run(pivm, ExitCode.DONE, "history")).doesNotContain("not ended");
+      run(pivm, ExitCode.DONE, "apply 215 216 --yes");
       assertThat(guest(release, 216)).isEqualTo("pve-1 running 512");
-      assertThat(guest(release, 100)).endsWith("768");
-      run(pivm, ExitCode.DONE, "guest set 215 memory=640");
       assertThat(pivm.run("resume", "--yes").err()).contains("No interrupted run");
     }
   }

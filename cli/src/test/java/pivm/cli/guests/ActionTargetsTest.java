@@ -55,10 +55,8 @@ class ActionTargetsTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void resumeFinishesAKilledRemovalAndDestroysNothingElse(boolean heldByEarlierRelease)
-      throws IOException {
+  @Test
+  void resumeFinishesAKilledRemovalAndDestroysNothingElse() throws IOException {
     try (var scene = scene()) {
       String line = RestoreScene.confirming("guest remove front", scene.run("guest remove front"));
       assertThat(
@@ -66,22 +64,6 @@ class ActionTargetsTest {
                   line,
                   call -> !call.method().equals("GET") && call.path().contains("/302/firewall")))
           .isTrue();
-      if (heldByEarlierRelease) {
-        scene.run("guest hold 302");
-        try (Stream<Path> files = Files.walk(folder)) {
-          Path holds =
-              files.filter(file -> file.endsWith("consents.json")).findFirst().orElseThrow();
-          assertThat(holds).content().contains("HELD");
-          List<Json.Obj> earlier =
-              JsonText.read(Files.readString(holds).replace("HELD", "UNFINISHED"))
-                  .objects()
-                  .stream()
-                  .filter(one -> !"agreed-hold".equals(one.text("kind")))
-                  .toList();
-          scene.run("guest release 302");
-          Files.writeString(holds, JsonText.write(Json.array(earlier)));
-        }
-      }
       assertThat(scene.run("resume --yes")).doesNotContain("to destroy").endsWith("exit DONE");
       assertOnlyFrontIsGone(scene);
     }

@@ -42,6 +42,11 @@ record Conversion(
     return document.equals(name) || sources.contains(name);
   }
 
+  boolean changes(Store store) {
+    Json before = store.read(document);
+    return !convert.apply(store).apply(before).equals(before);
+  }
+
   void store(Store store) {
     update(store, document, convert.apply(store));
     retire.accept(store);

@@ -19,8 +19,8 @@ import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
 /**
- * Shows a store's documents in the current format, and stores them so before anything else is
- * written. The format is only recorded once all of them are, so a kill loses nothing.
+ * Shows a store's documents in the current format, and stores them so when one is changed or
+ * a run begins. The format is only recorded once all of them are, so a kill loses nothing.
  *
  * <p>Methods throw {@link PivmException} if a newer PIVM has written the data.
  */
@@ -88,32 +88,36 @@ public final class MigratingStore implements Store {
    * @throws UncheckedIOException if one can't be read or written
    */
   public void migrate() {
-    migrate(_ -> true);
+    migrate(_ -> true, true);
   }
 
   /**
    * @param needed true for the conversions whose failure counts; the others are tried again later
+   * @param all false to leave the documents alone that only the others would change
    */
-  private synchronized void migrate(Predicate<Conversion> needed) {
+  private synchronized void migrate(Predicate<Conversion> needed, boolean all) {
     if (isCurrent()) {
       return;
     }
-    var failed = new HashSet<String>();
+    var left = new HashSet<String>();
     for (Conversion one : conversions) {
+      boolean counts = conversions.stream().filter(needed).anyMatch(it -> it.concerns(one.document()));
       try {
         // A later conversion would write a document without what an earlier one has yet to add.
-        if (!failed.contains(one.document())) {
+        if (!left.contains(one.document()) && (counts || all || !one.changes(store))) {
           one.store(store);
+        } else {
+          left.add(one.document());
         }
       } catch (UncheckedIOException | PivmException unusable) {
-        if (conversions.stream().filter(needed).anyMatch(it -> it.concerns(one.document()))) {
+        if (counts) {
           throw unusable;
         }
-        failed.add(one.document());
+        left.add(one.document());
       }
     }
     // A run that began before the upgrade may still write in its own format.
-    if (failed.isEmpty() && store.holder() == null) {
+    if (left.isEmpty() && store.holder() == null) {
       mark();
     }
   }
@@ -137,19 +141,19 @@ public final class MigratingStore implements Store {
 
   @Override
   public void change(String document, UnaryOperator<Json> change) {
-    migrate(one -> one.concerns(document));
+    migrate(one -> one.concerns(document), false);
     store.change(document, conversion(document).andThen(change)::apply);
   }
 
   @Override
   public Lines append(String journal) {
-    migrate(_ -> false);
+    migrate(_ -> false, true);
     return store.append(journal);
   }
 
   @Override
   public Held lock(String purpose) {
-    migrate(_ -> false);
+    migrate(_ -> false, true);
     return store.lock(purpose);
   }
 

@@ -78,7 +78,7 @@ class MigratingStoreTest {
   }
 
   @Test
-  void readingWritesNothingAndTheFirstChangeStoresAll() throws IOException {
+  void readingWritesNothingAndTheFirstRunStoresAll() throws IOException {
     write(
         "consents.jsonl", hold(210, "'reason':'undone by anna','entry':'" + ENTRY + "'") + "\n\n");
     write("network/pve-1.json", "{'diff':'a'}");
@@ -90,6 +90,8 @@ class MigratingStoreTest {
     assertThat(files()).isEqualTo(before);
 
     open().change("network", all -> all.asObject().without("pve-1"));
+    assertThat(folder.resolve("consents.json")).doesNotExist();
+    open().lock("apply").close();
     var stored = new FileStore(folder);
     assertThat(held(stored, 210)).isEqualTo(hold);
     assertThat(stored.read("network").asObject().members()).containsOnlyKeys("pve-2");
