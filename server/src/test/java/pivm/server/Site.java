@@ -313,8 +313,10 @@ final class Site implements AutoCloseable {
             .put("details", Json.array(List.of()))
             .build();
     Json guests = Json.array(Arrays.stream(vmids).<Json>map(Json::of).toList());
+    RequestedFields all = RequestedFields.allOf(List.of(vmids));
+    RequestedFields fields = all.from(List.of(new RequestedFields.CommitPart("5c398cc", all)));
     Json.Obj left =
-        Json.object().put("guests", guests).put("resources", Json.array(List.of())).build();
+        Json.object().put("guests", guests).put("fields", RecordCodec.COMMON.write(fields)).build();
     Json.Obj state =
         Json.object()
             .put("applied", "5c398cc")

@@ -3,17 +3,10 @@ package pivm.cli.guests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.fixture.RestoreScene;
-import pivm.proxmox.json.Json;
-import pivm.proxmox.json.JsonText;
 import pivm.simulator.shape.Shape;
 
 /** An action is only about the guests that it names, although other guests' sets follow it. */

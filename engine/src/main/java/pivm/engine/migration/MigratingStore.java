@@ -19,8 +19,8 @@ import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
 /**
- * Shows a store's documents in the current format, and stores them so when one is changed or
- * a run begins. The format is only recorded once all of them are, so a kill loses nothing.
+ * Shows a store's documents in the current format, and stores them so when one is changed or a run
+ * begins. The format is only recorded once all of them are, so a kill loses nothing.
  *
  * <p>Methods throw {@link PivmException} if a newer PIVM has written the data.
  */
@@ -101,7 +101,8 @@ public final class MigratingStore implements Store {
     }
     var left = new HashSet<String>();
     for (Conversion one : conversions) {
-      boolean counts = conversions.stream().filter(needed).anyMatch(it -> it.concerns(one.document()));
+      boolean counts =
+          conversions.stream().filter(needed).anyMatch(it -> it.concerns(one.document()));
       try {
         // A later conversion would write a document without what an earlier one has yet to add.
         if (!left.contains(one.document()) && (counts || all || !one.changes(store))) {

@@ -3,9 +3,9 @@
  * other package knows an old shape.
  *
  * <ul>
- *   <li>Documents are converted as they are read, and stored when they are changed or a run begins ({@link
- *       pivm.engine.migration.MigratingStore}). So looking converts nothing, and a node without
- *       quorum still works.
+ *   <li>Documents are converted as they are read, and stored when they are changed or a run begins
+ *       ({@link pivm.engine.migration.MigratingStore}). So looking converts nothing, and a node
+ *       without quorum still works.
  *   <li>Journals are converted as they are read, and never rewritten.
  *   <li>Hashes of entries, guests and plans can't be converted from the store alone, so the first
  *       plan that has those values does it.
