@@ -37,11 +37,11 @@ prepare_change() {
     git add .; git -c user.name=anna -c user.email=anna@example.org commit -qm "More memory"'
 }
 
-# Runs the workflow under heading $1 of docs/guides/ci.md in the current folder. Its commands are
+# Runs the workflow under heading $1 of docs/guides/gitops.md in the current folder. Its commands are
 # the lines that start with $2, and $3 is the runner's expression for the checkout.
 run_workflow() {
   local yaml trust code=0
-  yaml=$(sed -n "/^## $1/,/^\`\`\`\$/p" "$linux/docs/guides/ci.md")
+  yaml=$(sed -n "/^### $1/,/^\`\`\`\$/p" "$linux/docs/guides/gitops.md")
   trust=$(sed -n 's/^ *PIVM_TRUST: //p' <<<"$yaml")
   sed -nE "/^ *(- run: \||script:)/,/^ *(env|artifacts):/s/^$2//p" <<<"$yaml" >"$work/job"
   mkdir -m 700 "$work/home"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tries the package in a clean Debian 13: installs it by apt, sets PIVM up, has systemd check the
 # units, removes everything, and compares the whole file system with what it was before. Then it
-# tries the archives and the workflows of docs/guides/ci.md there, unless --deb names a package.
+# tries the archives and the workflows of docs/guides/gitops.md there, unless --deb names a package.
 # Meanwhile, try-units.sh boots a copy of the system and has the units do their work.
 #
 #   packaging/try-clean-root.sh [--deb FILE] [--base DIR] [--keep]

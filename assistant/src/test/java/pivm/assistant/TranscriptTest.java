@@ -20,7 +20,7 @@ import pivm.proxmox.json.JsonText;
  */
 @Order(1)
 class TranscriptTest {
-  private static final Path GUIDE = Path.of("..", "docs", "guides/assistant-examples.md");
+  private static final Path GUIDE = Path.of("..", "docs", "guides/assistant.md");
   private static final Pattern PLAN = Pattern.compile("Plan ([0-9a-f]{12}) needs: person");
 
   @TempDir Path folder;

@@ -95,7 +95,7 @@ class ReferencePagesTest {
     check(
         "guest-fields.md",
         "Guest fields",
-        "[Declaring guests](../guides/guests.md) has examples. `[n]` stands for a number.\n\n"
+        "[Creating guests](../guides/guests.md) has examples. `[n]` stands for a number.\n\n"
             + table(fields(SchemaFields.ENTRY, ""), "field", "only for", "meaning", "values")
             + Stream.of(GuestType.LXC, GuestType.QEMU)
                 .map(ReferencePagesTest::options)

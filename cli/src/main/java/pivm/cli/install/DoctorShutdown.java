@@ -92,7 +92,7 @@ record DoctorShutdown(CommandCall call, DoctorReport report) {
     } else if (settings.stream().noneMatch(line -> line.matches("\\s*NOTIFYCMD\\s.*"))) {
       report.note(
           "NUT",
-          "calls PIVM only when the battery is low, which may be too late; docs/guides/shutdown.md shows how to begin earlier");
+          "calls PIVM only when the battery is low, which may be too late; docs/guides/maintenance.md shows how to begin earlier");
     } else {
       report.fine("NUT", "SHUTDOWNCMD calls PIVM");
     }

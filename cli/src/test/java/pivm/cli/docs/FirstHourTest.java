@@ -40,13 +40,11 @@ import pivm.proxmox.https.HttpsSettings;
 import pivm.simulator.Simulation;
 
 /**
- * Verifies the commands and output in {@code docs/getting-started/first-hour.md}, {@code
- * docs/guides/daily.md}, {@code docs/guides/drift.md} and {@code docs/guides/recovery.md}; {@code
+ * Verifies the commands and output of the tutorial and of the everyday examples; {@code
  * -Dpivm.docs.write=true} updates the pages.
  */
 @Tag("user")
 class FirstHourTest {
-  private static final Path DOCS = Path.of("..", "docs");
 
   private static final String KEY =
       "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGwzZFcE3vIT2ZVEXHWiHF1ZqxSGWpTV5uBx0rd2Kg0j me";
@@ -92,11 +90,15 @@ class FirstHourTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"getting-started/first-hour.md", "guides/daily.md guides/drift.md"})
+  @ValueSource(
+      strings = {
+        "getting-started/first-hour.md",
+        "guides/guests.md guides/daily.md guides/beside-proxmox.md#drift"
+      })
   void thePageShowsWhatItsCommandsPrint(String pages) throws IOException {
     // Each page continues with the cluster that the previous one leaves.
     for (String page : pages.split(" ", -1)) {
-      var console = new ConsolePage(DOCS.resolve(page));
+      var console = ConsolePage.of(page);
       (page.equals("getting-started/first-hour.md")
               ? console.savingManifestsIn(() -> directory)
               : console)

@@ -41,7 +41,7 @@ class OperationExamplesTest extends WorkedExampleFixture {
     earlier.add("pivm import");
     try (Simulation simulation = start(oneContainer())) {
       prepare(simulation);
-      check("guides/kit.md", this::runWithMounts);
+      check("guides/disaster.md#kit", this::runWithMounts);
     }
   }
 
@@ -66,7 +66,7 @@ class OperationExamplesTest extends WorkedExampleFixture {
               Simulation.Options.standard().withSpeed(300), List.of("pve-1"), Set.of("nas"))) {
         folder = newMachine;
         connect(fresh);
-        check("guides/rebuild.md", this::runWithMounts);
+        check("guides/disaster.md#rebuild", this::runWithMounts);
       }
     }
   }
@@ -80,7 +80,7 @@ class OperationExamplesTest extends WorkedExampleFixture {
             lost.reinstalled(Simulation.Options.standard(), List.of("pve-1"), Set.of())) {
       prepare(lost);
       check(
-          "guides/new-cluster.md",
+          "guides/disaster.md#new-cluster",
           command -> {
             if (command.equals("pivm apply")) {
               environment.putAll(InProcess.over(fresh));
@@ -113,7 +113,7 @@ class OperationExamplesTest extends WorkedExampleFixture {
       prepare(simulation);
       Path manifest = folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE);
       check(
-          "guides/oci.md",
+          "guides/images.md#oci",
           command -> {
             try {
               Files.writeString(
@@ -135,7 +135,7 @@ class OperationExamplesTest extends WorkedExampleFixture {
           simulation.cluster(),
           SimRequest.of("PUT", "/nodes/pve-1/lxc/210/config").with("memory", "512"));
       check(
-          "guides/monitoring.md",
+          "guides/monitoring.md#monitoring",
           command -> {
             String[] pipe = command.split(" \\| grep ", 2);
             return run(pipe[0])
@@ -159,7 +159,7 @@ class OperationExamplesTest extends WorkedExampleFixture {
       prepare(simulation);
       environment.putAll(database.environment());
       check(
-          "guides/postgresql.md",
+          "guides/clusters.md#postgresql",
           command ->
               run(command)
                   .replaceAll("127\\.0\\.0\\.1:\\d+/test\\d+", "db-1:5432/pivm")
@@ -171,7 +171,7 @@ class OperationExamplesTest extends WorkedExampleFixture {
   void aSimulatedNodeFailsAndReturns() throws IOException {
     try (Simulation simulation = Simulation.start(Simulation.Options.standard(), Shape.ZFS)) {
       connect(simulation);
-      check("getting-started/simulator.md", this::run);
+      check("getting-started/first-hour.md#simulator", this::run);
     }
   }
 

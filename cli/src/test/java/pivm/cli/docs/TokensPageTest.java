@@ -32,10 +32,10 @@ import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
 
 /**
- * Verifies {@code docs/getting-started/tokens.md}; {@code -Dpivm.docs.write=true} updates the page.
+ * Verifies {@code docs/getting-started/login.md}; {@code -Dpivm.docs.write=true} updates the page.
  */
 class TokensPageTest {
-  private static final Path PAGE = Path.of("..", "docs", "getting-started/tokens.md");
+  private static final Path PAGE = Path.of("..", "docs", "getting-started/login.md");
   private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
   private static final Pattern SECRET =
       Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");

@@ -36,7 +36,6 @@ import pivm.simulator.state.SimulatedTime;
 
 /** Runs a page's commands on a simulated cluster, as its reader would. */
 abstract class WorkedExampleFixture {
-  private static final Path DOCS = Path.of("..", "docs");
   private static final String KEY =
       "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGwzZFcE3vIT2ZVEXHWiHF1ZqxSGWpTV5uBx0rd2Kg0j ops";
   private static final Pattern WORD = Pattern.compile("'[^']*'|\\S+");
@@ -135,9 +134,7 @@ abstract class WorkedExampleFixture {
    * @param shell returns a command's output
    */
   void check(String name, UnaryOperator<String> shell) throws IOException {
-    new ConsolePage(DOCS.resolve(name))
-        .savingManifestsIn(() -> folder)
-        .check(shell, WorkedExampleFixture::words);
+    ConsolePage.of(name).savingManifestsIn(() -> folder).check(shell, WorkedExampleFixture::words);
   }
 
   static Simulation start(SimulatedCluster.Builder cluster) throws IOException {

@@ -38,7 +38,7 @@ class WorkedExamplesTest extends WorkedExampleFixture {
     earlier.add("pivm import");
     exits.put("pivm apply --yes", ExitCode.PARTLY_DONE);
     check(
-        "guides/gpu.md",
+        "guides/passthrough.md#gpu",
         vm(container(nodes("pve-1"), 210, "media"), 310, "render")
             .with(cluster -> {
               Hardware hardware = cluster.node("pve-1").hardware();
@@ -64,7 +64,7 @@ class WorkedExamplesTest extends WorkedExampleFixture {
           cluster.addBackup(310, "pbs", Duration.ofHours(31));
           cluster.addBackup(310, "pbs", Duration.ofHours(7));
         });
-    check("guides/backup-server.md", vm(nodes("pve-1"), 310, "db-1"));
+    check("guides/backups.md", vm(nodes("pve-1"), 310, "db-1"));
   }
 
   @Test
@@ -92,34 +92,40 @@ class WorkedExamplesTest extends WorkedExampleFixture {
 
   @Test
   void aGuestIsTakenOverFromAnsible() throws IOException {
-    check("guides/from-ansible.md", container(nodes("pve-1"), 210, "web-1"));
+    check("guides/migrating.md#from-ansible", container(nodes("pve-1"), 210, "web-1"));
   }
 
   @Test
-  void aChangeIsUndoneAndABackupRestored() throws IOException {
+  void aChangeIsUndone() throws IOException {
     earlier.addAll(List.of("pivm import", "pivm guest set web-1 memory=512", "pivm apply --yes"));
-    check("guides/recovery.md", container(nodes("pve-1"), 210, "web-1"), 210);
+    check("guides/undo.md", container(nodes("pve-1"), 210, "web-1"), 210);
+  }
+
+  @Test
+  void aBackupIsRestoredAsACopy() throws IOException {
+    earlier.add("pivm import");
+    check("guides/restore.md", container(nodes("pve-1"), 210, "web-1"), 210);
   }
 
   @Test
   void theRailsBlockAndAsk() throws IOException {
     earlier.add("pivm import");
     var containers = container(container(nodes("pve-1"), 210, "web-1"), 211, "cache-1");
-    check("concepts/safety.md", vm(containers, 310, "db-1"), 310);
+    check("concepts.md", vm(containers, 310, "db-1"), 310);
   }
 
   @Test
   void anOldNodeBlocksANewSetting() throws IOException {
     earlier.add("pivm import");
     check(
-        "reference/versions.md",
+        "getting-started/setup.md#versions",
         vm(nodes("pve-1"), 310, "db-1").with(cluster -> cluster.node("pve-1").version("9.0.3")));
   }
 
   @Test
   void aBackupIsRehearsed() throws IOException {
     earlier.add("pivm import");
-    check("guides/rehearsals.md", container(nodes("pve-1"), 210, "web-1"), 210);
+    check("guides/restore.md#rehearsals", container(nodes("pve-1"), 210, "web-1"), 210);
   }
 
   @Test
@@ -137,7 +143,7 @@ class WorkedExamplesTest extends WorkedExampleFixture {
         List.of(
             "pivm import", "pivm guest set web-1 memory=2G --no-apply", "pivm guest hold web-1"));
     exits.put("pivm apply", ExitCode.PARTLY_DONE);
-    check("guides/troubleshooting.md", container(nodes("pve-1"), 210, "web-1"));
+    check("guides/troubleshooting.md#troubleshooting", container(nodes("pve-1"), 210, "web-1"));
   }
 
   @Test
@@ -160,7 +166,7 @@ class WorkedExamplesTest extends WorkedExampleFixture {
           simulated.advance(Duration.ofMinutes(1));
         });
     check(
-        "guides/broken.md",
+        "guides/troubleshooting.md",
         container(container(nodes("pve-1"), 210, "wiki"), 211, "media"),
         210,
         211);
@@ -215,7 +221,7 @@ class WorkedExamplesTest extends WorkedExampleFixture {
 
   @Test
   void aGuestIsDeclared() throws IOException {
-    check("guides/guests.md", nodes("pve-1"));
+    check("guides/guests.md#guests", nodes("pve-1"));
   }
 
   @Test
@@ -232,7 +238,7 @@ class WorkedExamplesTest extends WorkedExampleFixture {
     SafeFile.write(folder.resolve("cloud/k8s.yaml"), "#cloud-config\npackages: [open-iscsi]\n");
     SafeFile.write(
         folder.resolve("hooks/nas.sh"), "#!/bin/sh\n[ \"$2\" != pre-start ] || ping -c 1 nas\n");
-    check("guides/guest-files.md", nodes("pve-1"));
+    check("guides/guest-setup.md#guest-files", nodes("pve-1"));
   }
 
   @Test
@@ -254,21 +260,21 @@ class WorkedExamplesTest extends WorkedExampleFixture {
   @Test
   void aCephPoolGetsItsStorage() throws IOException {
     check(
-        "guides/ceph.md",
+        "guides/datacenter.md#ceph",
         nodes("pve-1", "pve-2", "pve-3").with(cluster -> cluster.ceph().install(Duration.ZERO)));
   }
 
   @Test
   void aVlanBecomesAVnet() throws IOException {
     skipsWaits = true;
-    check("guides/sdn.md", nodes("pve-1", "pve-2"));
+    check("guides/network.md#sdn", nodes("pve-1", "pve-2"));
   }
 
   @Test
   void aCertificateIsPlannedWithItsAccount() throws IOException {
     onNode = true;
     SafeFile.write(folder.resolve("cloudflare.txt"), "CF_Token=invented\n");
-    check("guides/certificates.md", nodes("pve-1"));
+    check("guides/options.md#certificates", nodes("pve-1"));
   }
 
   @Test
@@ -279,7 +285,7 @@ class WorkedExamplesTest extends WorkedExampleFixture {
   @Test
   void proxmoxGetsATargetForItsErrors() throws IOException {
     environment.put("CHAT_TOKEN", "not a real secret");
-    check("guides/notifications.md", nodes("pve-1"));
+    check("guides/monitoring.md", nodes("pve-1"));
   }
 
   @Test
@@ -298,14 +304,14 @@ class WorkedExamplesTest extends WorkedExampleFixture {
            "provider": "provider[\\"registry.terraform.io/bpg/proxmox\\"]",
            "instances": [{"attributes": {"id": "310", "vm_id": 310, "name": "db-1"}}]}]}
         """);
-    check("guides/from-terraform.md", vm(nodes("pve-1"), 310, "db-1"));
+    check("guides/migrating.md", vm(nodes("pve-1"), 310, "db-1"));
   }
 
   @Test
   void aShutdownFollowsWhatGuestsNeed() throws IOException {
     earlier.addAll(List.of("pivm import", "pivm guest set web-1 needs=db-1"));
     check(
-        "guides/shutdown.md",
+        "guides/maintenance.md#shutdown",
         vm(container(nodes("pve-1", "pve-2", "pve-3"), 210, "web-1"), 310, "db-1"));
   }
 

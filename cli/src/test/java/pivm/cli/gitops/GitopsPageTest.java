@@ -15,11 +15,10 @@ import pivm.cli.fixture.GitFolder;
 import pivm.simulator.Simulation;
 
 /**
- * Runs the commands in {@code docs/guides/gitops.md} and {@code docs/guides/pull-requests.md}, and
- * compares their output with the pages. {@code -Dpivm.docs.write=true} updates the pages.
+ * Runs the commands in {@code docs/guides/gitops.md}, and compares their output with the page.
+ * {@code -Dpivm.docs.write=true} updates the page.
  */
 class GitopsPageTest {
-  private static final Path DOCS = Path.of("..", "docs");
   private static final String REPOSITORY = "/srv/git/proxmox";
   private static final String MANIFEST = "compute/guest/proxmox_dsc_state.json";
   private static final String WEB =
@@ -65,7 +64,7 @@ class GitopsPageTest {
 
   @Test
   void thePageShowsWhatItsCommandsPrint() throws IOException {
-    new ConsolePage(DOCS.resolve("guides/gitops.md")).check(this::run);
+    ConsolePage.of("guides/gitops.md").check(this::run);
   }
 
   @Test
@@ -73,7 +72,7 @@ class GitopsPageTest {
     run("pivm gitops enable " + REPOSITORY + " --yes");
     run("git commit -am \"Add web-2\"");
     run("pivm gitops run --once");
-    new ConsolePage(DOCS.resolve("guides/pull-requests.md")).check(this::run);
+    ConsolePage.of("guides/gitops.md#pull-requests").check(this::run);
   }
 
   private String run(String command) {

@@ -194,7 +194,7 @@ class PlanCommentsTest {
     gitea.pull("reviewer", "example/infra", "shop", "Shop");
     look();
     List<String> now = comment(1).lines().skip(1).toList();
-    Path page = Path.of("..", "docs", "guides/pull-requests.md");
+    Path page = Path.of("..", "docs", "guides/gitops.md");
     List<String> lines = Files.readAllLines(page);
     int start = lines.indexOf("````markdown") + 1;
     int end = lines.indexOf("````");

@@ -263,7 +263,7 @@ class SeveralManagersTest {
       try (var second = manager("b")) {
         await(() -> reports.size() >= 3);
         assertThat(run("c", "managers")).contains("2 managers share 2 clusters");
-        new ConsolePage(Path.of("../docs/guides/managers.md"))
+        ConsolePage.of("guides/clusters.md#managers")
             .check(
                 command -> run("c", command.substring("pivm ".length())),
                 SeveralManagersTest::anyManagers);

@@ -19,7 +19,7 @@ import pivm.simulator.Simulation;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.HaResource;
 
-/** The predicted outages in {@code pivm health}, and {@code docs/guides/outages.md}. */
+/** The predicted outages in {@code pivm health}, and {@code docs/guides/availability.md}. */
 class HealthOutagesTest {
   @TempDir Path folder;
   private Simulation simulation;
@@ -53,7 +53,7 @@ class HealthOutagesTest {
 
   @Test
   void thePageShowsRealOutput() throws IOException {
-    new ConsolePage(Path.of("..", "docs", "guides/outages.md"))
+    ConsolePage.of("guides/availability.md#outages")
         .check(line ->
             pivm.run((line.substring("pivm ".length()) + " --output table").split(" ")).out());
   }

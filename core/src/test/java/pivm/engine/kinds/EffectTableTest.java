@@ -19,7 +19,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 class EffectTableTest {
-  private static final String PAGE = "docs/reference/guests.md";
+  private static final String PAGE = "docs/guides/guest-settings.md";
   private static final String HEAD = "| guest | change | it has it |\n";
 
   /** The expectations were measured inside real guests; those for VLANs are from the sources. */

@@ -29,7 +29,8 @@ final class GuestsPageTest {
   private static List<String> examples() {
     try {
       List<String> examples = new ArrayList<>();
-      for (String page : List.of("guides/guests.md", "guides/guest-setup.md")) {
+      for (String page :
+          List.of("guides/guests.md", "guides/guest-setup.md", "guides/secrets.md")) {
         String[] blocks = Files.readString(Path.of("..", "docs", page)).split("```json\n");
         for (String block : List.of(blocks).subList(1, blocks.length)) {
           examples.add(block.substring(0, block.indexOf("```")));
@@ -47,7 +48,7 @@ final class GuestsPageTest {
 
   @Test
   void everyCompleteExampleIsAManifestInItsUsualLayout() {
-    assertThat(examples).hasSize(8);
+    assertThat(examples).hasSize(9);
     for (String text : examples) {
       if (!text.contains("\"except\"")) {
         assertThat(ManifestReader.read("g", text).findings()).as(text).isEmpty();

@@ -61,7 +61,7 @@ public record RebuildStart(ClusterManager manager, @Nullable Kit kit) {
             + manager.workspace().command("rebuild --dry-run");
     if (kit != null && kit.summary().cluster().equals(identity.fingerprint())) {
       throw refused(
-          "the kit was written on this very cluster. For a single guest, use pivm guest restore; for a lost configuration file, see docs/guides/kit.md.",
+          "the kit was written on this very cluster. For a single guest, use pivm guest restore; for a lost configuration file, see docs/guides/disaster.md.",
           dryRun);
     }
     if (earlier != null

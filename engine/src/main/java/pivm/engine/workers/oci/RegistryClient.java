@@ -139,7 +139,7 @@ public final class RegistryClient {
         switch (reply.status()) {
           case HttpURLConnection.HTTP_NOT_FOUND -> missing(image);
           case HttpURLConnection.HTTP_UNAUTHORIZED, HttpURLConnection.HTTP_FORBIDDEN ->
-              image.tagged() + " doesn't exist, or needs a login (see docs/guides/oci.md)";
+              image.tagged() + " doesn't exist, or needs a login (see docs/guides/images.md)";
           case TOO_MANY_REQUESTS -> "the rate limit of " + image.registry() + " is reached";
           default -> image.registry() + " answered " + reply.status();
         });

@@ -97,8 +97,7 @@ public final class AcmeRows {
           .rules(new CertificateRules());
 
   public static final Family FAMILY =
-      Family.of(
-          "acme", "Certificates", "docs/guides/certificates.md", ACCOUNTS, PLUGINS, CERTIFICATES);
+      Family.of("acme", "Certificates", "docs/guides/options.md", ACCOUNTS, PLUGINS, CERTIFICATES);
 
   private AcmeRows() {}
 }

@@ -57,7 +57,7 @@ public final class BackupRows {
           .rules(new BackupJobRules());
 
   public static final Family FAMILY =
-      Family.of("backup-jobs", "Backup jobs", "docs/guides/datacenter.md", BACKUP_JOBS)
+      Family.of("backup-jobs", "Backup jobs", "docs/guides/backups.md", BACKUP_JOBS)
           .with(Trait.SHIPPED, Trait.RESERVED_NAME, Trait.REQUIRED_IN_IMPORT, Trait.FEATURED);
 
   private BackupRows() {}

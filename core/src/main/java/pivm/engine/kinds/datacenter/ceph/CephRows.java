@@ -51,7 +51,7 @@ public final class CephRows {
           .rules(new CephPoolRules());
 
   public static final Family FAMILY =
-      Family.of("ceph-pools", "Ceph pools", "docs/guides/ceph.md", POOLS);
+      Family.of("ceph-pools", "Ceph pools", "docs/guides/datacenter.md", POOLS);
 
   /** Checks the pools that a storage names, because Proxmox accepts any name. */
   public static void checkStorage(

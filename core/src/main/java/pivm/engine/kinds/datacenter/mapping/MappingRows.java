@@ -62,7 +62,7 @@ public final class MappingRows {
       Family.of(
           "mappings",
           "Resource mappings",
-          "docs/guides/availability.md",
+          "docs/guides/passthrough.md",
           PCI,
           USB,
           DIRECTORIES,

@@ -108,8 +108,7 @@ public final class NotificationRows {
           .rules(new MatcherRules());
 
   public static final Family FAMILY =
-      Family.of(
-          "notifications", "Notifications", "docs/guides/notifications.md", TARGETS, MATCHERS);
+      Family.of("notifications", "Notifications", "docs/guides/monitoring.md", TARGETS, MATCHERS);
 
   private static ClusterCollection row(String noun, String path, ObjectShape shape) {
     return new ClusterCollection("notification " + noun, "/cluster/notifications/" + path, shape)

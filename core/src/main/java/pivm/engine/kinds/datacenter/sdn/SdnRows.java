@@ -286,7 +286,7 @@ public final class SdnRows {
       Family.of(
               "sdn",
               "SDN",
-              "docs/guides/sdn.md",
+              "docs/guides/network.md",
               IPAMS,
               DNS,
               FABRICS,

@@ -240,6 +240,6 @@ record RestoredDisks(SortedMap<String, Setting> parameters, Map<String, String> 
         : Optional.of(
             "a restore doesn't use its surviving "
                 + SpelledNumbers.list(disks)
-                + "; if only its configuration is lost, take that from a kit (docs/guides/kit.md)");
+                + "; if only its configuration is lost, take that from a kit (docs/guides/disaster.md)");
   }
 }
