@@ -241,7 +241,7 @@ class WorkRailsTest {
             new PatchOperation.RebootIfRequired(210, only));
     assertThat(said(patched(world), Rail.DESTRUCTIVE, "work/0"))
         .isEqualTo(
-            "allowed: go back to its snapshot of this run if it fails lxc 210 web; the patching"
+            "allowed: roll back (to this run's snapshot, if its update fails) lxc 210 web; the patching"
                 + " manifest says rollback_on_failure: true");
     assertThat(said(patched(world), Rail.DESTRUCTIVE, "work/1"))
         .isEqualTo(

@@ -136,7 +136,7 @@ public sealed interface PatchOperation extends Work {
       destroys.add(
           new DestructiveAction(
               DestructiveAction.Kind.UNDO_UPGRADE,
-              "go back to its snapshot of this run if it fails"));
+              "roll back (to this run's snapshot, if its update fails)"));
     }
   }
 

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -169,13 +170,22 @@ class PipelineTest {
                 true)
             .build();
     manager = new Manager(other, state);
-    String before = other.with(cluster -> String.valueOf(cluster.guests()));
+    Supplier<List<Object>> mail =
+        () ->
+            List.of(
+                manager.proxmox.call(ApiCall.get("/nodes/pve-01/lxc/105/config")),
+                manager.proxmox.call(ApiCall.get("/nodes/pve-01/lxc/105/snapshot")),
+                manager
+                    .proxmox
+                    .call(ApiCall.get("/nodes/pve-01/lxc/105/status/current"))
+                    .asObject()
+                    .get("status"));
+    List<Object> before = mail.get();
 
     applied(all(container(1024, 12)));
 
     assertThat(manager.plan(all(container(1024, 12))).plan().foreign()).hasSize(1);
-    assertThat(manager.config("/nodes/pve-01/lxc/105", "hostname")).isEqualTo("mail");
-    assertThat(before).isNotEmpty();
+    assertThat(mail.get()).isEqualTo(before);
   }
 
   private static String half(int vmid, String state) {

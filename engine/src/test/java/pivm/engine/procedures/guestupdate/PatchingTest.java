@@ -186,7 +186,8 @@ class PatchingTest {
         .anySatisfy(verdict -> {
           assertThat(verdict.result()).isEqualTo(Verdict.Result.ALLOWED);
           assertThat(verdict.message())
-              .contains("go back to its snapshot of this run if it fails", "rollback_on_failure");
+              .contains(
+                  "roll back (to this run's snapshot, if its update fails)", "rollback_on_failure");
         });
     StepResult upgrade = step(world.patch("{\"rollback_on_failure\": true}"), "202/upgrade");
     assertThat(upgrade.message()).contains("rolled back to pre_automation_backup from this run");
