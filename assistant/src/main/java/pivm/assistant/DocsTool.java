@@ -122,6 +122,9 @@ final class DocsTool {
   private static String form(FieldShape shape) {
     return switch (shape) {
       case FieldShape.Choice choice -> " (" + String.join("|", choice.words()) + ")";
+      case FieldShape.Whole range when range.least() == Long.MIN_VALUE -> " (a whole number)";
+      case FieldShape.Whole range when range.most() == Long.MAX_VALUE ->
+          " (from " + range.least() + ")";
       case FieldShape.Whole range -> " (" + range.least() + " to " + range.most() + ")";
       case FieldShape.Flag _ -> " (true|false)";
       case FieldShape.Names _ -> " (a,b)";

@@ -42,7 +42,6 @@ import pivm.engine.model.manifest.schema.NetworkFields;
 import pivm.engine.model.manifest.schema.NetworkSchema;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.model.manifest.schema.UpdateFields;
-import pivm.engine.model.manifest.schema.UpdateSchema;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.operation.ImageOperation;
@@ -131,7 +130,7 @@ public final class ResourceKinds {
               _ -> true,
               () -> UpdateFields.CONTAINERS,
               "containers",
-              UpdateSchema::containers,
+              () -> GuestSchema.text("PIVM container patching", UpdateFields.CONTAINERS),
               "",
               "",
               null),
@@ -153,7 +152,7 @@ public final class ResourceKinds {
               _ -> true,
               () -> UpdateFields.HOSTS,
               "hosts",
-              UpdateSchema::hosts,
+              () -> GuestSchema.text("PIVM host update", UpdateFields.HOSTS),
               "",
               "",
               null),

@@ -25,13 +25,10 @@ final class DeclaredFields {
    * The most frequently changed fields. Any other fields that the entry sets are listed after
    * these.
    */
-  private static final List<String> CONTAINER =
-      List.of("hostname", "state", "memory", "swap", "cores", "storage", "net0");
+  private static final List<String> USUAL =
+      List.of("hostname", "state", "memory", "swap", "cores", "sockets", "storage", "net0");
 
-  private static final List<String> VM =
-      List.of("hostname", "state", "memory", "cores", "sockets", "storage", "net0");
-
-  private static final List<String> BOTH = List.of("options.onboot", "options.tags");
+  static final List<String> USUAL_OPTIONS = List.of("options.onboot", "options.tags");
 
   /** The additional fields that a new guest needs. */
   private static final Set<String> NEW =
@@ -58,8 +55,10 @@ final class DeclaredFields {
   static SequencedMap<String, String> of(DesiredGuest entry) {
     boolean container = entry.type() == GuestType.LXC;
     SequencedMap<String, String> values = new LinkedHashMap<>();
-    (container ? CONTAINER : VM).forEach(name -> values.put(name, ""));
-    BOTH.forEach(name -> values.put(name, ""));
+    USUAL.stream()
+        .filter(name -> SchemaFields.ENTRY.get(name).types().contains(entry.type()))
+        .forEach(name -> values.put(name, ""));
+    USUAL_OPTIONS.forEach(name -> values.put(name, ""));
     values.put("backup_job", entry.backupJob().id());
     if (entry.origin() instanceof Origin.Image image) {
       values.put("template", image.text());
@@ -89,8 +88,12 @@ final class DeclaredFields {
     if (key.equals(container ? "rootfs" : "scsi0")) {
       return "storage";
     }
-    var field = SchemaFields.ENTRY.find(key);
-    return field != null && field.shape() instanceof FieldShape.Key ? key : OPTIONS + key;
+    return isKey(key) ? key : OPTIONS + key;
+  }
+
+  private static boolean isKey(String name) {
+    var field = SchemaFields.ENTRY.find(name);
+    return field != null && field.shape() instanceof FieldShape.Key;
   }
 
   /**
@@ -101,13 +104,8 @@ final class DeclaredFields {
     if (name.startsWith(OPTIONS)) {
       return name.matches("options\\.[a-z][a-z0-9_]*") && !NEVER.matcher(name).matches();
     }
-    return name.equals("hostname")
-        || name.equals("state")
-        || name.equals("storage")
-        || name.equals("backup_job")
-        || name.equals("pool")
-        || name.matches("firewall\\.(add|remove)")
-        || name.matches("memory|swap|cores|sockets|cpu|net\\d+");
+    return isKey(name)
+        || name.matches("hostname|state|storage|backup_job|pool|firewall\\.(add|remove)");
   }
 
   static boolean mayNew(String name) {

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,7 +30,6 @@ record GuestForm(
     DesiredGuest entry, @Nullable ObservedGuest guest, FormChoices choices, NewGuestView offers) {
   private static final Pattern DISK = Pattern.compile("([\\w.-]+):(\\d+(?:\\.\\d+)?)(,.*|)");
   private static final String CD = "options.ide2";
-  private static final Set<String> COMMON_OPTIONS = Set.of("options.onboot", "options.tags");
 
   EditView view(String name) {
     SequencedMap<String, String> values = DeclaredFields.of(entry);
@@ -42,7 +40,9 @@ record GuestForm(
     List<FormField> rare = new ArrayList<>();
     values.forEach((key, declared) -> {
       FormField field = field(key, declared);
-      (key.startsWith("options.") && field.layout() == Layout.TEXT && !COMMON_OPTIONS.contains(key)
+      (key.startsWith("options.")
+                  && field.layout() == Layout.TEXT
+                  && !DeclaredFields.USUAL_OPTIONS.contains(key)
               ? rare
               : common)
           .add(field);

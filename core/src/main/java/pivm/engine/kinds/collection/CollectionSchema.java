@@ -1,17 +1,19 @@
 package pivm.engine.kinds.collection;
 
+import static pivm.engine.model.manifest.schema.GuestSchema.names;
+import static pivm.engine.model.manifest.schema.GuestSchema.reference;
+import static pivm.engine.model.manifest.schema.GuestSchema.type;
+
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.Promises;
 import pivm.engine.model.manifest.schema.FieldShape;
 import pivm.engine.model.manifest.schema.GuestSchema;
-import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.text.ManifestFormatter;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.ValueConstraint;
-import pivm.proxmox.schema.ValueKind;
 
 /**
  * Describes the fields of a collection's manifest, both for the assistant tools and as a JSON
@@ -89,14 +91,14 @@ public final class CollectionSchema {
       case FLAG -> new FieldShape.Flag();
       case WHOLE ->
           new FieldShape.Whole(
-              limit(limits.minimum(), 0), limit(limits.maximum(), Integer.MAX_VALUE));
+              limit(limits.minimum(), Long.MIN_VALUE), limit(limits.maximum(), Long.MAX_VALUE));
       case SET, LINES -> new FieldShape.Names();
       case SECRET -> new FieldShape.Secret();
       case PARTS -> new FieldShape.Pattern(".*", "NAME=VALUE,NAME=VALUE");
-      case PROSE -> new FieldShape.Pattern("[\\s\\S]*", "text");
+      case PROSE -> new FieldShape.Pattern("[\\s\\S]*", "text", true);
       case TEXT ->
           limits.words().isEmpty()
-              ? new FieldShape.Pattern(".*", "text")
+              ? new FieldShape.Pattern(".*", "text", true)
               : new FieldShape.Choice(limits.words());
     };
   }
@@ -105,8 +107,8 @@ public final class CollectionSchema {
     return text == null ? otherwise : Long.parseLong(text);
   }
 
-  private static Json.Obj entry(ClusterCollection row, GuestSchema schemas) {
-    Json.Obj plain = schemas.fields(fields(row));
+  private static Json.Obj entry(ClusterCollection row) {
+    Json.Obj plain = GuestSchema.of(fields(row));
     Json.Obj described = plain.get("properties").asObject();
     Json.Builder properties = described.toBuilder();
     for (CollectionField field : row.fields().values()) {
@@ -114,19 +116,15 @@ public final class CollectionSchema {
           switch (field.form()) {
             case SET ->
                 field.name().equals("content-dirs")
-                    ? types("array", "object", "string", "null")
-                    : types("array", "string", "integer", "null");
-            case PARTS -> types("object", "string", "null");
-            case LINES -> types("array", "string", "null");
-            case TEXT ->
-                field.constraint().kind() == ValueKind.NUMBER
-                    ? types("number", "string", "null")
-                    : null;
+                    ? type("array", "object", "string", "null")
+                    : type("array", "string", "number", "null");
+            case PARTS -> type("object", "string", "number", "null");
+            case LINES -> type("array", "string", "number", "null");
             case SECRET ->
                 row.secret(field.name()).isNamed()
-                    ? types("object", "null").with("additionalProperties", reference("secret"))
+                    ? type("object", "null").with("additionalProperties", reference("secret"))
                     : null;
-            case FLAG, WHOLE, PROSE -> null;
+            case FLAG, WHOLE, TEXT, PROSE -> null;
           };
       if (wider != null) {
         properties.put(field.name(), wider.with("description", Json.of(description(row, field))));
@@ -137,31 +135,30 @@ public final class CollectionSchema {
 
   /** Returns the JSON Schema as the text of a file. */
   public static String text(Family family) {
-    var schemas = new GuestSchema(KnownKeys.builtIn());
-    Json.Obj top = schemas.fields(top(family));
+    Json.Obj top = GuestSchema.of(top(family));
     Json.Obj choices = top.get("properties").asObject();
     Json.Builder members =
         choices.only(List.of("others")).toBuilder()
-            .put("$schema", types("string"))
+            .put("$schema", type("string"))
             .put("defaults", reference("fields"));
     if (family.settings().contains(Promises.LIST)) {
       members.put(
           Promises.LIST,
-          types("array")
-              .with("items", types("string"))
+          type("array")
+              .with("items", type("string"))
               .with("description", Json.of("Sentences that every plan must keep true")));
     }
     Json.Builder defaults = Json.object();
     Json.Builder definitions = Json.object();
     for (ClusterCollection row : family.rows()) {
       String name = family.isShared() ? row.list() : "fields";
-      definitions.put(name, entry(row, schemas));
+      definitions.put(name, entry(row));
       defaults.put(name, reference(name));
       members.put(
           row.list(),
           row.isOnly()
               ? reference(name)
-              : types("array")
+              : type("array")
                   .with(
                       "items",
                       row.compositeId() != null
@@ -171,21 +168,16 @@ public final class CollectionSchema {
     if (family.isShared()) {
       Json.Obj byList = top.with("properties", choices.without("others"));
       members
-          .put(
-              "others",
-              Json.object()
-                  .put("anyOf", Json.array(List.of(choices.get("others"), byList)))
-                  .build())
+          .put("others", GuestSchema.anyOf(choices.get("others"), byList))
           .put("defaults", top.with("properties", defaults.build()));
     }
     Json.Obj secret =
-        types("object").toBuilder()
+        type("object").toBuilder()
             .put(
                 "properties",
                 Json.object()
-                    .put(
-                        "secret", types("string").with("pattern", Json.of("^" + SECRET_FORM + "$")))
-                    .put("version", types("integer").with("minimum", Json.of(1)))
+                    .put("secret", type("string").with("pattern", Json.of("^" + SECRET_FORM + "$")))
+                    .put("version", type("integer").with("minimum", Json.of(1)))
                     .build())
             .put("required", names("secret"))
             .build();
@@ -201,18 +193,6 @@ public final class CollectionSchema {
     }
     root.put("$defs", definitions.put("secret", secret).build());
     return ManifestFormatter.layOut(root.build(), 1, 0) + "\n";
-  }
-
-  private static Json.Obj types(String... types) {
-    return Json.object().put("type", types.length == 1 ? Json.of(types[0]) : names(types)).build();
-  }
-
-  private static Json names(String... names) {
-    return Json.array(Stream.of(names).map(Json::of).toList());
-  }
-
-  private static Json.Obj reference(String definition) {
-    return Json.object().put("$ref", "#/$defs/" + definition).build();
   }
 
   private CollectionSchema() {}

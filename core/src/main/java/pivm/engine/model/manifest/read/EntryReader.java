@@ -94,7 +94,7 @@ final class EntryReader {
     GuestHealth health = new HealthReader(findings).read(fields.get("health"));
     String node = reader.text(fields.get("node"));
     String pool = isNull("pool") ? "" : reader.text(fields.get("pool"));
-    DesiredGuest.NodePolicy nodePolicy = nodePolicy();
+    DesiredGuest.NodePolicy nodePolicy = choice("node_policy", DesiredGuest.NodePolicy.ANY);
     DesiredGuest.Restart restart = choice("restart", DesiredGuest.Restart.NEVER);
     DesiredGuest.Immovable immovable = choice("immovable", DesiredGuest.Immovable.ASK);
     DesiredGuest.Others others = choice("others", DesiredGuest.Others.IGNORE);
@@ -157,7 +157,7 @@ final class EntryReader {
   }
 
   private NamedBackupJob backupJob() {
-    String id = isNull("backup_job") ? null : reader.text(fields.get("backup_job"));
+    String id = reader.text(fields.get("backup_job"));
     return id == null ? NamedBackupJob.NONE : new NamedBackupJob(id);
   }
 
@@ -167,13 +167,6 @@ final class EntryReader {
     return member == null || needed.isEmpty()
         ? NeededGuests.NONE
         : new NeededGuests(needed, !layers.isOwn(member.value()));
-  }
-
-  private DesiredGuest.NodePolicy nodePolicy() {
-    String word = reader.choice(fields.get("node_policy"));
-    return word == null
-        ? DesiredGuest.NodePolicy.ANY
-        : DesiredGuest.NodePolicy.valueOf(word.toUpperCase(Locale.ROOT));
   }
 
   private int start() {
@@ -311,10 +304,7 @@ final class EntryReader {
   }
 
   private <E extends Enum<E>> E choice(String field, E usual) {
-    String word = reader.choice(fields.get(field));
-    return word == null
-        ? usual
-        : Enum.valueOf(usual.getDeclaringClass(), word.toUpperCase(Locale.ROOT));
+    return reader.choice(fields.get(field), usual);
   }
 
   private DesiredGuest.Restart imageUpdates() {

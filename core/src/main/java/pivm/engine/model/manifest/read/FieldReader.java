@@ -3,12 +3,13 @@ package pivm.engine.model.manifest.read;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.schema.FieldShape;
 import pivm.engine.model.manifest.schema.NearestName;
-import pivm.engine.model.manifest.schema.SchemaField;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.text.JsonTree;
 import pivm.proxmox.config.CachedPatterns;
@@ -52,6 +53,14 @@ public final class FieldReader {
       wrong(member, "write " + either(words));
     }
     return null;
+  }
+
+  /** Returns the constant that is named after the word: {@code IF_REQUIRED} for if-required. */
+  <E extends Enum<E>> E choice(JsonTree.@Nullable Member member, E usual) {
+    String word = choice(member);
+    return word == null
+        ? usual
+        : Enum.valueOf(usual.getDeclaringClass(), word.toUpperCase(Locale.ROOT).replace('-', '_'));
   }
 
   private static String either(List<String> words) {
@@ -98,42 +107,70 @@ public final class FieldReader {
   }
 
   public @Nullable String text(JsonTree.@Nullable Member member) {
+    return parsed(member, text -> text);
+  }
+
+  /**
+   * Reads a text whose pattern can't say everything.
+   *
+   * @param parser returns null if the text isn't valid
+   */
+  <T> @Nullable T parsed(JsonTree.@Nullable Member member, Function<String, @Nullable T> parser) {
     if (member == null
-        || !(shape(member) instanceof FieldShape.Pattern(String regex, String form))) {
+        || !(shape(member) instanceof FieldShape.Pattern pattern)
+        || (member.value() instanceof JsonTree.Null && fields.get(member.name()).nullable())) {
       return null;
     }
-    if (member.value() instanceof JsonTree.Text text
-        && text.value().length() <= LONGEST
-        && CachedPatterns.matches(regex, text.value())) {
-      return text.value();
+    String text = written(member.value(), pattern);
+    T value =
+        text != null && text.length() <= LONGEST && CachedPatterns.matches(pattern.regex(), text)
+            ? parser.apply(text)
+            : null;
+    if (value == null) {
+      wrong(member, "write " + pattern.form());
     }
-    wrong(member, "write " + form);
-    return null;
+    return value;
   }
 
-  private boolean takesVmids(JsonTree.Member member) {
-    SchemaField field = fields.find(member.name());
-    return field != null && field.shape() instanceof FieldShape.Names(boolean vmids) && vmids;
+  private static @Nullable String written(JsonTree value, FieldShape.Pattern pattern) {
+    return value instanceof JsonTree.Text || pattern.numbers() ? value.scalar() : null;
   }
 
+  /** Returns the valid names, and reports the others. */
   public List<String> names(JsonTree.@Nullable Member member) {
     List<String> names = new ArrayList<>();
-    if (member == null) {
+    if (member == null
+        || !(shape(member)
+            instanceof FieldShape.Names(FieldShape.Pattern each, String separator))) {
       return names;
     }
     List<JsonTree> values =
         member.value() instanceof JsonTree.Arr list ? list.elements() : List.of(member.value());
     for (JsonTree value : values) {
-      if (value instanceof JsonTree.Text text && !text.value().isBlank()) {
-        names.add(text.value());
-      } else if (value.wholeNumber() != null && takesVmids(member)) {
-        names.add(String.valueOf(value.wholeNumber()));
-      } else {
-        findings.error(
-            value.start(), prefix + member.name() + " has " + value.describe() + "; write names");
+      String text = written(value, each);
+      if (text == null || text.isBlank()) {
+        notAName(member, value, value.describe(), each);
+        continue;
+      }
+      if (value instanceof JsonTree.Num && value.wholeNumber() != null) {
+        text = String.valueOf(value.wholeNumber());
+      }
+      for (String name :
+          separator.isEmpty() ? new String[] {text} : text.strip().split(separator, -1)) {
+        if (!CachedPatterns.matches(each.regex(), name)) {
+          notAName(member, value, "'" + name + "'", each);
+        } else if (!name.isEmpty()) {
+          names.add(name);
+        }
       }
     }
     return names;
+  }
+
+  private void notAName(
+      JsonTree.Member member, JsonTree value, String shown, FieldShape.Pattern each) {
+    findings.error(
+        value.start(), prefix + member.name() + " has " + shown + ", which is not " + each.form());
   }
 
   /** Reads the fields that an entry of a collection or a network ignores. */

@@ -76,11 +76,10 @@ final class FirewallSections {
                         comment(one, lines),
                         lines.rules(part, list(one, FirewallParts.RULES), null))),
             rules == null ? List.of() : lines.rules(FirewallParts.RULES, rules.value(), level));
-    String others = Objects.requireNonNullElse(reader.choice(fields.get("others")), "ignore");
     return new DeclaredFirewall(
         config,
         parts,
-        DesiredGuest.Others.valueOf(others.toUpperCase(Locale.ROOT)),
+        reader.choice(fields.get("others"), DesiredGuest.Others.IGNORE),
         Objects.requireNonNullElse(
             reader.flag(fields.get("cards")), level == Level.GUEST && rules != null),
         lenient,

@@ -1,6 +1,5 @@
 package pivm.engine.model.manifest.read;
 
-import java.util.List;
 import java.util.SequencedMap;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -9,7 +8,6 @@ import pivm.engine.model.manifest.Checksum;
 import pivm.engine.model.manifest.DesiredImage;
 import pivm.engine.model.manifest.ImageSource;
 import pivm.engine.model.manifest.schema.ImageFields;
-import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.text.JsonTree;
 
 /** Reads one entry of an image manifest. */
@@ -25,20 +23,6 @@ final class ImageEntryReader {
 
   private static final String OCI = "oci:";
   private static final String OWN_LIST = "pveam";
-
-  private static final Pattern WEB = Pattern.compile("https?://[^\\s/?#]+\\S*");
-
-  /**
-   * Matches a repository without a tag, in Proxmox's format (pve-storage,
-   * src/PVE/API2/Storage/Status.pm).
-   */
-  private static final String REPOSITORY =
-      "(?:[A-Za-z0-9.-]+(?::[0-9]+)?/)?[a-z0-9]+(?:[._-]+[a-z0-9]+)*(?:/[a-z0-9]+(?:[._-]+[a-z0-9]+)*)*";
-
-  private static final Pattern OCI_REPOSITORY = Pattern.compile(REPOSITORY);
-  private static final Pattern OCI_REFERENCE = Pattern.compile(REPOSITORY + ":\\w[\\w.-]{0,127}");
-  private static final Pattern TEMPLATE =
-      Pattern.compile("[A-Za-z0-9_.+~-]+\\.tar(\\.(gz|xz|zst|bz2))?");
 
   private final Findings found;
   private final JsonTree.Obj entry;
@@ -62,7 +46,7 @@ final class ImageEntryReader {
     if (!fields.containsKey("os")) {
       found.error(entry.start(), "os is missing; specify a name for the image");
     }
-    String version = version();
+    String version = reader.text(fields.get("version"));
     ImageSource source = unknownFields ? null : source(version);
     Checksum checksum = checksum(source);
     String checksumUrl = reader.text(fields.get("checksum_url"));
@@ -84,7 +68,7 @@ final class ImageEntryReader {
             checksum,
             checksumUrl == null ? null : pinned(checksumUrl, version),
             reader.choice(fields.get("type")),
-            nodes(),
+            reader.names(fields.get("node")),
             reader.text(fields.get("storage")),
             keep == null ? 1 : keep);
     return found.errors() == before ? image : null;
@@ -105,27 +89,6 @@ final class ImageEntryReader {
           "the image and its checksum are downloaded over plain http, so an attacker could"
               + " replace both; use https, or set checksum here");
     }
-  }
-
-  /** A version can be written as a number (13) or as a string ("13"). */
-  private @Nullable String version() {
-    JsonTree.Member member = fields.get("version");
-    return member != null && member.value() instanceof JsonTree.Num number
-        ? number.literal()
-        : reader.text(member);
-  }
-
-  private List<String> nodes() {
-    List<String> nodes = reader.names(fields.get("node"));
-    for (String node : nodes) {
-      if (!Pattern.matches(SchemaFields.NODE_NAME, node)) {
-        JsonTree.Member member = fields.get("node");
-        found.error(
-            member == null ? entry.start() : member.value().start(),
-            "node is '" + node + "'; use valid node names");
-      }
-    }
-    return nodes;
   }
 
   private @Nullable ImageSource source(@Nullable String version) {
@@ -158,38 +121,31 @@ final class ImageEntryReader {
   }
 
   private @Nullable ImageSource pinned(JsonTree.Member member, @Nullable String version) {
-    String text = reader.text(member);
-    if (text == null || isVersionMissing(member, text, version)) {
+    JsonTree value = member.value();
+    String url =
+        reader.text(
+            value instanceof JsonTree.Text(int start, int end, String text)
+                ? member.with(new JsonTree.Text(start, end, pinned(text, version)))
+                : member);
+    if (url == null) {
       return null;
-    }
-    String url = pinned(text, version);
-    if (url.startsWith(OCI) && OCI_REFERENCE.matcher(url.substring(OCI.length())).matches()) {
+    } else if (url.contains(VERSION)) {
+      found.error(value.start(), "url uses ${version}, but version is not set");
+      return null;
+    } else if (url.startsWith(OCI)) {
       return new ImageSource.Oci(url.substring(OCI.length()));
-    }
-    if (url.startsWith(OWN_LIST + ":")
-        && TEMPLATE.matcher(url.substring(OWN_LIST.length() + 1)).matches()) {
+    } else if (url.startsWith(OWN_LIST)) {
       return new ImageSource.Template(url.substring(OWN_LIST.length() + 1));
     }
     ImageSource.Local local = ImageSource.Local.of(url);
-    if (local != null) {
-      if (!local.isPlain()) {
-        found.error(
-            member.value().start(),
-            "url is "
-                + member.value().describe()
-                + "; write a relative path without .. or hidden names, such as file:build/web.qcow2; for files outside the manifest folder, set proxmox_iso_sync.FILES_DIR");
-      }
-      return local;
+    if (local != null && !local.isPlain()) {
+      found.error(
+          value.start(),
+          "url is "
+              + value.describe()
+              + "; write a relative path without .. or hidden names, such as file:build/web.qcow2; for files outside the manifest folder, set proxmox_iso_sync.FILES_DIR");
     }
-    if (WEB.matcher(url).matches()) {
-      return new ImageSource.Address(url);
-    }
-    found.error(
-        member.value().start(),
-        "url is "
-            + member.value().describe()
-            + "; write https://…, file:PATH, oci:REPOSITORY:TAG or pveam:TEMPLATE.tar.zst");
-    return null;
+    return local == null ? new ImageSource.Address(url) : local;
   }
 
   private @Nullable ImageSource searched(
@@ -199,19 +155,12 @@ final class ImageEntryReader {
     if (place == null || regex == null) {
       return null;
     }
-    if (place.startsWith(OCI) && OCI_REPOSITORY.matcher(place.substring(OCI.length())).matches()) {
+    if (place.startsWith(OCI)) {
       return new ImageSource.OciTags(place.substring(OCI.length()), regex);
     }
-    if (place.equals(OWN_LIST)) {
-      return new ImageSource.Templates(regex);
-    }
-    if (WEB.matcher(place).matches()) {
-      return new ImageSource.Page(pinned(place, version), regex);
-    }
-    found.error(
-        page.value().start(),
-        "source_page is " + page.value().describe() + "; write https://…, oci:REPOSITORY or pveam");
-    return null;
+    return place.equals(OWN_LIST)
+        ? new ImageSource.Templates(regex)
+        : new ImageSource.Page(pinned(place, version), regex);
   }
 
   /**
@@ -252,32 +201,16 @@ final class ImageEntryReader {
         + rest.replace(VERSION, "\\k<version>");
   }
 
-  private boolean isVersionMissing(JsonTree.Member member, String text, @Nullable String version) {
-    if (!text.contains(VERSION) || version != null) {
-      return false;
-    }
-    found.error(member.value().start(), member.name() + " uses ${version}, but version is not set");
-    return true;
-  }
-
   private static String pinned(String text, @Nullable String version) {
     return version == null ? text : text.replace(VERSION, version);
   }
 
   private @Nullable Checksum checksum(@Nullable ImageSource source) {
     JsonTree.Member member = fields.get("checksum");
-    String text = reader.text(member);
-    if (member == null || text == null) {
-      return null;
-    }
-    Checksum checksum = Checksum.parse(text);
-    if (checksum == null) {
-      found.error(
-          member.value().start(),
-          "checksum is "
-              + member.value().describe()
-              + "; use sha256: followed by 64 hexadecimal digits");
-    } else if (source != null
+    Checksum checksum = reader.parsed(member, Checksum::parse);
+    if (member != null
+        && checksum != null
+        && source != null
         && !(source instanceof ImageSource.Address || source instanceof ImageSource.Local)) {
       found.error(
           member.start(),

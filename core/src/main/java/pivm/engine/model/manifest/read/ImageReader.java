@@ -8,14 +8,11 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredImage;
 import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.schema.ImageFields;
-import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.text.JsonTree;
 import pivm.engine.text.calendar.CalendarExpression;
 
 /** Reads image manifests. All errors are reported at once. */
 public final class ImageReader {
-  private static final List<String> TOP = List.of("$schema", "images");
-
   private final Findings found;
   private final List<DesiredImage> images = new ArrayList<>();
   private DesiredImages settings = DesiredImages.NONE;
@@ -68,7 +65,7 @@ public final class ImageReader {
       return;
     }
     Map<String, JsonTree.Member> members =
-        new MemberCheck(found).read(object, ImageReader::unknown);
+        new MemberCheck(found).read(object, ImageFields.SETTINGS.names(), "images", "$schema");
     var reader = new FieldReader(found, ImageFields.SETTINGS, "");
     String storage = reader.text(members.get("storage"));
     String schedule = reader.text(members.get("schedule"));
@@ -96,15 +93,6 @@ public final class ImageReader {
         found.warning(member.value().start(), "schedule: " + wrong.getMessage());
       }
     }
-  }
-
-  private static @Nullable String unknown(String name) {
-    if (TOP.contains(name) || ImageFields.SETTINGS.find(name) != null) {
-      return null;
-    }
-    var known = new ArrayList<>(ImageFields.SETTINGS.names());
-    known.add("images");
-    return "unknown field " + name + NearestName.hint(name, known);
   }
 
   private void entries(JsonTree.Arr list) {

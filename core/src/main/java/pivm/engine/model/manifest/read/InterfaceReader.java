@@ -122,7 +122,7 @@ final class InterfaceReader {
     boolean absent = "absent".equals(reader.choice(members.get("state")));
     JsonTree.Member typeMember =
         absent ? members.get("type") : required("type", "write bridge, bond, eth or vlan");
-    String type = type(typeMember);
+    String type = reader.choice(typeMember);
     if (name != null && nameMember != null) {
       name(name, nameMember);
     }
@@ -198,10 +198,6 @@ final class InterfaceReader {
     }
   }
 
-  private @Nullable String type(JsonTree.@Nullable Member member) {
-    return reader.choice(member);
-  }
-
   /** The kernel's limit for interface names (linux, include/uapi/linux/if.h, IFNAMSIZ). */
   private void name(String name, JsonTree.Member member) {
     if (name.length() > LONGEST) {
@@ -254,19 +250,9 @@ final class InterfaceReader {
   }
 
   private @Nullable String names(JsonTree.Member member) {
-    var names = new TreeSet<String>();
     String text = member.value().scalar();
-    for (String one : text != null && text.isBlank() ? List.<String>of() : reader.names(member)) {
-      names.addAll(List.of(one.trim().split("[\\s,;]+")));
-    }
+    var names = new TreeSet<>(reader.names(text != null && text.isBlank() ? null : member));
     names.remove("none");
-    for (String name : names) {
-      if (!name.matches("[A-Za-z][A-Za-z0-9_]{1,20}([:.]\\d+)?")) {
-        findings.error(
-            member.value().start(),
-            member.name() + " contains " + name + ", which is not a valid interface name");
-      }
-    }
     return String.join(" ", names);
   }
 

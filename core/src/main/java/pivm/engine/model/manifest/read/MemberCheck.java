@@ -1,8 +1,10 @@
 package pivm.engine.model.manifest.read;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.schema.FieldNames;
@@ -47,6 +49,16 @@ public final class MemberCheck {
       }
     }
     return members;
+  }
+
+  /** Returns the members that have one of these names. */
+  SequencedMap<String, JsonTree.Member> read(
+      JsonTree.Obj object, List<String> names, String... further) {
+    List<String> known = Stream.concat(names.stream(), Stream.of(further)).toList();
+    return read(
+        object,
+        name ->
+            known.contains(name) ? null : "unknown field " + name + NearestName.hint(name, known));
   }
 
   /**

@@ -13,7 +13,6 @@ import pivm.engine.model.manifest.DesiredInterface;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Place;
-import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.manifest.schema.NetworkFields;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.text.JsonTree;
@@ -25,7 +24,6 @@ public final class NetworkReader {
   public static final String HOOKS =
       "for a command such as post-up, declare a script in /etc/network/if-up.d (or if-down.d) among the nodes' files, with mode 0755; it finds the interface's name in $IFACE";
 
-  private static final List<String> TOP = List.of("nodes");
   private static final List<String> NODE = List.of("interfaces", "dns", "hosts");
   private static final Pattern NAME = Pattern.compile(SchemaFields.NODE_NAME);
 
@@ -78,14 +76,7 @@ public final class NetworkReader {
       return;
     }
     JsonTree.Member member =
-        new MemberCheck(found)
-            .read(
-                object,
-                name ->
-                    TOP.contains(name) || name.equals("$schema")
-                        ? null
-                        : "unknown field " + name + NearestName.hint(name, TOP))
-            .get("nodes");
+        new MemberCheck(found).read(object, List.of("nodes"), "$schema").get("nodes");
     if (member == null) {
       found.error(object.start(), "nodes is missing; write \"nodes\": {}");
     } else if (member.value() instanceof JsonTree.Obj map) {
@@ -150,14 +141,7 @@ public final class NetworkReader {
   }
 
   private DesiredNetwork.OfNode parts(JsonTree.Obj object, String where) {
-    Map<String, JsonTree.Member> members =
-        new MemberCheck(found)
-            .read(
-                object,
-                name ->
-                    NODE.contains(name)
-                        ? null
-                        : "unknown field " + name + NearestName.hint(name, NODE));
+    Map<String, JsonTree.Member> members = new MemberCheck(found).read(object, NODE);
     JsonTree.Member list = members.get("interfaces");
     List<DesiredInterface> interfaces = List.of();
     if (list != null && list.value() instanceof JsonTree.Arr array) {

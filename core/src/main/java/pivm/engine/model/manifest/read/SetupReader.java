@@ -8,12 +8,6 @@ import pivm.engine.text.JsonTree;
 
 /** Reads {@code setup}. */
 final class SetupReader {
-  /**
-   * Characters that all package managers allow in names and that have no special meaning in a
-   * shell.
-   */
-  private static final String PACKAGE = "[A-Za-z0-9][A-Za-z0-9+._-]*";
-
   private final Findings findings;
 
   SetupReader(Findings findings) {
@@ -32,17 +26,7 @@ final class SetupReader {
     }
     var members = new MemberCheck(findings).read(object, SchemaFields.SETUP, "setup.");
     var reader = new FieldReader(findings, SchemaFields.SETUP, "setup.");
-    JsonTree.Member named = members.get("packages");
-    List<String> packages = reader.names(named);
-    for (String name : packages) {
-      if (!name.matches(PACKAGE) && named != null) {
-        findings.error(
-            named.value().start(),
-            "setup.packages contains '"
-                + name
-                + "', which is not a package name; list only package names");
-      }
-    }
+    List<String> packages = reader.names(members.get("packages"));
     String script = reader.text(members.get("script"));
     return packages.isEmpty() && script == null ? null : new GuestSetup(packages, script, "");
   }

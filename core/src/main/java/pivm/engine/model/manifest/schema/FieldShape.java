@@ -8,7 +8,7 @@ public sealed interface FieldShape {
   /** One of several words. */
   record Choice(List<String> words) implements FieldShape {}
 
-  /** A whole number. */
+  /** A whole number. The ends of {@code long} stand for no limit. */
   record Whole(long least, long most) implements FieldShape {}
 
   /** The VMID of a guest, or a range. */
@@ -24,17 +24,37 @@ public sealed interface FieldShape {
    * Text that matches a regular expression.
    *
    * @param form the description of the format in messages
+   * @param numbers true if a text that is a number may be written without quotes
    */
-  record Pattern(String regex, String form) implements FieldShape {}
+  record Pattern(String regex, String form, boolean numbers) implements FieldShape {
+    public Pattern(String regex, String form) {
+      this(regex, form, false);
+    }
+
+    /** Any text that isn't blank. */
+    static Pattern any(String form) {
+      return new Pattern("\\s*\\S[\\s\\S]*", form);
+    }
+  }
 
   /**
-   * A list of names.
+   * A list of names, or a single one.
    *
-   * @param vmids true if it may also contain VMIDs, as numbers
+   * @param separator a regular expression for what may stand between several names in one text;
+   *     empty if each text is one name
    */
-  record Names(boolean vmids) implements FieldShape {
+  record Names(Pattern each, String separator) implements FieldShape {
+    public Names(Pattern each) {
+      this(each, "");
+    }
+
     public Names() {
-      this(false);
+      this(Pattern.any("a name"));
+    }
+
+    /** Proxmox's lists have commas, semicolons or spaces between their words, and skip gaps. */
+    static Names words(String regex, String form) {
+      return new Names(new Pattern("(?:" + regex + ")?", form), "[\\s,;]");
     }
   }
 

@@ -1,8 +1,10 @@
 package pivm.engine.model.manifest.schema;
 
+import static pivm.engine.model.manifest.schema.GuestSchema.anyOf;
+import static pivm.engine.model.manifest.schema.GuestSchema.type;
+
 import java.util.List;
 import pivm.engine.model.firewall.FirewallScope.Level;
-import pivm.engine.text.ManifestFormatter;
 import pivm.proxmox.json.Json;
 
 /** The JSON Schema of the firewall's manifest, and of a guest's field {@code firewall}. */
@@ -13,17 +15,12 @@ public final class FirewallSchema {
   private FirewallSchema() {}
 
   public static String text() {
-    Json.Obj top = owner(Level.CLUSTER);
-    var schema = GuestSchema.document("PIVM firewall");
-    top.with("properties", top.get("properties").asObject().with("$schema", TEXT))
-        .members()
-        .forEach(schema::put);
-    return ManifestFormatter.layOut(schema.build(), 1, 0) + "\n";
+    return GuestSchema.text("PIVM firewall", FirewallFields.of(Level.CLUSTER));
   }
 
   static Json.Obj of(String field) {
     return switch (field) {
-      case "firewall" -> either(LINES, owner(Level.GUEST));
+      case "firewall" -> anyOf(LINES, owner(Level.GUEST));
       case "nodes" -> byName(LINES, owner(Level.NODE));
       case "vnets" -> byName(LINES, owner(Level.VNET));
       case "aliases" -> byName(TEXT, type("null"));
@@ -34,7 +31,7 @@ public final class FirewallSchema {
   }
 
   private static Json.Obj owner(Level level) {
-    return new GuestSchema(KnownKeys.builtIn()).fields(FirewallFields.of(level));
+    return GuestSchema.of(FirewallFields.of(level));
   }
 
   private static Json.Obj commented(String list) {
@@ -47,14 +44,6 @@ public final class FirewallSchema {
   private static Json.Obj byName(Json... forms) {
     return type("object")
         .with("patternProperties", GuestSchema.comments().build())
-        .with("additionalProperties", either(forms));
-  }
-
-  private static Json.Obj either(Json... forms) {
-    return Json.object().put("anyOf", Json.array(List.of(forms))).build();
-  }
-
-  private static Json.Obj type(String name) {
-    return Json.object().put("type", name).build();
+        .with("additionalProperties", anyOf(forms));
   }
 }

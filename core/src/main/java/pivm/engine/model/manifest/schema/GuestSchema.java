@@ -11,9 +11,9 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.GuestKey;
 
 /**
- * The JSON Schema (2020-12) of guest manifests, for editors. It is generated from the table that
- * the manifest reader uses. The schema is stricter than the reader only in matters of format:
- * numbers can't be written as strings, and names can't be repeated.
+ * The JSON Schema (2020-12) of guest manifests and of other tables of fields, for editors. It is
+ * generated from the tables that the readers use. The schema is stricter than the reader only in
+ * matters of format: numbers can't be written as strings, and names can't be repeated.
  */
 public final class GuestSchema {
   private static final Json.Obj SECRET =
@@ -43,10 +43,6 @@ public final class GuestSchema {
   /** True if null resets the value of a lower layer. In that case every field accepts null. */
   private final boolean layered;
 
-  public GuestSchema(KnownKeys keys) {
-    this(keys, false);
-  }
-
   private GuestSchema(KnownKeys keys, boolean layered) {
     this.keys = keys;
     this.layered = layered;
@@ -55,6 +51,22 @@ public final class GuestSchema {
   /** Returns the text of the schema file. */
   public static String text(KnownKeys keys) {
     return ManifestFormatter.layOut(new GuestSchema(keys, true).root(), 1, 0) + "\n";
+  }
+
+  /** Returns the text of the schema file for a manifest that is one object. */
+  public static String text(String title, SchemaFields fields) {
+    Json.Obj top = of(fields);
+    var schema = document(title);
+    top.with("properties", top.get("properties").asObject().with("$schema", type("string")))
+        .members()
+        .forEach(schema::put);
+    return ManifestFormatter.layOut(schema.build(), 1, 0) + "\n";
+  }
+
+  /** Returns the schema of an object that isn't part of a guest's entry. */
+  public static Json.Obj of(SchemaFields fields, String... required) {
+    Json.Obj schema = new GuestSchema(KnownKeys.builtIn(), false).fields(fields);
+    return required.length == 0 ? schema : schema.with("required", names(required));
   }
 
   private Json.Obj root() {
@@ -75,7 +87,7 @@ public final class GuestSchema {
         .put(
             "properties",
             Json.object()
-                .put("$schema", Json.object().put("type", "string").build())
+                .put("$schema", type("string"))
                 .put("defaults", reference("defaults"))
                 .put("profiles", profiles)
                 .put("guests", list)
@@ -150,11 +162,15 @@ public final class GuestSchema {
     return member("allOf", Json.array(List.of(schemas)));
   }
 
+  public static Json.Obj type(String... types) {
+    return member("type", types.length == 1 ? Json.of(types[0]) : names(types));
+  }
+
   private static Json.Obj member(String name, Json value) {
     return Json.object().put(name, value).build();
   }
 
-  private static Json names(String... names) {
+  public static Json names(String... names) {
     return Json.array(List.of(names).stream().map(Json::of).toList());
   }
 
@@ -211,7 +227,8 @@ public final class GuestSchema {
         properties.put(newer, Json.object().build());
       }
     }
-    return object(properties.build(), patterns.build(), List.of());
+    return object(properties.build(), patterns.build(), List.of())
+        .with("type", names("object", "null"));
   }
 
   private static Json.Obj variables(Json.Obj asText) {
@@ -236,7 +253,7 @@ public final class GuestSchema {
         .build();
   }
 
-  public Json.Obj fields(SchemaFields fields) {
+  private Json.Obj fields(SchemaFields fields) {
     var properties = Json.object();
     var patterns = comments();
     for (SchemaField field : fields.all()) {
@@ -255,83 +272,64 @@ public final class GuestSchema {
     Json.Obj schema =
         switch (field.shape()) {
           case FieldShape.Choice(List<String> words) ->
-              Json.object().put("enum", Json.array(words.stream().map(Json::of).toList())).build();
-          case FieldShape.Whole(long least, long most) ->
-              Json.object()
-                  .put("type", "integer")
-                  .put("minimum", least)
-                  .put("maximum", most)
-                  .build();
+              member("enum", Json.array(KeySchema.words(words)));
+          case FieldShape.Whole(long least, long most) -> whole(least, most);
           case FieldShape.Vmids(long least, long most) -> vmids(least, most);
           case FieldShape.Exceptions _ -> exceptions();
           case FieldShape.Firewall _ -> FirewallSchema.of(field.name());
-          case FieldShape.Flag _ ->
-              Json.object()
-                  .put(
-                      "enum",
-                      Json.array(
-                          List.of(
-                              KeySchema.yes(), KeySchema.no(), KeySchema.one(), KeySchema.zero())))
-                  .build();
-          case FieldShape.Pattern(String regex, _) ->
-              Json.object()
-                  .put("type", "string")
-                  .put("pattern", "^(?:" + regex + ")$" + (layered ? "|" + FILLED : ""))
-                  .build();
-          case FieldShape.Names(boolean vmids) when vmids -> guests();
-          case FieldShape.Names _, FieldShape.SshKeys _ -> texts();
+          case FieldShape.Flag _ -> member("enum", Json.array(KeySchema.FLAGS));
+          case FieldShape.Pattern text -> matching(text.regex(), text.numbers());
+          case FieldShape.Names names -> list(names);
+          case FieldShape.SshKeys _ -> type("string", "array").with("items", type("string"));
           case FieldShape.Template _ -> template();
           case FieldShape.Key(String key) -> keyed(field, key);
-          case FieldShape.RootDisk _ -> Json.object().put("type", "string").build();
-          case FieldShape.Options _ -> Json.object().put("type", "object").build();
+          case FieldShape.RootDisk _ -> type("string");
+          case FieldShape.Options _ -> type("object");
           case FieldShape.Secret _ -> reference("secret");
           case FieldShape.Group(SchemaFields group) -> fields(group);
         };
     return described(field, schema);
   }
 
+  private static Json.Obj whole(long least, long most) {
+    Json.Obj whole = type("integer");
+    whole = least == Long.MIN_VALUE ? whole : whole.with("minimum", Json.of(least));
+    return most == Long.MAX_VALUE ? whole : whole.with("maximum", Json.of(most));
+  }
+
+  private Json.Obj matching(String regex, boolean numbers) {
+    return (numbers ? type("string", "number") : type("string"))
+        .with("pattern", Json.of("^(?:" + regex + ")$" + (layered ? "|" + FILLED : "")));
+  }
+
+  private Json.Obj list(FieldShape.Names names) {
+    String regex = names.each().regex();
+    Json.Obj one =
+        matching(
+            names.separator().isEmpty()
+                ? regex
+                : "\\s*(?=\\S)(?:%s)(?:%s(?:%1$s))*\\s*".formatted(regex, names.separator()),
+            names.each().numbers());
+    return anyOf(one, type("array").with("items", one));
+  }
+
+  public static Json.Obj anyOf(Json... schemas) {
+    return member("anyOf", Json.array(List.of(schemas)));
+  }
+
   private static Json.Obj vmids(long least, long most) {
-    Json.Obj single =
-        Json.object().put("type", "integer").put("minimum", least).put("maximum", most).build();
-    Json.Obj row =
-        Json.object()
-            .put("type", "string")
-            .put("pattern", "^[1-9][0-9]{2,8}-[1-9][0-9]{2,8}$")
-            .build();
-    return Json.object().put("anyOf", Json.array(List.of(single, row))).build();
+    return anyOf(
+        whole(least, most),
+        type("string").with("pattern", Json.of("^[1-9][0-9]{2,8}-[1-9][0-9]{2,8}$")));
   }
 
   private static Json.Obj exceptions() {
-    Json.Obj nothing = Json.object().put("type", "null").build();
-    Json.Obj one =
-        Json.object().put("anyOf", Json.array(List.of(reference("exception"), nothing))).build();
+    Json.Obj one = anyOf(reference("exception"), type("null"));
     return object(
         Json.object().build(), comments().put("^[1-9][0-9]{2,8}$", one).build(), List.of());
   }
 
-  private static Json.Obj guests() {
-    Json.Obj one =
-        Json.object()
-            .put("type", Json.array(List.of(Json.of("string"), Json.of("integer"))))
-            .build();
-    Json.Obj list = Json.object().put("type", "array").put("items", one).build();
-    return Json.object().put("anyOf", Json.array(List.of(one, list))).build();
-  }
-
-  private static Json.Obj texts() {
-    return Json.object()
-        .put("type", Json.array(List.of(Json.of("string"), Json.of("array"))))
-        .put("items", Json.object().put("type", "string").build())
-        .build();
-  }
-
   private static Json.Obj template() {
-    Json.Obj number =
-        Json.object()
-            .put("type", "integer")
-            .put("minimum", 100)
-            .put("maximum", 999_999_999)
-            .build();
     Json.Obj text =
         Json.object()
             .put("type", "string")
@@ -340,7 +338,7 @@ public final class GuestSchema {
                 "^(.+:(vztmpl|iso|import)/.+|oci:.+|(.*/)?EXISTING|[1-9][0-9]+|(?=.*[A-Za-z])[A-Za-z0-9][A-Za-z0-9_.+-]*)$|"
                     + FILLED)
             .build();
-    return Json.object().put("anyOf", Json.array(List.of(number, text))).build();
+    return anyOf(whole(100, 999_999_999), text);
   }
 
   /** The limits can differ between guest types, so only the manifest reader checks them. */
@@ -351,20 +349,12 @@ public final class GuestSchema {
   }
 
   private Json.Obj described(SchemaField field, Json.Obj schema) {
-    var described = Json.object();
     boolean fits =
         !(field.nullable() || layered)
             || field.shape() instanceof FieldShape.Key
             || field.shape() instanceof FieldShape.Vmids;
-    if (fits) {
-      schema.members().forEach(described::put);
-    } else {
-      Json.Obj nothing = Json.object().put("type", "null").build();
-      described.put("anyOf", Json.array(List.of(schema, nothing)));
-    }
-    return schema.has("description")
-        ? described.build()
-        : described.put("description", field.description()).build();
+    Json.Obj all = fits ? schema : anyOf(schema, type("null"));
+    return schema.has("description") ? all : all.with("description", Json.of(field.description()));
   }
 
   public static Json.Obj object(Json.Obj properties, Json.Obj patterns, List<String> required) {

@@ -5,8 +5,23 @@ import java.util.List;
 /** The fields of image manifests, used by both the reader and the JSON schema. */
 public final class ImageFields {
   static final String STORAGE_NAME = "[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]";
-  static final FieldShape WEB =
-      new FieldShape.Pattern("https?://[^\\s/?#]+[^\\s]*", "an address that starts with https://");
+  private static final String WEB = "https?://[^\\s/?#]+\\S*";
+
+  /** An OCI repository without a tag (pve-storage, src/PVE/API2/Storage/Status.pm). */
+  private static final String REPOSITORY =
+      "oci:(?:[A-Za-z0-9.-]+(?::[0-9]+)?/)?[a-z0-9]+(?:[._-]+[a-z0-9]+)*(?:/[a-z0-9]+(?:[._-]+[a-z0-9]+)*)*";
+
+  /** The last form can only be judged once the reader has filled in the version. */
+  private static final String URL =
+      String.join(
+          "|",
+          WEB,
+          "file:\\S*",
+          REPOSITORY + ":\\w[\\w.-]{0,127}",
+          "pveam:[A-Za-z0-9_.+~-]+\\.tar(\\.(gz|xz|zst|bz2))?",
+          "\\S*\\$\\{version\\}\\S*");
+
+  private static final String TRIMMED = "\\S|\\S.*\\S";
 
   /** The top-level settings of a manifest. */
   public static final SchemaFields SETTINGS =
@@ -38,7 +53,7 @@ public final class ImageFields {
           .plain("os", text("a name"), false, "Name of the image, without the version")
           .plain(
               "version",
-              text("a version"),
+              new FieldShape.Pattern(TRIMMED, "a version", true),
               false,
               "Version to use instead of the newest one; this value is substituted for ${version}")
           .plain(
@@ -49,12 +64,13 @@ public final class ImageFields {
           .plain(
               "url",
               new FieldShape.Pattern(
-                  "\\S+", "an address, file:PATH, oci:REPOSITORY:TAG or pveam:TEMPLATE"),
+                  URL, "https://…, file:PATH, oci:REPOSITORY:TAG or pveam:TEMPLATE.tar.zst"),
               false,
               "Address of the file: https://…, file:PATH, oci:REPOSITORY:TAG, pveam:TEMPLATE")
           .plain(
               "source_page",
-              new FieldShape.Pattern("\\S+", "an address, oci:REPOSITORY or pveam"),
+              new FieldShape.Pattern(
+                  WEB + "|" + REPOSITORY + "|pveam", "https://…, oci:REPOSITORY or pveam"),
               false,
               "Where to look for the newest version: https://…, oci:REPOSITORY, pveam")
           .plain(
@@ -64,12 +80,13 @@ public final class ImageFields {
               "Regular expression for file names; of the matching files, the newest version is used")
           .plain(
               "checksum",
-              text("sha256:HEX"),
+              new FieldShape.Pattern(
+                  "[A-Za-z0-9-]+:[0-9A-Fa-f]{32,128}", "sha256: followed by 64 hexadecimal digits"),
               false,
               "Checksum of the file at the source: sha256:HEX")
           .plain(
               "checksum_url",
-              WEB,
+              new FieldShape.Pattern(WEB, "an address that starts with https://"),
               false,
               "URL of a checksum file; default: the checksum file published alongside the image")
           .plain(
@@ -79,7 +96,8 @@ public final class ImageFields {
               "Content type on the storage; by default, it is derived from the file name")
           .plain(
               "node",
-              new FieldShape.Names(),
+              new FieldShape.Names(
+                  new FieldShape.Pattern(SchemaFields.NODE_NAME, "the name of a node")),
               false,
               "Nodes to store the image on; default: all nodes that have the storage")
           .plain("storage", storage(), false, "Storage for the image")
@@ -94,7 +112,7 @@ public final class ImageFields {
   }
 
   private static FieldShape text(String form) {
-    return new FieldShape.Pattern("\\S|\\S.*\\S", form);
+    return new FieldShape.Pattern(TRIMMED, form);
   }
 
   private ImageFields() {}

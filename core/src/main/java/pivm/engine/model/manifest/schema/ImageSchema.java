@@ -1,5 +1,9 @@
 package pivm.engine.model.manifest.schema;
 
+import static pivm.engine.model.manifest.schema.GuestSchema.names;
+import static pivm.engine.model.manifest.schema.GuestSchema.reference;
+import static pivm.engine.model.manifest.schema.GuestSchema.type;
+
 import java.util.List;
 import pivm.engine.text.ManifestFormatter;
 import pivm.proxmox.json.Json;
@@ -13,58 +17,30 @@ public final class ImageSchema {
   }
 
   private static Json.Obj root() {
-    Json.Obj entries = Json.object().put("type", "array").put("items", reference("entry")).build();
-    var properties = properties(ImageFields.SETTINGS);
-    properties.put("$schema", Json.object().put("type", "string").build());
-    properties.put("images", entries);
-    return GuestSchema.document("PIVM image manifest")
-        .put(
-            "description",
-            "ISO images, templates and disk images, either as a list or as an object that contains the list and its settings")
-        .put("type", Json.array(List.of(Json.of("array"), Json.of("object"))))
+    Json.Obj settings = GuestSchema.of(ImageFields.SETTINGS, "images");
+    Json.Builder properties =
+        settings.get("properties").asObject().toBuilder()
+            .put("$schema", type("string"))
+            .put("images", type("array").with("items", reference("entry")));
+    Json.Obj entry =
+        GuestSchema.of(ImageFields.ENTRY, "os")
+            .with(
+                "oneOf", Json.array(List.of(required("url"), required("source_page", "pattern"))));
+    Json.Builder root =
+        GuestSchema.document("PIVM image manifest")
+            .put(
+                "description",
+                "ISO images, templates and disk images, either as a list or as an object that contains the list and its settings");
+    settings.members().forEach(root::put);
+    return root.put("type", names("array", "object"))
         .put("items", reference("entry"))
         .put("properties", properties.build())
-        .put("patternProperties", comments())
-        .put("required", Json.array(List.of(Json.of("images"))))
-        .put("additionalProperties", false)
-        .put("$defs", Json.object().put("entry", entry()).build())
+        .put("$defs", Json.object().put("entry", entry).build())
         .build();
   }
 
-  private static Json.Obj entry() {
-    return Json.object()
-        .put("type", "object")
-        .put("properties", properties(ImageFields.ENTRY).build())
-        .put("patternProperties", comments())
-        .put("additionalProperties", false)
-        .put("required", Json.array(List.of(Json.of("os"))))
-        .put("oneOf", Json.array(List.of(required("url"), required("source_page", "pattern"))))
-        .build();
-  }
-
-  private static Json.Obj required(String... names) {
-    return Json.object()
-        .put("required", Json.array(List.of(names).stream().map(Json::of).toList()))
-        .build();
-  }
-
-  private static Json.Builder properties(SchemaFields fields) {
-    var properties = Json.object();
-    new GuestSchema(KnownKeys.builtIn())
-        .fields(fields)
-        .get("properties")
-        .asObject()
-        .members()
-        .forEach(properties::put);
-    return properties;
-  }
-
-  private static Json.Obj comments() {
-    return Json.object().put("^//", Json.object().build()).build();
-  }
-
-  private static Json.Obj reference(String definition) {
-    return Json.object().put("$ref", "#/$defs/" + definition).build();
+  private static Json.Obj required(String... fields) {
+    return Json.object().put("required", names(fields)).build();
   }
 
   private ImageSchema() {}

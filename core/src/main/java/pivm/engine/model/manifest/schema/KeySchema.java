@@ -2,6 +2,7 @@ package pivm.engine.model.manifest.schema;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.MemoryKeys;
 import pivm.proxmox.json.Json;
@@ -12,7 +13,7 @@ import pivm.proxmox.schema.ValueKind;
 
 /** The JSON Schema of a config key's value. */
 final class KeySchema {
-  private static final Json NULL = Json.Null.NULL;
+  static final List<Json> FLAGS = List.of(Json.of(true), Json.of(false), Json.of(1), Json.of(0));
 
   /** An amount in MiB or with a unit, or a string that contains a VMID placeholder. */
   private static final String MEMORY =
@@ -23,12 +24,12 @@ final class KeySchema {
   static Json.Obj of(GuestKey key, @Nullable String description) {
     var schema = Json.object().put("description", description(key, description));
     switch (key.kind()) {
-      case BOOLEAN -> schema.put("enum", Json.array(List.of(yes(), no(), one(), zero(), NULL)));
-      case ENUM -> schema.put("enum", words(key.constraint()));
+      case BOOLEAN -> schema.put("enum", orNull(FLAGS));
+      case ENUM -> schema.put("enum", orNull(words(key.constraint().words())));
       case INTEGER, NUMBER -> numbers(schema, key.constraint(), key.kind());
       case TAGS, ORDERED_LIST, NAME_SET, HOTPLUG, NUMBER_SET, URL_ENCODED ->
-          types(schema, "string", "array", "integer", "null")
-              .put("items", types(Json.object(), "string", "integer").build());
+          types(schema, "string", "array", "number", "null")
+              .put("items", types(Json.object(), "string", "number").build());
       case PROPERTY_STRING -> property(schema, key);
       case TEXT, PCI_ADDRESSES, SIZE, MAC, UUID, ADDRESS, VOLUME ->
           types(schema, "string", "number", "null");
@@ -49,7 +50,7 @@ final class KeySchema {
         types(schema, "string", "number", "null");
         bounds(schema, part == null ? key.constraint() : part.constraint());
       }
-      default -> types(schema, "string", "null");
+      default -> types(schema, "string", "number", "null");
     }
   }
 
@@ -67,16 +68,20 @@ final class KeySchema {
     }
   }
 
-  private static Json words(ValueConstraint constraint) {
+  /** A word that is a number may be written without quotes. */
+  static List<Json> words(List<String> choices) {
     List<Json> words = new ArrayList<>();
-    for (String word : constraint.words()) {
+    for (String word : choices) {
       words.add(Json.of(word));
-      if (word.matches("\\d+")) {
+      if (word.matches("(0|[1-9]\\d*)(\\.\\d+)?")) {
         words.add(new Json.Num(word));
       }
     }
-    words.add(NULL);
-    return Json.array(words);
+    return words;
+  }
+
+  private static Json orNull(List<Json> values) {
+    return Json.array(Stream.concat(values.stream(), Stream.of(Json.Null.NULL)).toList());
   }
 
   private static String description(GuestKey key, @Nullable String description) {
@@ -109,23 +114,7 @@ final class KeySchema {
     };
   }
 
-  static Json.Builder types(Json.Builder schema, String... names) {
-    return schema.put("type", Json.array(List.of(names).stream().map(Json::of).toList()));
-  }
-
-  static Json yes() {
-    return Json.of(true);
-  }
-
-  static Json no() {
-    return Json.of(false);
-  }
-
-  static Json one() {
-    return Json.of(1);
-  }
-
-  static Json zero() {
-    return Json.of(0);
+  private static Json.Builder types(Json.Builder schema, String... names) {
+    return schema.put("type", GuestSchema.names(names));
   }
 }

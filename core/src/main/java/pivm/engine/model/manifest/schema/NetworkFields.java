@@ -14,6 +14,7 @@ public final class NetworkFields {
   private static final String IFACE = "[A-Za-z][A-Za-z0-9_]{1,20}([:.]\\d+)?";
   private static final FieldShape.Pattern INTERFACE =
       new FieldShape.Pattern(IFACE, "an interface's name: vmbr0, bond0, nic0, vmbr0.20");
+  private static final FieldShape PORTS = FieldShape.Names.words(IFACE, "a valid interface name");
   private static final FieldShape.Pattern ADDRESS = new FieldShape.Pattern(IP, "an IP address");
   private static final FieldShape.Pattern SUBNET =
       new FieldShape.Pattern(IP + "/\\d{1,3}", "an address with its prefix: 10.20.0.11/24");
@@ -37,7 +38,7 @@ public final class NetworkFields {
           .plain("gateway", ADDRESS, true, "IPv4 default gateway")
           .plain("cidr6", SUBNET, true, "IPv6 address with prefix length")
           .plain("gateway6", ADDRESS, true, "IPv6 default gateway")
-          .plain("bridge_ports", new FieldShape.Names(), true, "Ports of the bridge")
+          .plain("bridge_ports", PORTS, true, "Ports of the bridge")
           .plain("bridge_vlan_aware", new FieldShape.Flag(), true, "true: guests can use VLAN tags")
           .plain(
               "bridge_vids",
@@ -58,7 +59,7 @@ public final class NetworkFields {
                       "balance-alb")),
               false,
               "Bonding mode")
-          .plain("slaves", new FieldShape.Names(), false, "Interfaces of the bond")
+          .plain("slaves", PORTS, false, "Interfaces of the bond")
           .plain("bond-primary", INTERFACE, true, "Preferred interface of an active-backup bond")
           .plain(
               "bond_xmit_hash_policy",
@@ -75,7 +76,11 @@ public final class NetworkFields {
   public static final SchemaFields DNS =
       new SchemaFields()
           .plain("search", NAME, false, "Search domain")
-          .plain("servers", new FieldShape.Names(), false, "Up to three DNS servers, in order");
+          .plain(
+              "servers",
+              new FieldShape.Names(FieldShape.Pattern.any("an IP address")),
+              false,
+              "Up to three DNS servers, in order");
 
   public static final SchemaFields HOST =
       new SchemaFields()

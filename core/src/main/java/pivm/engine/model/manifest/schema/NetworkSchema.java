@@ -41,10 +41,7 @@ public final class NetworkSchema {
   }
 
   private static Json.Obj nodes() {
-    Json.Obj node =
-        Json.object()
-            .put("anyOf", Json.array(List.of(list("interface"), GuestSchema.reference("node"))))
-            .build();
+    Json.Obj node = GuestSchema.anyOf(list("interface"), GuestSchema.reference("node"));
     return GuestSchema.object(
         Json.object().put("*", node).build(),
         GuestSchema.comments().put("^" + SchemaFields.NODE_NAME + "$", node).build(),
@@ -56,22 +53,15 @@ public final class NetworkSchema {
         GuestSchema.object(
             Json.object()
                 .put("interfaces", list("interface"))
-                .put("dns", fields(NetworkFields.DNS, List.of()))
+                .put("dns", GuestSchema.of(NetworkFields.DNS))
                 .put("hosts", list("host"))
                 .build(),
             GuestSchema.comments().build(),
             List.of());
     return Json.object()
         .put("node", node)
-        .put("interface", fields(NetworkFields.INTERFACE_FIELDS, List.of("iface")))
-        .put("host", fields(NetworkFields.HOST, List.of("address")))
+        .put("interface", GuestSchema.of(NetworkFields.INTERFACE_FIELDS, "iface"))
+        .put("host", GuestSchema.of(NetworkFields.HOST, "address"))
         .build();
-  }
-
-  private static Json.Obj fields(SchemaFields fields, List<String> required) {
-    Json.Obj schema = new GuestSchema(KnownKeys.builtIn()).fields(fields);
-    var object = Json.object();
-    schema.members().forEach(object::put);
-    return object.put("required", Json.array(required.stream().map(Json::of).toList())).build();
   }
 }

@@ -33,6 +33,10 @@ public final class SchemaFields {
   private static final FieldShape CLOUD_FILE =
       new FieldShape.Pattern(PATH, "a path in the manifest folder: cloud/web.yaml");
 
+  /** Characters that all package managers allow, and that mean nothing to a shell. */
+  private static final FieldShape.Pattern PACKAGE =
+      new FieldShape.Pattern("[A-Za-z0-9][A-Za-z0-9+._-]*", "a package name");
+
   /** The fields of {@code cloud_init}. */
   public static final SchemaFields CLOUD_INIT =
       new SchemaFields()
@@ -102,7 +106,7 @@ public final class SchemaFields {
   /** The fields of {@code setup}. */
   public static final SchemaFields SETUP =
       new SchemaFields()
-          .add("packages", new FieldShape.Names(), BOTH, "Packages to install")
+          .add("packages", new FieldShape.Names(PACKAGE), BOTH, "Packages to install")
           .add(
               "script",
               new FieldShape.Pattern(PATH, "a path in the manifest folder: setup/web.sh"),
@@ -236,7 +240,8 @@ public final class SchemaFields {
             "Health checks; a change that causes a check to fail is reverted")
         .add(
             "needs",
-            new FieldShape.Names(true),
+            new FieldShape.Names(
+                new FieldShape.Pattern("\\s*\\S[\\s\\S]*", "a guest's name or VMID", true)),
             BOTH,
             "Guests that start before this one and shut down after it: names, VMIDs or ranges");
   }
@@ -263,7 +268,7 @@ public final class SchemaFields {
             "Backup job that includes this guest")
         .nullable(
             "replicate",
-            new FieldShape.Names(),
+            FieldShape.Names.words(NODE_NAME, "the name of a node"),
             BOTH,
             "Node or nodes that its ZFS disks are replicated to; null: none")
         .nullable(

@@ -4,10 +4,18 @@ import java.util.List;
 
 /** The fields of the manifests for container and host updates. */
 public final class UpdateFields {
-  private static final FieldShape TEXT = new FieldShape.Pattern("\\s*\\S[\\s\\S]*", "a text");
+  private static final FieldShape.Pattern COMMAND = FieldShape.Pattern.any("a command");
   private static final FieldShape CALENDAR =
-      new FieldShape.Pattern(
-          "\\s*\\S[\\s\\S]*", "a systemd calendar expression, such as Sun 01:00");
+      FieldShape.Pattern.any("a systemd calendar expression, such as Sun 01:00");
+  private static final FieldShape PACKAGES =
+      new FieldShape.Names(new FieldShape.Pattern("[a-z0-9][a-z0-9+.-]*", "a package name"));
+  private static final FieldShape GUESTS =
+      new FieldShape.Names(
+          new FieldShape.Pattern(
+              "(?:tag|pool|node):[A-Za-z0-9._/+-]+|(?:name:)?[A-Za-z0-9*?.-]+",
+              "a VMID, a range (102-110), tag:NAME, pool:NAME, node:NAME, or a name with * and ?",
+              true),
+          "\\s*,\\s*");
 
   public static final SchemaFields CONTAINERS =
       new SchemaFields()
@@ -18,24 +26,21 @@ public final class UpdateFields {
               "When the update timer runs, as a systemd calendar expression")
           .plain(
               "include",
-              new FieldShape.Names(),
+              GUESTS,
               false,
               "Containers to update: VMIDs, ranges, tag:NAME, pool:NAME, node:NAME, or a name with"
                   + " * and ?")
           .plain(
-              "exclude",
-              new FieldShape.Names(),
-              false,
-              "Containers and VMs to skip, in the same format as include")
+              "exclude", GUESTS, false, "Containers and VMs to skip, in the same format as include")
           .plain(
               "vms",
-              new FieldShape.Names(),
+              GUESTS,
               false,
               "VMs to update with pivm update vms and pivm update all, in the same format as include;"
                   + " default: none")
           .plain(
               "groups",
-              new FieldShape.Names(),
+              GUESTS,
               false,
               "Groups of guests; within a group, guests are updated one at a time. Each group is written in the same format as include")
           .plain(
@@ -60,7 +65,7 @@ public final class UpdateFields {
               "if-required: restart a container if its updates require a restart")
           .plain(
               "health_check",
-              TEXT,
+              COMMAND,
               true,
               "Command to run in the container before and after the update; the container is healthy if the command exits with 0")
           .plain(
@@ -123,7 +128,7 @@ public final class UpdateFields {
               new FieldShape.Choice(List.of("ha-maintenance", "migrate", "shutdown", "none")),
               false,
               "What to do with the guests before a node restarts")
-          .plain("hold", new FieldShape.Names(), false, "Packages to hold back from updates")
+          .plain("hold", PACKAGES, false, "Packages to hold back from updates")
           .plain("dry_run", new FieldShape.Flag(), false, "true: only show the changes")
           .plain(
               "window",
@@ -132,7 +137,7 @@ public final class UpdateFields {
               "true: only start during the maintenance window (rails.maintenanceWindow)")
           .plain(
               "health_checks",
-              new FieldShape.Names(),
+              new FieldShape.Names(COMMAND),
               false,
               "Commands to run on the node; the node is healthy if all of them exit with 0")
           .plain(

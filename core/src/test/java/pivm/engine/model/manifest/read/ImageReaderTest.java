@@ -125,7 +125,7 @@ class ImageReaderTest {
         "{}                                     | 1:2 | os is missing",
         "{'os': 'a'}                            | 1:2 | url is missing",
         "{'os': 'a', 'url': 'ftp://x/y.iso'}    | 1:21 | write https://",
-        "{'os': 'a', 'url': 'oci:Bad Name:x'}   | 1:21 | write an address",
+        "{'os': 'a', 'url': 'oci:Bad Name:x'}   | 1:21 | oci:REPOSITORY:TAG",
         "{'os': 'a', 'url': 'https://x/${version}.iso'} | 1:21 | version is not set",
         "{'os': 'a', 'urll': 'https://x/y.iso'} | 1:14 | did you mean url?",
         "{'os': 'a', 'url': 'https://x/y.iso', 'pattern': 'x'} | 1:40 | remove either this field or url",
@@ -136,7 +136,7 @@ class ImageReaderTest {
         "{'os': 'a', 'url': 'https://x/y.iso', 'keep': 0} | 1:48 | from 1 to 100",
         "{'os': 'a', 'url': 'https://x/y.iso', 'filename': '../x.iso'} | 1:52 | letters, digits",
         "{'os': 'a', 'url': 'https://x/y.iso', 'type': 'is'} | 1:48 | did you mean iso?",
-        "{'os': 'a', 'url': 'https://x/y.iso', 'node': 'a b'} | 1:48 | use valid node names",
+        "{'os': 'a', 'url': 'https://x/y.iso', 'node': 'a b'} | 1:48 | not the name of a node",
         "{'os': 'a', 'url': 'https://x/y.iso', 'os': 'b'} | 1:40 | is a duplicate",
         "7                                      | 1:2 | an entry is 7",
       })
