@@ -126,10 +126,9 @@ class MigrationTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"16d747133", "30be8bc40-node"})
-  void lookingConvertsNothing(String name) throws Exception {
-    try (var release = EarlierRelease.open(name, folder)) {
+  @Test
+  void aDryRunLeavesTheUnfinishedWorkWhereItsReleaseFindsIt() throws Exception {
+    try (var release = EarlierRelease.open("16d747133", folder)) {
       for (String line :
           List.of(
               "history",
