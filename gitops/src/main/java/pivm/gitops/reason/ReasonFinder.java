@@ -61,26 +61,14 @@ public final class ReasonFinder {
   private final ClusterManager manager;
   private final ObservedGuest guest;
   private final Inventory seen;
-  private final List<OwnChange> own;
-  private final List<ObservedChange> observed;
+
   private final Set<String> unknown = new LinkedHashSet<>();
 
-  private ReasonFinder(ClusterManager manager, Inventory seen, ObservedGuest guest) {
+  private ReasonFinder(ClusterManager manager, int vmid) {
     this.manager = manager;
-    this.seen = seen;
-    this.guest = guest;
-    List<OwnChange> all = OwnChange.of(new History(manager.context().store()), guest.vmid());
-    this.own = new ArrayList<>(all);
-    manager.changes().record();
-    this.observed =
-        new ArrayList<>(manager.changes().of(ObjectKey.guest(guest.vmid()), seen.rights()));
-    // What came before the guest was created, by PIVM or not, is another guest's past.
-    all.stream()
-        .filter(one -> one.done() && one.action() == OwnChange.Action.CREATED)
-        .forEach(made -> observed.removeIf(one -> !one.seen().isAfter(made.at())));
-    observed.stream()
-        .filter(one -> one.action() == ObservedChange.Action.ADDED)
-        .forEach(made -> own.removeIf(one -> one.at().isBefore(made.seen())));
+    seen =
+        manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>(Set.of(vmid))));
+    guest = NamedGuest.in(seen, vmid);
   }
 
   /**
@@ -92,7 +80,7 @@ public final class ReasonFinder {
   public static GuestReasons of(ClusterManager manager, int vmid, String field)
       throws InterruptedException {
     String name = field.strip().toLowerCase(Locale.ROOT).replaceFirst("^ram$", "memory");
-    return read(manager, vmid).find(name.isEmpty() ? List.of() : List.of(name), true);
+    return new ReasonFinder(manager, vmid).find(name.isEmpty() ? List.of() : List.of(name), true);
   }
 
   /**
@@ -100,7 +88,7 @@ public final class ReasonFinder {
    */
   public static GuestReasons of(ClusterManager manager, int vmid, List<String> fields)
       throws InterruptedException {
-    return read(manager, vmid).find(fields, false);
+    return new ReasonFinder(manager, vmid).find(fields, false);
   }
 
   /**
@@ -121,52 +109,32 @@ public final class ReasonFinder {
     return List.copyOf(commits);
   }
 
-  private static ReasonFinder read(ClusterManager manager, int vmid) throws InterruptedException {
-    Inventory seen =
-        manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>(Set.of(vmid))));
-    return new ReasonFinder(manager, seen, NamedGuest.in(seen, vmid));
-  }
-
   /**
    * @param typed true if the field names are user input and may therefore be invalid
    */
   private GuestReasons find(List<String> named, boolean typed) throws InterruptedException {
     List<String> fields =
         named.stream().map(one -> DeclaredField.recorded(guest.type(), one)).toList();
+    List<OwnChange> runs = OwnChange.of(new History(manager.context().store()), guest.vmid());
     Instant recent = manager.context().time().now().minus(RECENT);
     Instant since =
         fields.stream()
-            .map(field -> LastChange.run(guest, field, guest.value(field), own))
+            .map(field -> LastChange.run(guest, field, runs))
             .map(run -> run == null ? recent : run.at())
             .min(Comparator.naturalOrder())
             .orElse(recent);
-    Timeline timeline = manager.changes().timeline(since, seen);
+    Timeline timeline = manager.changes().timeline(guest.vmid(), since, seen);
     ClusterActivity activity = timeline.logged();
-    // These have their authors now.
-    observed.removeIf(one -> !one.at().isBefore(since));
-    observed.addAll(0, timeline.of(ObjectKey.guest(guest.vmid())));
-    timeline.rows().stream()
-        .filter(row ->
-            row.earlier()
-                && row.vmid() == guest.vmid()
-                && row.run() == null
-                && row.observed() == null
-                && observed.isEmpty())
-        .filter(row ->
-            row.logged() != null
-                && row.logged().isTask("(qm|vz)destroy")
-                && !row.at().isAfter(manager.context().time().now()))
-        .forEach(end -> own.removeIf(one -> one.at().isBefore(end.at())));
+    List<ObservedChange> observed = timeline.of(ObjectKey.guest(guest.vmid()));
+    Instant replaced = timeline.replaced(guest.vmid());
+    List<OwnChange> own = runs.stream().filter(one -> !one.at().isBefore(replaced)).toList();
     var reasons = new ArrayList<Reason>();
     var manifest = new DeclaredReason(manager.workspace(), guest.vmid(), guest.type(), unknown);
-    for (String one : fields.isEmpty() ? latest(activity.entries()) : fields) {
+    for (String one : fields.isEmpty() ? latest(own, activity.entries(), observed) : fields) {
       Declared declared = manifest.of(one);
       String obstacle = obstacle(one);
       LastChange last =
-          obstacle == null
-              ? LastChange.of(guest, one, guest.value(one), own, activity.entries())
-              : LastChange.recorded(guest, one, own, activity.entries());
-      last = last.with(observed, one);
+          LastChange.of(guest, one, obstacle == null, own, activity.entries(), observed);
       boolean recorded = last.run() != null && last.run().of(one) != null;
       if (typed && !named.isEmpty() && declared == null && !recorded && guest.value(one) == null) {
         requireField(one, named.getFirst());
@@ -247,16 +215,22 @@ public final class ReasonFinder {
    * Returns the most recently changed fields; if no change is known, the list contains just an
    * empty string.
    */
-  private List<String> latest(List<ActivityEntry> entries) {
+  private static List<String> latest(
+      List<OwnChange> own, List<ActivityEntry> entries, List<ObservedChange> observed) {
     record Named(Instant at, String field) {}
     List<Named> all = new ArrayList<>();
-    for (ActivityEntry activityEntry : entries) {
-      if (activityEntry.vmid() == guest.vmid() && !activityEntry.failed()) {
-        activityEntry.keys().forEach(key -> all.add(new Named(activityEntry.at(), key)));
-      }
-    }
+    entries.stream()
+        .filter(one -> !one.failed())
+        .forEach(one -> one.keys().forEach(key -> all.add(new Named(one.at(), key))));
+    // What was seen before PIVM created the guest is another guest's past.
+    Instant created =
+        own.stream()
+            .filter(one -> one.done() && one.action() == OwnChange.Action.CREATED)
+            .map(OwnChange::at)
+            .findFirst()
+            .orElse(Instant.MIN);
     observed.stream()
-        .filter(one -> one.action() == ObservedChange.Action.CHANGED)
+        .filter(one -> one.action() == ObservedChange.Action.CHANGED && one.seen().isAfter(created))
         .forEach(one -> one.fields().forEach(field -> all.add(new Named(one.at(), field.name()))));
     for (OwnChange one : own) {
       if (one.action() == OwnChange.Action.SET) {

@@ -271,8 +271,20 @@ public final class ClusterChanges {
     return new TimelineReader(connection, store.get(), seen).since(since);
   }
 
+  /** Variant for one guest, with its recorded changes from before that time too. */
+  public Timeline timeline(int vmid, Instant since, Inventory seen) throws InterruptedException {
+    Timeline all = timeline(since, seen);
+    Stream<TimelineRow> older =
+        of(ObjectKey.guest(vmid), seen.rights()).stream()
+            .filter(one -> one.at().isBefore(since))
+            .map(one -> new TimelineRow(one.name(), null, one, null, List.of(), false, false));
+    return new Timeline(
+        Stream.concat(all.rows().stream().filter(row -> row.vmid() == vmid), older).toList(),
+        all.unread());
+  }
+
   /** Returns an object's recorded changes since it was added, newest first, without any call. */
-  public List<ObservedChange> of(ObjectKey object, AccessRights rights) {
+  private List<ObservedChange> of(ObjectKey object, AccessRights rights) {
     return new ChangeLog(store.get())
         .of(object).stream()
             .flatMap(one -> Stream.ofNullable(Timeline.visible(one, rights)))

@@ -1,6 +1,7 @@
 package pivm.engine.manager.observed;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -83,6 +84,28 @@ public record Timeline(List<TimelineRow> rows, List<ClusterActivity.Gap> unread)
         .filter(one -> one.object().equals(object))
         .sorted(Comparator.comparing(ObservedChange::seen).reversed())
         .toList();
+  }
+
+  /**
+   * Returns the last time that somebody else than PIVM has replaced a guest, or the earliest time.
+   */
+  public Instant replaced(int vmid) {
+    List<ObservedChange> observed = of(ObjectKey.guest(vmid));
+    Stream<Instant> times =
+        observed.isEmpty()
+            ? rows.stream()
+                .filter(row ->
+                    row.earlier()
+                        && row.vmid() == vmid
+                        && row.run() == null
+                        && row.observed() == null)
+                .filter(row -> Objects.requireNonNull(row.logged()).isTask("(qm|vz)destroy"))
+                .map(TimelineRow::at)
+                .filter(at -> !at.isAfter(Readings.now()))
+            : observed.stream()
+                .filter(one -> one.action() == ObservedChange.Action.ADDED)
+                .map(ObservedChange::seen);
+    return times.findFirst().orElse(Instant.MIN);
   }
 
   /**

@@ -67,15 +67,8 @@ public final class ChangeAuthors {
         return;
       }
       String name = field.name(guest.type());
-      LastChange.Manual manual =
-          LastChange.of(
-                  guest,
-                  name,
-                  guest.value(name),
-                  own.computeIfAbsent(field.vmid(), vmid -> OwnChange.of(history, vmid)),
-                  logged)
-              .with(changes, name)
-              .manual();
+      List<OwnChange> runs = own.computeIfAbsent(field.vmid(), vmid -> OwnChange.of(history, vmid));
+      LastChange.Manual manual = LastChange.of(guest, name, true, runs, logged, changes).manual();
       if (manual != null
           && manual.by().size() == 1
           && (name.equals(field.path()) || setPart(manual, guest, field, first))) {

@@ -72,12 +72,8 @@ public record LastChange(
     this(run, manual, null);
   }
 
-  /**
-   * Adds what PIVM has seen itself, which outlasts Proxmox's logs.
-   *
-   * @param changes those of the guest, newest first
-   */
-  public LastChange with(List<ObservedChange> changes, String field) {
+  /** Adds what PIVM has seen itself, which outlasts Proxmox's logs. */
+  private LastChange with(List<ObservedChange> changes, String field) {
     ObservedChange last =
         changes.stream()
             .filter(
@@ -112,37 +108,31 @@ public record LastChange(
    *
    * @param field the field's name as in the journal: a config key, {@code power}, {@code node},
    *     {@code ha.state}
-   * @param now the field's current value; null if it isn't set
+   * @param read false if the current value is unknown, and so can't contradict a record
    * @param own PIVM's changes of the guest, newest first
    * @param entries all recorded changes since the last of them
+   * @param observed the guest's observed changes, newest first
    */
   public static LastChange of(
       ObservedGuest guest,
       String field,
-      @Nullable String now,
+      boolean read,
       List<OwnChange> own,
-      List<ActivityEntry> entries) {
-    return new Search(guest, field, true, now, own).in(entries);
-  }
-
-  /** Finds the last recorded change of a field whose current value can't be read. */
-  public static LastChange recorded(
-      ObservedGuest guest, String field, List<OwnChange> own, List<ActivityEntry> entries) {
-    return new Search(guest, field, false, null, own).in(entries);
+      List<ActivityEntry> entries,
+      List<ObservedChange> observed) {
+    return new Search(guest, field, read, guest.value(field), own)
+        .in(entries)
+        .with(observed, field);
   }
 
   /**
    * Returns the last run that set the given field, either individually or along with all other
    * fields; null if there is none.
    */
-  public static @Nullable OwnChange run(
-      ObservedGuest guest, String field, @Nullable String now, List<OwnChange> own) {
-    return new Search(guest, field, true, now, own).run();
+  public static @Nullable OwnChange run(ObservedGuest guest, String field, List<OwnChange> own) {
+    return new Search(guest, field, true, guest.value(field), own).run();
   }
 
-  /**
-   * @param read false if the current value is unknown, and so can't contradict a record
-   */
   private record Search(
       ObservedGuest guest, String field, boolean read, @Nullable String now, List<OwnChange> own) {
 
