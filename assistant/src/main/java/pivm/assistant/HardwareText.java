@@ -1,10 +1,12 @@
 package pivm.assistant;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -12,7 +14,10 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.trouble.PhysicalDisk;
 import pivm.engine.observe.trouble.SmartReadings;
 import pivm.engine.text.SpelledNumbers;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.NodeHardware;
+import pivm.proxmox.NodeService;
+import pivm.proxmox.NodeStatus;
+import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
@@ -29,14 +34,16 @@ record HardwareText(ToolContext context) {
   /** {@code Proxmox VE 9.2.11, kernel 6.17.2-1-pve, up since …}; empty if that can't be read. */
   List<String> versions(String node) {
     try {
-      Json.Obj status = read(ApiCall.get("/nodes/" + node + "/status")).asObject();
-      Instant booted = context.dates().now().minusSeconds(status.integer("uptime", 0));
+      NodeStatus status = NodeStatus.read(proxmox(), node);
+      Instant booted =
+          context.dates().now().minus(Objects.requireNonNullElse(status.uptime(), Duration.ZERO));
       return List.of(
           "Proxmox VE "
               + UntrustedText.value(
-                  status.text("pveversion", "?").replaceFirst("pve-manager/([^/]+).*", "$1"))
+                  Objects.toString(status.version(), "?")
+                      .replaceFirst("pve-manager/([^/]+).*", "$1"))
               + ", kernel "
-              + UntrustedText.value(status.get("current-kernel").asObject().text("release", "?"))
+              + UntrustedText.value(Objects.toString(status.kernel(), "?"))
               + ", up since "
               + context.dates().moment(booted)
               + ". Its log: read_untrusted node_log.");
@@ -56,34 +63,20 @@ record HardwareText(ToolContext context) {
       }
       lines.add(node + (context.seen().online(node) ? ":" : " is offline."));
       if (context.seen().online(node)) {
-        String path = "/nodes/" + node;
-        lines.add("  CPU" + processor(path, reader));
-        // Reading SMART would wake sleeping disks.
-        ApiCall disks = ApiCall.get(path + "/disks/list").with("skipsmart", 1);
+        var hardware = new NodeHardware(proxmox(), node);
+        lines.add("  CPU" + processor(node, reader));
         SmartReadings.Disks smart = SmartReadings.last(context.store(), node);
         lines.addAll(
-            list("disk", disks, "Sys.Audit", reader, one -> disk(one) + health(one, smart)));
-        lines.addAll(
             list(
-                "ZFS pool",
-                ApiCall.get(path + "/disks/zfs"),
+                "disk",
+                () -> hardware.disks(false),
                 "Sys.Audit",
                 reader,
-                one -> pool(path, one)));
+                one -> disk(one) + health(one, smart)));
         lines.addAll(
-            list(
-                "PCI",
-                ApiCall.get(path + "/hardware/pci"),
-                "Sys.Audit",
-                reader,
-                HardwareText::pci));
-        lines.addAll(
-            list(
-                "USB",
-                ApiCall.get(path + "/hardware/usb"),
-                "Sys.Modify",
-                reader,
-                HardwareText::usb));
+            list("ZFS pool", hardware::zfsPools, "Sys.Audit", reader, one -> pool(hardware, one)));
+        lines.addAll(list("PCI", hardware::pci, "Sys.Audit", reader, HardwareText::pci));
+        lines.addAll(list("USB", hardware::usb, "Sys.Modify", reader, HardwareText::usb));
       }
     }
     if (lines.isEmpty()) {
@@ -106,29 +99,27 @@ record HardwareText(ToolContext context) {
         lines.addAll(
             list(
                 "service",
-                ApiCall.get("/nodes/" + node + "/services"),
+                () -> NodeService.read(proxmox(), node),
                 "Sys.Audit",
                 reader,
                 one ->
-                    "not-found".equals(one.text("unit-state"))
-                        ? ""
-                        : UntrustedText.value(
-                            one.text("name", "") + ": " + one.text("state", "unknown"))));
+                    one.installed() ? UntrustedText.value(one.name() + ": " + one.state()) : ""));
       }
     }
     return lines;
   }
 
-  private String processor(String path, AccessRights reader) {
+  private String processor(String node, AccessRights reader) {
+    String path = "/nodes/" + node;
     if (!reader.has(path, "Sys.Audit")) {
       return ": not known, since that requires Sys.Audit on " + path + ".";
     }
     try {
-      Json.Obj cpu = read(ApiCall.get(path + "/status")).asObject().get("cpuinfo").asObject();
+      NodeStatus.Cpu cpu = NodeStatus.read(proxmox(), node).cpu();
       return " "
-          + UntrustedText.value(cpu.text("model", "unknown").replaceAll("\\((R|TM)\\)", ""))
+          + UntrustedText.value(cpu.model().replaceAll("\\((R|TM)\\)", ""))
           + ", "
-          + UntrustedText.value(cpu.text("cpus", "?"))
+          + UntrustedText.value(cpu.threads())
           + " threads";
     } catch (ProxmoxException unread) {
       return ": not known, "
@@ -163,12 +154,9 @@ record HardwareText(ToolContext context) {
   /**
    * The member scan is that line of {@code zpool status} (pve-storage, src/PVE/API2/Disks/ZFS.pm).
    */
-  private String pool(String path, Json.Obj pool) {
+  private String pool(NodeHardware hardware, Json.Obj pool) {
     String name = pool.text("name", "");
-    String scan =
-        read(ApiCall.get(path + "/disks/zfs/" + name))
-            .asObject()
-            .text("scan", "no scrub is recorded");
+    String scan = hardware.zfsPool(name).text("scan", "no scrub is recorded");
     return "%s %s, %s of %s free before redundancy; %s"
         .formatted(
             UntrustedText.name(name),
@@ -182,12 +170,12 @@ record HardwareText(ToolContext context) {
    * @param privilege what Proxmox requires on {@code /} (pve-manager, PVE/API2/Hardware)
    * @param words returns an empty text for a device that is of no interest
    */
-  private List<String> list(
+  private <T> List<String> list(
       String noun,
-      ApiCall call,
+      Supplier<List<T>> read,
       String privilege,
       AccessRights reader,
-      Function<Json.Obj, String> words) {
+      Function<T, String> words) {
     String unknown = "  " + noun + ": not known, ";
     if (!reader.has("/", privilege) || !context.seen().rights().has("/", privilege)) {
       return List.of(
@@ -195,7 +183,7 @@ record HardwareText(ToolContext context) {
     }
     try {
       List<String> found =
-          read(call).objects().stream()
+          read.get().stream()
               .map(words)
               .filter(one -> !one.isEmpty())
               .map(one -> "  " + noun + " " + one)
@@ -207,8 +195,8 @@ record HardwareText(ToolContext context) {
     }
   }
 
-  private Json read(ApiCall call) {
-    return context.manager().connection().proxmox().call(call);
+  private Proxmox proxmox() {
+    return context.manager().connection().proxmox();
   }
 
   private static String disk(Json.Obj disk) {

@@ -7,7 +7,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
@@ -31,9 +30,11 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.NameList;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.request.Request;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.GroupEntry;
+import pivm.proxmox.InterfaceEntry;
+import pivm.proxmox.NodeDns;
+import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.config.WordList;
 import pivm.proxmox.json.Json;
 
 /** {@code show_infrastructure}: describes backups, images, updates and the nodes' networks. */
@@ -313,11 +314,7 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
   /** Returns an empty string if there are no such objects, or if this account can't read them. */
   private String nameServers(String node) {
     try {
-      ApiCall call = ApiCall.get("/nodes/" + node + "/dns");
-      Json.Obj dns = context.manager().connection().proxmox().call(call).asObject();
-      return Stream.of("dns1", "dns2", "dns3")
-          .map(key -> dns.text(key, ""))
-          .filter(one -> !one.isEmpty())
+      return NodeDns.read(proxmox(), node).servers().stream()
           .map(UntrustedText::value)
           .collect(Collectors.joining(","));
     } catch (ProxmoxException unseen) {
@@ -328,12 +325,12 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
   /** Returns null if this account can't read them. */
   private @Nullable List<Json.Obj> cards(String node) {
     try {
-      return read("/nodes/" + node + "/network").stream()
+      return InterfaceEntry.read(proxmox(), node).stream()
           .map(one ->
               Json.object()
-                  .put("name", UntrustedText.name(one.text("iface", "")))
-                  .put("type", UntrustedText.name(one.text("type", "")))
-                  .put("address", UntrustedText.value(one.text("cidr", one.text("cidr6", ""))))
+                  .put("name", UntrustedText.name(one.name()))
+                  .put("type", UntrustedText.name(one.type()))
+                  .put("address", UntrustedText.value(one.address()))
                   .putIfPresent("note", hasNoPort(one) ? "without a port" : null)
                   .build())
           .toList();
@@ -342,14 +339,16 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
     }
   }
 
-  private static boolean hasNoPort(Json.Obj card) {
-    return "bridge".equals(card.text("type")) && card.text("bridge_ports", "").matches("|none");
+  private static boolean hasNoPort(InterfaceEntry card) {
+    return card.type().equals("bridge")
+        && card.settings().text("bridge_ports", "").matches("|none");
   }
 
   /** Describes one interface. Proxmox doesn't report the commands that its file runs. */
   private List<String> settings(String node, String name) {
-    return read("/nodes/" + node + "/network").stream()
-        .filter(one -> name.equals(one.text("iface")))
+    return InterfaceEntry.read(proxmox(), node).stream()
+        .filter(one -> name.equals(one.name()))
+        .map(InterfaceEntry::settings)
         .map(one ->
             "  "
                 + UntrustedText.name(name)
@@ -372,8 +371,8 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
             .collect(Collectors.joining(", "));
   }
 
-  private List<Json.Obj> read(String path) {
-    return context.manager().connection().proxmox().call(ApiCall.get(path)).objects();
+  private Proxmox proxmox() {
+    return context.manager().connection().proxmox();
   }
 
   /** Returns {@code schedule=Sun 04:00, reboot=never}. */
@@ -435,11 +434,9 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
 
   private Map<String, String> groupMembers() {
     Map<String, String> members = new HashMap<>();
-    for (Json.Obj group : read("/access/groups")) {
-      List<String> users =
-          WordList.split(group.text("users")).stream().map(UntrustedText::value).toList();
-      members.put(
-          group.text("groupid", ""), users.isEmpty() ? "none" : NameList.some(users, MOST_MEMBERS));
+    for (GroupEntry group : GroupEntry.read(proxmox())) {
+      List<String> users = group.users().stream().map(UntrustedText::value).toList();
+      members.put(group.name(), users.isEmpty() ? "none" : NameList.some(users, MOST_MEMBERS));
     }
     return members;
   }

@@ -15,14 +15,12 @@ import pivm.engine.manager.assistant.UserRights;
 import pivm.engine.manager.order.PlanRecord.Needs;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.observe.Observer;
 import pivm.engine.observe.UserPermissions;
 import pivm.engine.rails.Actor;
 import pivm.engine.store.Store;
 import pivm.engine.store.StoreUnavailable;
 import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.Workspace;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
@@ -177,22 +175,13 @@ public final class ServedAssistants implements AssistantProvider {
         return before.rights();
       }
       try (ClusterManager manager = ClusterManager.open(workspace, caller)) {
-        var proxmox = manager.connection().proxmox();
-        Json.Obj account = proxmox.call(ApiCall.get("/access/users/" + user)).asObject();
-        long until = account.integer("expire", 0);
-        boolean ended =
-            account.text("enable", "1").equals("0") || (until > 0 && until < now.getEpochSecond());
-        AccessRights rights = ended ? null : Observer.rightsOf(proxmox, user);
+        AccessRights rights = UserPermissions.rights(manager.connection().proxmox(), user, now);
         if (rights == null) {
           throw new AccessRefused(
               true, user + " is disabled, or PIVM can't read their permissions.");
         }
-        AccessRights own =
-            user.equals("root@pam")
-                ? AccessRights.all()
-                : rights.withExplicitPaths(UserPermissions.paths(proxmox));
-        known.put(user, new CachedRights(own, now));
-        return own;
+        known.put(user, new CachedRights(rights, now));
+        return rights;
       } catch (ProxmoxException gone) {
         throw new AccessRefused(
             true, "Proxmox didn't return the permissions of " + user + ": " + gone.getMessage());

@@ -30,9 +30,10 @@ import pivm.engine.workspace.SafeFile;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.git.GitException;
 import pivm.gitops.reason.ManifestCommits;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.ProxmoxTasks;
+import pivm.proxmox.TimeSource;
+import pivm.proxmox.Upid;
 import pivm.proxmox.config.SecretText;
-import pivm.proxmox.json.Json;
 
 /**
  * {@code read_untrusted}: the only tool that returns untrusted text. Each call to this tool is
@@ -41,7 +42,7 @@ import pivm.proxmox.json.Json;
 record UntrustedTool(ToolContext context, ManagerCaller caller, UserRights user) {
   private static final int SHORTEST_COMMIT = 4;
   private static final String TASK =
-      "UPID:([A-Za-z0-9-]+):[0-9A-Fa-f:]+:[A-Za-z0-9_-]*:[^:/?#&%\\s]*:[^:/?#&%\\s]+:";
+      "UPID:[A-Za-z0-9-]+:[0-9A-Fa-f:]+:[A-Za-z0-9_-]*:[^:/?#&%\\s]*:[^:/?#&%\\s]+:";
 
   /**
    * @param notes PIVM's own sentences about the text
@@ -139,18 +140,14 @@ record UntrustedTool(ToolContext context, ManagerCaller caller, UserRights user)
                 .upid()
                 .text()
             : id;
-    if (!task.matches(TASK)) {
+    Upid upid = Upid.parse(task);
+    if (upid == null || !task.matches(TASK)) {
       throw new PivmException(
           ExitCode.FAILED,
           "A task id starts with UPID: and ends with a colon, or is the short id in cluster_status.");
     }
-    String node = task.replaceFirst(TASK, "$1");
-    ApiCall call = ApiCall.get("/nodes/" + node + "/tasks/" + task + "/log").with("limit", 2000);
-    var text = new ArrayList<String>();
-    for (Json.Obj line : context.manager().connection().proxmox().call(call).objects()) {
-      text.add(line.text("t", ""));
-    }
-    return String.join("\n", text);
+    var tasks = new ProxmoxTasks(context.manager().connection().proxmox(), TimeSource.system());
+    return String.join("\n", tasks.lines(upid, 0, 2000));
   }
 
   /** Although a person merged the manifest, parts of its text may come from imported guests. */

@@ -302,6 +302,20 @@ class ArchitectureTest {
             "VolumeWorker");
   }
 
+  @Test
+  void onlyLoginAndDoctorBuildCallsInAFrontEnd() {
+    assertThat(
+            callers(
+                call ->
+                    call.getTargetOwner().getSimpleName().equals("ApiCall")
+                        && Set.of("get", "post", "put", "delete").contains(call.getName()),
+                "pivm.cli.",
+                "pivm.server.",
+                "pivm.assistant.",
+                "pivm.gitops."))
+        .containsExactly("DoctorAccess", "LoginServer");
+  }
+
   private static Set<String> callers(Predicate<JavaMethodCall> which, String... packages) {
     Set<String> names = new TreeSet<>();
     for (JavaClass one : ALL) {

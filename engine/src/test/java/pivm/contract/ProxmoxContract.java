@@ -19,6 +19,8 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.ProxmoxTasks;
+import pivm.proxmox.TaskEntry;
+import pivm.proxmox.TaskQuery;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.Upid;
 import pivm.proxmox.config.ByteSize;
@@ -300,15 +302,13 @@ abstract class ProxmoxContract {
     String vm = createVm(vmid);
     Upid upid = Objects.requireNonNull(Upid.parse(call(ApiCall.post(vm + "/template")).asText()));
     tasks.await(upid);
-    ProxmoxTasks.TaskEntry found =
-        Objects.requireNonNull(
-            tasks.findTask(
-                stage.node(),
-                "qmtemplate",
-                Integer.toString(vmid),
-                null,
-                before,
-                upid.startTime().plusSeconds(600)));
+    TaskEntry found =
+        TaskQuery.all(stage.node())
+            .type("qmtemplate")
+            .guest(vmid)
+            .since(before)
+            .read(stage.proxmox())
+            .getFirst();
     assertThat(found.upid()).isEqualTo(upid);
     assertThat(found.status()).isEqualTo("OK");
     assertThat(tasks.log(upid)).isNotEmpty();

@@ -54,6 +54,11 @@ public interface Proxmox extends AutoCloseable {
     throw new UnsupportedOperationException("this connection can't upload files");
   }
 
+  /** Returns the version of the node that answers, which shows that the connection works. */
+  default String version() {
+    return call(ApiCall.get("/version")).asObject().text("version", "unknown");
+  }
+
   @Override
   void close();
 

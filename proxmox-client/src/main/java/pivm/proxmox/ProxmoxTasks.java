@@ -4,15 +4,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.json.Json;
 
-/**
- * Follows tasks until they end. It can also find a task when the response that contained the task's
- * ID was lost.
- */
+/** Follows tasks until they end. */
 public final class ProxmoxTasks {
   private static final Duration FIRST_WAIT = Duration.ofMillis(100);
   private static final Duration LONGEST_WAIT = Duration.ofMillis(1500);
@@ -28,18 +24,6 @@ public final class ProxmoxTasks {
 
     /** Finished with warnings in the log. */
     record Warnings(int count) implements Outcome {}
-  }
-
-  /**
-   * An entry of a node's task list.
-   *
-   * @param status null while it runs, else {@code OK}, {@code WARNINGS: n} or the error message
-   * @param endTime null while it runs
-   */
-  public record TaskEntry(Upid upid, @Nullable String status, @Nullable Instant endTime) {
-    public boolean running() {
-      return endTime == null;
-    }
   }
 
   private final Proxmox proxmox;
@@ -139,7 +123,8 @@ public final class ProxmoxTasks {
     }
   }
 
-  private List<String> lines(Upid upid, int start, int limit) {
+  /** Returns a part of a task's log. */
+  public List<String> lines(Upid upid, int start, int limit) {
     ApiCall call = ApiCall.get(path(upid) + "/log").with("start", start).with("limit", limit);
     List<String> lines = new ArrayList<>();
     for (Json.Obj line : proxmox.call(call).objects()) {
@@ -178,68 +163,6 @@ public final class ProxmoxTasks {
     } catch (ProxmoxException.NotFound gone) {
       return null;
     }
-  }
-
-  /**
-   * Finds a task when the response that contained its UPID was lost.
-   *
-   * @param type such as {@code qmcreate}
-   * @param id the object that it works on, such as {@code 310}
-   * @param user the user who started it ({@code user@realm}, with or without {@code !token}); null
-   *     for any user
-   * @param from earliest start, by the node's clock
-   * @param until latest start
-   * @return the newest matching task, running or ended; null if not found
-   */
-  public @Nullable TaskEntry findTask(
-      String node, String type, String id, @Nullable String user, Instant from, Instant until) {
-    ApiCall call =
-        ApiCall.get("/nodes/" + node + "/tasks")
-            .with("source", "all")
-            .with("typefilter", type)
-            .with("since", from.getEpochSecond())
-            .with("until", until.getEpochSecond() + 1)
-            .with("limit", 500);
-    TaskEntry newest = null;
-    for (Json.Obj entry : proxmox.call(call).objects()) {
-      TaskEntry task = listed(entry);
-      if (task != null && fits(task.upid(), type, id, user, from, until)) {
-        boolean newer =
-            newest == null || task.upid().startTime().isAfter(newest.upid().startTime());
-        newest = newer ? task : newest;
-      }
-    }
-    return newest;
-  }
-
-  private static boolean fits(
-      Upid upid, String type, String id, @Nullable String user, Instant from, Instant until) {
-    return upid.type().equals(type)
-        && upid.id().equals(id)
-        && (user == null || sameUser(upid.user(), user))
-        && upid.startTime().getEpochSecond() >= from.getEpochSecond()
-        && !upid.startTime().isAfter(until);
-  }
-
-  /**
-   * If a task was started with a token, some of Proxmox's task lists include the token's name and
-   * others don't.
-   */
-  private static boolean sameUser(String listed, String user) {
-    int token = user.indexOf('!');
-    return listed.equals(user) || (token > 0 && listed.equals(user.substring(0, token)));
-  }
-
-  /** Returns null for a row without a valid id. */
-  public static @Nullable TaskEntry listed(Json.Obj entry) {
-    Upid upid = Upid.parse(entry.text("upid"));
-    Long end = entry.integer("endtime");
-    if (upid == null) {
-      return null;
-    }
-    String status =
-        end == null ? null : Objects.requireNonNullElse(entry.text("status"), "unknown");
-    return new TaskEntry(upid, status, end == null ? null : Instant.ofEpochSecond(end));
   }
 
   private static String path(Upid upid) {

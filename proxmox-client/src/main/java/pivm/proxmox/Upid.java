@@ -1,6 +1,7 @@
 package pivm.proxmox;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record Upid(
     String text, String node, Instant startTime, String type, String id, String user) {
+
+  /** Within a second, the start of the process decides. */
+  public static final Comparator<Upid> OLDEST_FIRST =
+      Comparator.comparing(Upid::startTime).thenComparing(one -> one.text.split(":", 5)[3]);
 
   private static final Pattern FORM =
       Pattern.compile(

@@ -146,30 +146,19 @@ class ProxmoxTasksTest {
   }
 
   @Test
-  void aTaskIsFoundByWhatItDoesAndWhen() {
-    Instant start = UPID.startTime();
-    ProxmoxTasks tasks =
-        new ProxmoxTasks(
-            new Answering(call -> {
-              assertThat(call.parameters()).containsEntry("typefilter", "qmstart");
-              return "[{\"upid\":\"%s\",\"status\":\"OK\",\"endtime\":%d}]"
-                  .formatted(TEXT, start.getEpochSecond() + 3);
-            }),
-            clock);
-    assertThat(
-            tasks.findTask(
-                "pve-01",
-                "qmstart",
-                "100",
-                "ci@pve!t",
-                start.minusSeconds(1),
-                start.plusSeconds(9)))
-        .isEqualTo(new ProxmoxTasks.TaskEntry(UPID, "OK", start.plusSeconds(3)));
-    assertThat(tasks.findTask("pve-01", "qmstart", "101", null, start, start)).isNull();
-    assertThat(tasks.findTask("pve-01", "qmstart", "100", "else@pve", start, start)).isNull();
-    assertThat(
-            tasks.findTask(
-                "pve-01", "qmstart", "100", null, start.plusSeconds(1), start.plusSeconds(9)))
-        .isNull();
+  void aListedTaskRunsUntilItHasAnEnd() {
+    Instant end = UPID.startTime().plusSeconds(3);
+    var node =
+        new Answering(call -> {
+          assertThat(call.parameters()).containsEntry("typefilter", "qmstart");
+          return """
+          [{"upid":"%s","status":"RUNNING"}, {"upid":"%1$s","status":"OK","endtime":%d}]
+          """
+              .formatted(TEXT, end.getEpochSecond());
+        });
+    TaskQuery starts = TaskQuery.all("pve-01").type("qmstart");
+    assertThat(starts.read(node))
+        .containsExactly(new TaskEntry(UPID, null, null), new TaskEntry(UPID, "OK", end));
+    assertThat(starts.running(node)).containsExactly(UPID);
   }
 }

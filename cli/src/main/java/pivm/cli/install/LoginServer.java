@@ -15,11 +15,11 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.kinds.datacenter.acme.NodeCertificate;
 import pivm.engine.workspace.LoginTrust;
 import pivm.engine.workspace.SavedLogin;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ClusterStatus;
+import pivm.proxmox.NodeCertificates;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.https.CertificateFingerprint;
@@ -28,7 +28,6 @@ import pivm.proxmox.https.Endpoint;
 import pivm.proxmox.https.HttpsProxmox;
 import pivm.proxmox.https.HttpsSettings;
 import pivm.proxmox.https.Renewals;
-import pivm.proxmox.json.Json;
 
 /**
  * The server that answers at a login's address.
@@ -153,19 +152,13 @@ record LoginServer(String address, String fingerprint, boolean vouched, List<Str
    * @param proxmox a connection with the confirmed trust
    */
   LoginTrust complete(LoginTrust confirmed, Proxmox proxmox) {
-    Json all = proxmox.call(ApiCall.get("/nodes/localhost/certificates/info"));
-    String authority =
-        all.objects().stream()
-            .filter(one -> "pve-root-ca.pem".equals(one.text("filename")))
-            .findFirst()
-            .map(one -> one.text("pem"))
-            .orElse(null);
-    boolean own = fingerprint.equalsIgnoreCase(NodeCertificate.presented(all).text("fingerprint"));
+    NodeCertificates all = NodeCertificates.read(proxmox, "localhost");
+    boolean own = fingerprint.equalsIgnoreCase(all.presented().text("fingerprint"));
     var known = new TreeSet<>(confirmed.names());
     known.addAll(acmeNames(proxmox));
     return new LoginTrust(
         own && confirmed.fingerprint() != null ? fingerprint : confirmed.fingerprint(),
-        authority,
+        all.authority().text("pem"),
         List.copyOf(known),
         address.endsWith(":443") || (!own && !address.equals("https://127.0.0.1:8006")));
   }

@@ -36,7 +36,7 @@ import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.NodeClock;
 import pivm.engine.rails.PivmRole;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.NodeCertificates;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.CommandRunner;
@@ -271,19 +271,7 @@ final class SetupParts {
    * certificate if there is one (pve-manager, PVE/Service/pveproxy.pm).
    */
   static @Nullable String fingerprint(Proxmox root, NodeAccess node) {
-    String cluster = null;
-    for (Json one :
-        root.call(ApiCall.get("/nodes/" + node.node() + "/certificates/info")).elements()) {
-      Json.Obj certificate = one.asObject();
-      String file = certificate.text("filename", "");
-      if (file.equals("pveproxy-ssl.pem")) {
-        return certificate.text("fingerprint");
-      }
-      if (file.equals("pve-ssl.pem")) {
-        cluster = certificate.text("fingerprint");
-      }
-    }
-    return cluster;
+    return NodeCertificates.read(root, node.node()).presented().text("fingerprint");
   }
 
   /** Returns the current versions of the systemd units and the log rotation settings. */

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -24,8 +25,7 @@ import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.report.PrintableText;
 import pivm.engine.text.SpelledTime;
-import pivm.proxmox.ApiCall;
-import pivm.proxmox.json.Json;
+import pivm.proxmox.NodeStatus;
 
 /** {@code pivm node show}: shows one node's versions, use, storages and guests. */
 final class NodeShowCommand implements Command {
@@ -57,10 +57,7 @@ final class NodeShowCommand implements Command {
           (node.online() ? "online" : "offline")
               + (seen.cluster().isOutOfService(name) ? ", out of service" : ""));
       if (node.online()) {
-        addStatus(
-            facts,
-            node,
-            connection.proxmox().call(ApiCall.get("/nodes/" + name + "/status")).asObject());
+        addStatus(facts, node, NodeStatus.read(connection.proxmox(), name));
         facts.put(
             "storages",
             storages(connection.observer().details(seen, PlanningNeeds.room(List.of(name))), name));
@@ -81,29 +78,19 @@ final class NodeShowCommand implements Command {
     return ExitCode.DONE;
   }
 
-  private static void addStatus(Map<String, String> facts, Node node, Json.Obj status) {
-    facts.put("uptime", SpelledTime.brief(Duration.ofSeconds(status.integer("uptime", 0))));
-    facts.put("version", status.text("pveversion", "unknown"));
+  private static void addStatus(Map<String, String> facts, Node node, NodeStatus status) {
     facts.put(
-        "kernel",
-        status
-            .get("current-kernel")
-            .asObject()
-            .text("release", status.text("kversion", "unknown")));
-    Json.Obj processor = status.get("cpuinfo").asObject();
+        "uptime", SpelledTime.brief(Objects.requireNonNullElse(status.uptime(), Duration.ZERO)));
+    facts.put("version", Objects.toString(status.version(), "unknown"));
+    facts.put("kernel", Objects.toString(status.kernel(), "unknown"));
+    NodeStatus.Cpu cpu = status.cpu();
     facts.put(
-        "cpu",
-        DisplayUnits.percent(node.cpu())
-            + " of "
-            + processor.text("cpus", "?")
-            + " × "
-            + processor.text("model", "unknown"));
-    Json.Obj memory = status.get("memory").asObject();
+        "cpu", DisplayUnits.percent(node.cpu()) + " of " + cpu.threads() + " × " + cpu.model());
     facts.put(
         "memory",
-        DisplayUnits.roughly(memory.integer("used", 0))
+        DisplayUnits.roughly(Objects.requireNonNullElse(status.memory().used(), 0L))
             + " of "
-            + DisplayUnits.roughly(memory.integer("total", 0))
+            + DisplayUnits.roughly(Objects.requireNonNullElse(status.memory().total(), 0L))
             + " in use");
   }
 

@@ -54,11 +54,7 @@ final class TaskListCommand implements Command {
               : manager.guest(call.parsed().parameters().getFirst());
       List<NodeTask> tasks =
           new TaskLists(manager.connection().proxmox(), seen, unread::add)
-              .latest(
-                  failed,
-                  list ->
-                      (vmid == 0 ? list : list.with("vmid", vmid))
-                          .with("since", since.getEpochSecond()));
+              .latest(failed, list -> (vmid == 0 ? list : list.guest(vmid)).since(since));
       List<NodeTask> shown = tasks.stream().limit(limit).toList();
       if (call.output().json()) {
         call.output().json(Json.array(shown.stream().<Json>map(TaskShowCommand::json).toList()));

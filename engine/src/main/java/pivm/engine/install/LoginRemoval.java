@@ -19,7 +19,6 @@ import pivm.engine.rails.PivmRole;
 import pivm.engine.report.NameList;
 import pivm.engine.workspace.LoginFiles;
 import pivm.engine.workspace.SavedLogin;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeCommand;
@@ -133,7 +132,7 @@ public final class LoginRemoval {
       access.remove(AccessRows.TOKENS, account);
     } catch (ProxmoxException lost) {
       try {
-        proxmox.call(ApiCall.get("/version"));
+        proxmox.version();
       } catch (ProxmoxException.Unauthenticated gone) {
         return;
       }

@@ -17,7 +17,6 @@ import pivm.engine.store.MachineName;
 import pivm.engine.workspace.LoginFiles;
 import pivm.engine.workspace.SavedLogin;
 import pivm.engine.workspace.Workspace;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.https.Credentials;
@@ -60,7 +59,7 @@ public final class LoginSetup {
     }
     var proxmox = new HttpsProxmox(HttpsSettings.of(List.of(node), secret));
     try {
-      proxmox.call(ApiCall.get("/version"));
+      proxmox.version();
       return proxmox;
     } catch (ProxmoxException failed) {
       proxmox.close();

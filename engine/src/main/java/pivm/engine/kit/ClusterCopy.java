@@ -22,6 +22,8 @@ import pivm.engine.report.NameList;
 import pivm.engine.store.RecordCodec;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.NodeEntry;
+import pivm.proxmox.Permissions;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
@@ -123,12 +125,12 @@ final class ClusterCopy {
     }
     List<String> online = new ArrayList<>();
     var memory = new TreeMap<String, Long>();
-    for (Json.Obj entry : proxmox.call(ApiCall.get("/nodes")).objects()) {
-      String node = entry.text("node", "");
+    for (NodeEntry entry : NodeEntry.read(proxmox)) {
+      String node = entry.name();
       nodes.add(new KitSummary.Member(node, addresses.getOrDefault(node, "")));
-      if ("online".equals(entry.text("status"))) {
+      if (entry.online()) {
         online.add(node);
-        Optional.ofNullable(entry.integer("maxmem")).ifPresent(bytes -> memory.put(node, bytes));
+        Optional.ofNullable(entry.memory()).ifPresent(bytes -> memory.put(node, bytes));
       } else {
         draft.unread(
             "the network of " + node + " and the state of its guests: the node isn't online");
@@ -161,10 +163,10 @@ final class ClusterCopy {
             .toList();
     draft.files().put(Kit.GUESTS, RecordCodec.COMMON.json(guests));
     // Proxmox silently leaves out of its lists what the token may not see.
-    Json.Obj rights = ask("/access/permissions").asObject();
+    var rights = new Permissions(ask(Permissions.CALL.path()).asObject());
     Map.of("/vms", "VM.Audit", "/storage", "Datastore.Audit")
         .forEach((path, privilege) -> {
-          if (!rights.get(path).asObject().flag(privilege)) {
+          if (!rights.propagates(path, privilege)) {
             forbidden.add("parts of " + path);
           }
         });

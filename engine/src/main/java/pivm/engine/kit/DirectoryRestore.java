@@ -12,6 +12,7 @@ import pivm.engine.model.access.AccessHolder;
 import pivm.engine.model.access.AccessState;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
+import pivm.proxmox.RealmEntry;
 import pivm.proxmox.config.WordList;
 import pivm.proxmox.json.Json;
 
@@ -35,8 +36,8 @@ public final class DirectoryRestore {
     this.kit = kit;
     calls = new RestoreCalls(proxmox);
     realms =
-        proxmox.call(ApiCall.get("/access/domains")).objects().stream()
-            .map(one -> one.text("realm", ""))
+        RealmEntry.read(proxmox).stream()
+            .map(RealmEntry::name)
             .filter(realm -> !AccessState.isBuiltInRealm(realm))
             .collect(Collectors.toSet());
   }

@@ -11,6 +11,7 @@ import pivm.engine.run.work.OperationWorker;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.NodeEntry;
 import pivm.proxmox.command.NodeShell;
 
 /**
@@ -42,9 +43,9 @@ public record FormerKeys(OperationWorker storages, NodeShell shell) implements O
       return;
     }
     String node =
-        context.proxmox().call(ApiCall.get("/nodes")).objects().stream()
-            .filter(one -> "online".equals(one.text("status")))
-            .map(one -> one.text("node", ""))
+        NodeEntry.read(context.proxmox()).stream()
+            .filter(NodeEntry::online)
+            .map(NodeEntry::name)
             .filter(shell::reaches)
             .findFirst()
             .orElse(null);

@@ -31,7 +31,7 @@ import pivm.engine.workers.network.NodeRollback;
 import pivm.engine.workers.network.ReachabilityCheck;
 import pivm.engine.workers.network.StagedStore;
 import pivm.engine.workspace.Workspace;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.InterfaceEntry;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
@@ -137,7 +137,7 @@ public record NetworkParts(
       }
       var settings = ClusterConnection.settings(workspace).withTimeouts(CONNECT, ANSWER);
       try (Proxmox once = new HttpsProxmox(settings)) {
-        once.call(ApiCall.get("/nodes/" + node + "/network"));
+        once.call(InterfaceEntry.call(node));
         return null;
       } catch (ProxmoxException unreachable) {
         return String.valueOf(unreachable.getMessage());

@@ -432,7 +432,7 @@ record RecoveryRequests(
                             + "), so the last start of "
                             + vmid
                             + " may be misjudged."))
-            .read(call -> call.with("vmid", vmid)),
+            .read(query -> query.guest(vmid)),
         NodeClock.offset(proxmox, parts.context().time().now()));
   }
 

@@ -19,8 +19,12 @@ import pivm.engine.model.access.AccessState;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.GroupEntry;
+import pivm.proxmox.Permissions;
+import pivm.proxmox.PoolList;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.RealmEntry;
 import pivm.proxmox.config.WordList;
 import pivm.proxmox.json.Json;
 
@@ -80,10 +84,10 @@ public final class AccessReader {
                   new AccessState.Token(token.flag("privsep"), token.integer("expire", 0))));
     }
     var missingMembers = new HashMap<String, Set<String>>();
-    for (Json.Obj group : list("groups")) {
-      String name = group.text("groupid", "");
+    for (GroupEntry group : GroupEntry.read(proxmox)) {
+      String name = group.name();
       groups.add(name);
-      WordList.split(group.text("users")).stream()
+      group.users().stream()
           .filter(id -> !users.containsKey(id))
           .forEach(id -> missingMembers.computeIfAbsent(id, _ -> new HashSet<>()).add(name));
     }
@@ -92,7 +96,7 @@ public final class AccessReader {
         .forEach(role ->
             roles.put(role.text("roleid", ""), Set.copyOf(WordList.split(role.text("privs")))));
     var realms = new HashMap<String, String>();
-    list("domains").forEach(realm -> realms.put(realm.text("realm", ""), realm.text("type", "")));
+    RealmEntry.read(proxmox).forEach(realm -> realms.put(realm.name(), realm.type()));
     List<AccessEntry> entries = list("acl").stream().map(AccessReader::entry).toList();
     entries.stream()
         .map(AccessEntry::holder)
@@ -134,7 +138,7 @@ public final class AccessReader {
     }
     return AccessGap.of(
         AccessGap.explicit(
-            ClusterReading.rights(proxmox.call(ApiCall.get("/access/permissions"))), entries));
+            ClusterReading.rights(Permissions.read(proxmox, Permissions.CALL)), entries));
   }
 
   private SortedMap<String, AccessState.Pool> pools(boolean storages) {
@@ -167,7 +171,7 @@ public final class AccessReader {
   private Set<String> storages(String pool) {
     try {
       return proxmox
-          .call(ApiCall.get("/pools").with("poolid", pool).with("type", "storage"))
+          .call(PoolList.CALL.with("poolid", pool).with("type", "storage"))
           .objects()
           .stream()
           .flatMap(one -> one.get("members").objects().stream())

@@ -36,6 +36,7 @@ import pivm.engine.rails.prediction.NodeAddressEffects;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.InterfaceEntry;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.Subnet;
@@ -151,7 +152,7 @@ public final class AddressFactsReader {
             names.stream()
                 .filter(node -> inventory.online(node) && !nodes.containsKey(node))
                 .toList(),
-            node -> Map.entry(node, list(NodeInterfaces.call(node), "addresses of " + node)))
+            node -> Map.entry(node, list(InterfaceEntry.call(node), "addresses of " + node)))
         .forEach(one -> nodes.put(one.getKey(), new NodeInterfaces(one.getValue())));
     return nodes;
   }

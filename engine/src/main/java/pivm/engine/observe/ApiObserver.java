@@ -20,6 +20,7 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.proxmox.Permissions;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.GuestConfig;
@@ -154,7 +155,7 @@ final class ApiObserver implements Observer {
   }
 
   private static AccessRights rights(ClusterAnswers answers) {
-    return ClusterReading.rights(answers.object(ClusterQuestion.PERMISSIONS));
+    return ClusterReading.rights(new Permissions(answers.object(ClusterQuestion.PERMISSIONS)));
   }
 
   private static List<UnreadPart> offline(

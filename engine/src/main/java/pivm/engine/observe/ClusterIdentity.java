@@ -1,10 +1,9 @@
 package pivm.engine.observe;
 
 import org.jspecify.annotations.Nullable;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.NodeCertificates;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.json.Json;
 
 /**
  * Identifies a cluster by its certificate authority, because names such as {@code pve} are not
@@ -12,8 +11,6 @@ import pivm.proxmox.json.Json;
  * PVE/Cluster/Setup.pm), and every logged-in user may read its certificate.
  */
 public final class ClusterIdentity {
-  private static final ApiCall CERTIFICATES = ApiCall.get("/nodes/localhost/certificates/info");
-  private static final String AUTHORITY = "pve-root-ca.pem";
 
   /**
    * Returns the fingerprint of the cluster's certificate authority; null if it isn't visible.
@@ -22,19 +19,14 @@ public final class ClusterIdentity {
    */
   public static @Nullable String of(Proxmox proxmox) {
     try {
-      for (Json.Obj certificate : proxmox.call(CERTIFICATES).objects()) {
-        if (certificate.text("filename", "").equals(AUTHORITY)) {
-          return certificate.text("fingerprint");
-        }
-      }
-      return null;
+      return NodeCertificates.read(proxmox, "localhost").authority().text("fingerprint");
     } catch (ProxmoxException.Forbidden | ProxmoxException.NotFound cannotBeSeen) {
       return null;
     } catch (ProxmoxException.Refused broken) {
       // Proxmox normally never refuses this call, so a refusal means that the server isn't working
       // correctly.
       throw new ProxmoxException.Unreachable(
-          CERTIFICATES,
+          NodeCertificates.call("localhost"),
           "Proxmox VE cannot be reached: " + broken.status() + " " + broken.getMessage(),
           false,
           broken);

@@ -15,6 +15,7 @@ import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.ReplicationJob;
 import pivm.proxmox.ClusterStatus;
+import pivm.proxmox.Permissions;
 import pivm.proxmox.json.Json;
 
 /** Converts API answers to the cluster-wide part of the inventory. */
@@ -154,20 +155,16 @@ final class ClusterReading {
    * Returns the privileges by path. A value of 0 means that the privilege doesn't propagate to
    * subpaths.
    */
-  static AccessRights rights(Json permissions) {
+  static AccessRights rights(Permissions permissions) {
     var here = new TreeMap<String, SortedSet<String>>();
     var below = new TreeMap<String, SortedSet<String>>();
-    permissions
-        .asObject()
-        .members()
-        .forEach((path, privileges) -> {
-          Json.Obj entry = privileges.asObject();
-          var all = new TreeSet<>(entry.members().keySet());
-          here.put(path, all);
-          var inherited = new TreeSet<>(all);
-          inherited.removeIf(privilege -> !entry.flag(privilege));
-          below.put(path, inherited);
-        });
+    for (String path : permissions.paths()) {
+      var all = new TreeSet<>(permissions.on(path));
+      here.put(path, all);
+      var inherited = new TreeSet<>(all);
+      inherited.removeIf(privilege -> !permissions.propagates(path, privilege));
+      below.put(path, inherited);
+    }
     // Proxmox always looks at these paths, and only omits them if the user has no privileges there.
     return new AccessRights(false, here, below)
         .withExplicitPaths(

@@ -19,11 +19,11 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.rails.backup.GuestAge;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.json.Json;
+import pivm.proxmox.TaskEntry;
+import pivm.proxmox.TaskQuery;
 
 /**
  * Determines when guests were created, from their configurations and their nodes' tasks. If a
@@ -56,13 +56,13 @@ public final class CreationTimes {
                 guest.node(),
                 Objects.requireNonNull(since.get(guest.vmid())),
                 (one, other) -> one.isBefore(other) ? one : other));
-    Map<String, List<Json.Obj>> tasks =
+    Map<String, List<TaskEntry>> tasks =
         ParallelReads.mapSlow(
                 List.copyOf(nodes.entrySet()),
                 node ->
                     tasks(
                         proxmox,
-                        list(node.getKey()).with("since", node.getValue().getEpochSecond()),
+                        list(node.getKey()).since(node.getValue()),
                         reason ->
                             unread.accept(
                                 new UnreadPart(
@@ -71,7 +71,7 @@ public final class CreationTimes {
                                     false))))
             .stream()
             .flatMap(List::stream)
-            .collect(Collectors.groupingBy(task -> task.text("type", "") + task.text("id", "")));
+            .collect(Collectors.groupingBy(task -> task.upid().type() + task.upid().id()));
     var creationTimes = new HashMap<Integer, Instant>();
     for (ObservedGuest guest : guests) {
       Instant time = of(guest, type -> tasks.getOrDefault(type + guest.vmid(), List.of()));
@@ -90,7 +90,7 @@ public final class CreationTimes {
    */
   public static SortedMap<Integer, Instant> lastMade(
       Proxmox proxmox, Inventory seen, Collection<Integer> vmids) {
-    List<ApiCall> calls = new ArrayList<>();
+    List<TaskQuery> calls = new ArrayList<>();
     for (String tool :
         vmids.stream()
             .map(seen::guest)
@@ -100,13 +100,13 @@ public final class CreationTimes {
             .toList()) {
       for (String node : seen.nodes().keySet().stream().filter(seen::online).toList()) {
         Stream.of("destroy", "create", "restore")
-            .forEach(verb -> calls.add(list(node).with("typefilter", tool + verb)));
+            .forEach(verb -> calls.add(list(node).type(tool + verb)));
       }
     }
-    Map<String, List<Json.Obj>> tasks =
+    Map<String, List<TaskEntry>> tasks =
         ParallelReads.mapSlow(calls, call -> tasks(proxmox, call, _ -> {})).stream()
             .flatMap(List::stream)
-            .collect(Collectors.groupingBy(task -> task.text("id", "")));
+            .collect(Collectors.groupingBy(task -> task.upid().id()));
     var times = new TreeMap<Integer, Instant>();
     vmids.forEach(vmid ->
         times.compute(vmid, (_, _) -> last(tasks.getOrDefault(vmid.toString(), List.of()))));
@@ -117,13 +117,13 @@ public final class CreationTimes {
     return guest.type() == GuestType.QEMU ? "qm" : "vz";
   }
 
-  private static ApiCall list(String node) {
-    return ApiCall.get("/nodes/" + node + "/tasks").with("source", "all").with("limit", MOST_TASKS);
+  private static TaskQuery list(String node) {
+    return TaskQuery.all(node).limit(MOST_TASKS);
   }
 
-  private static List<Json.Obj> tasks(Proxmox proxmox, ApiCall list, Consumer<String> failure) {
+  private static List<TaskEntry> tasks(Proxmox proxmox, TaskQuery list, Consumer<String> failure) {
     try {
-      return proxmox.call(list).objects();
+      return list.read(proxmox);
     } catch (ProxmoxException unread) {
       // The creation times stay unknown, just as they do after a node has discarded its old tasks.
       failure.accept(String.valueOf(unread.getMessage()));
@@ -139,7 +139,7 @@ public final class CreationTimes {
    * @param tasks returns the guest's tasks of a type
    * @return null if unknown: each node keeps only its own tasks, for a limited time
    */
-  public static @Nullable Instant of(ObservedGuest guest, Function<String, List<Json.Obj>> tasks) {
+  public static @Nullable Instant of(ObservedGuest guest, Function<String, List<TaskEntry>> tasks) {
     String tool = tool(guest);
     Instant created = last(tasks.apply(tool + "create"));
     Instant restored = created == null ? null : last(tasks.apply(tool + "restore"));
@@ -149,16 +149,12 @@ public final class CreationTimes {
   }
 
   /** Returns the start time of the last successful task. */
-  private static @Nullable Instant last(List<Json.Obj> tasks) {
+  private static @Nullable Instant last(List<TaskEntry> tasks) {
     return tasks.stream()
-        .filter(task -> ended(task.text("status", "")) && task.has("starttime"))
-        .map(task -> Instant.ofEpochSecond(task.integer("starttime", 0)))
+        .filter(TaskEntry::succeeded)
+        .map(task -> task.upid().startTime())
         .max(Instant::compareTo)
         .orElse(null);
-  }
-
-  private static boolean ended(String status) {
-    return status.equals("OK") || status.startsWith("WARNINGS");
   }
 
   private CreationTimes() {}

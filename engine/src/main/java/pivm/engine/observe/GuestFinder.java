@@ -13,12 +13,13 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
+import pivm.engine.model.inventory.NodeInterfaces;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.GuestSelector;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.NetworkQuery;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.InterfaceEntry;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
@@ -138,17 +139,11 @@ public record GuestFinder(Proxmox proxmox, Observer observer) {
       }
       List<Json.Obj> cards =
           ClusterAnswers.tolerate(
-              proxmox,
-              ApiCall.get("/nodes/" + node.name() + "/network"),
-              subject,
-              unread,
-              Json::objects);
-      for (Json.Obj card : cards == null ? List.<Json.Obj>of() : cards) {
-        for (String key : List.of("cidr", "cidr6")) {
-          Subnet own = Subnet.parse(card.text(key, ""));
-          if (own != null && network.holds(own.address())) {
-            found.add(node.name() + " " + card.text("iface", "") + " " + own.address());
-          }
+              proxmox, InterfaceEntry.call(node.name()), subject, unread, Json::objects);
+      for (NodeInterfaces.Own own :
+          new NodeInterfaces(cards == null ? List.of() : cards).addresses()) {
+        if (network.holds(own.address().address())) {
+          found.add(node.name() + " " + own.name() + " " + own.address().address());
         }
       }
     }

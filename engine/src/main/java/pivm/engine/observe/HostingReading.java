@@ -36,6 +36,7 @@ import pivm.engine.model.outage.UsbDevice;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.rails.DiskReach;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.NodeHardware;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
@@ -316,8 +317,7 @@ final class HostingReading {
         all.computeIfAbsent(
             node,
             _ ->
-                Reading.attempt(() ->
-                        proxmox.call(ApiCall.get("/nodes/" + node + "/hardware/pci")).objects())
+                Reading.attempt(() -> new NodeHardware(proxmox, node).pci())
                     .orReport("PCI devices of " + node, unread::add, List.of())
                     .stream()
                     .map(device -> device.integer("iommugroup", -1) >= 0)

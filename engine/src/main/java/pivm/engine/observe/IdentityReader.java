@@ -173,7 +173,7 @@ public final class IdentityReader {
           "the tasks of " + node + " can't be read while it is offline");
     }
     List<UnreadPart> unread = new ArrayList<>();
-    List<NodeTask> all = new TaskLists(proxmox, seen, unread::add).of(node, call -> call);
+    List<NodeTask> all = new TaskLists(proxmox, seen, unread::add).of(node, query -> query);
     Map<Integer, List<NodeTask>> tasks =
         all.stream()
             .filter(task -> task.hasSucceeded() && TYPES.matcher(task.upid().type()).matches())

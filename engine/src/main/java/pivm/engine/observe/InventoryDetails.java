@@ -24,6 +24,7 @@ import pivm.engine.model.load.Shortage;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.NodeStatus;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.GuestConfig;
@@ -82,7 +83,7 @@ final class InventoryDetails {
         reads.add(() -> bridges(name, "/nodes/" + name));
       }
       if (node != null && node.processor() == null) {
-        reads.add(() -> status(name, "/nodes/" + name));
+        reads.add(() -> status(name));
       }
     }
     return read(reads, Set.of());
@@ -322,7 +323,7 @@ final class InventoryDetails {
     if (inventory.online(name)) {
       String path = "/nodes/" + name;
       reads.add(() -> bridges(name, path));
-      reads.add(() -> status(name, path));
+      reads.add(() -> status(name));
       reads.add(() -> statistics(name, path));
     }
   }
@@ -343,27 +344,20 @@ final class InventoryDetails {
     }
   }
 
-  private void status(String name, String path) {
-    Json.Obj status = ask(ApiCall.get(path + "/status"), "memory of " + name, Json::asObject);
+  private void status(String name) {
+    NodeStatus status =
+        ClusterAnswers.tolerate("memory of " + name, unknown, () -> NodeStatus.read(proxmox, name));
     if (status != null) {
-      Json.Obj memory = status.get("memory").asObject();
-      Long total = memory.integer("total");
-      Long available = memory.integer("available");
+      Long total = status.memory().total();
+      Long available = status.memory().available();
       Long used =
           total != null && available != null
               ? Long.valueOf(total - available)
-              : memory.integer("used");
-      replaceNode(name, now -> now.withMemory(total, used).withProcessor(processor(status)));
+              : status.memory().used();
+      NodeStatus.Cpu cpu = status.cpu();
+      var processor = new Processor(cpu.vendor(), cpu.model(), Set.copyOf(cpu.flags()));
+      replaceNode(name, now -> now.withMemory(total, used).withProcessor(processor));
     }
-  }
-
-  private static Processor processor(Json.Obj status) {
-    Json.Obj cpu = status.get("cpuinfo").asObject();
-    String flags = cpu.text("flags", "").strip();
-    return new Processor(
-        cpu.text("vendor", ""),
-        cpu.text("model", ""),
-        flags.isEmpty() ? Set.of() : Set.copyOf(List.of(flags.split("\\s+", -1))));
   }
 
   /** Reads the size of the ZFS ARC, and checks whether the node is overloaded. */

@@ -1,6 +1,5 @@
 package pivm.engine.observe;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -24,6 +23,7 @@ import pivm.engine.model.load.NodeLoad;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
+import pivm.proxmox.TaskQuery;
 import pivm.proxmox.json.Json;
 
 /** Reads the load of guests and nodes from the statistics that Proxmox records. */
@@ -126,25 +126,16 @@ public final class LoadReader {
     List<UnreadPart> unread = new ArrayList<>(load.unread());
     List<RunningTask> tasks =
         ClusterAnswers.tolerate(
-            proxmox,
-            ApiCall.get("/nodes/" + name + "/tasks").with("source", "active"),
-            "tasks of " + name,
-            unread,
-            answer -> tasks(name, answer));
+            "tasks of " + name, unread, () -> tasks(proxmox, TaskQuery.active(name)));
     return new NodeLoad(name, load.series(), tasks == null ? List.of() : tasks, unread);
   }
 
   /** Returns the running tasks that read or write whole disks, from a node's task list. */
-  public static List<RunningTask> tasks(String node, Json answer) {
-    List<RunningTask> tasks = new ArrayList<>();
-    for (Json.Obj row : answer.objects()) {
-      String type = row.text("type", "");
-      if (HEAVY.contains(type) && row.integer("endtime") == null) {
-        Instant since = Instant.ofEpochSecond(row.integer("starttime", 0));
-        tasks.add(new RunningTask(node, type, row.text("id", ""), row.text("user", ""), since));
-      }
-    }
-    return tasks;
+  public static List<RunningTask> tasks(Proxmox proxmox, TaskQuery query) {
+    return query.running(proxmox).stream()
+        .filter(task -> HEAVY.contains(task.type()))
+        .map(RunningTask::of)
+        .toList();
   }
 
   /**

@@ -10,6 +10,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.Permissions;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
@@ -73,7 +74,7 @@ final class NodeObserver implements Observer {
             inventory.nodes(),
             inventory.guests(),
             inventory.storages(),
-            ClusterReading.rights(proxmox.call(ApiCall.get("/access/permissions"))),
+            ClusterReading.rights(Permissions.read(proxmox, Permissions.CALL)),
             inventory.unknown());
   }
 

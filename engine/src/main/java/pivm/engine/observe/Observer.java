@@ -11,8 +11,8 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.plan.PlanningNeeds;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.ClusterStatus;
+import pivm.proxmox.Permissions;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
@@ -53,7 +53,7 @@ public interface Observer {
   static @Nullable AccessRights rightsOf(Proxmox proxmox, String user) {
     try {
       return ClusterReading.rights(
-          proxmox.call(ApiCall.get("/access/permissions").with("userid", user)));
+          Permissions.read(proxmox, Permissions.CALL.with("userid", user)));
     } catch (ProxmoxException notForUs) {
       if (notForUs.concernsAllCalls() && !(notForUs instanceof ProxmoxException.Unauthenticated)) {
         throw notForUs;

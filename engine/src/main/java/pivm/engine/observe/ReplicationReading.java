@@ -17,6 +17,8 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
+import pivm.proxmox.TaskEntry;
+import pivm.proxmox.TaskQuery;
 import pivm.proxmox.json.Json;
 
 /** Reads the status of replication jobs from the nodes that run them. */
@@ -96,23 +98,21 @@ final class ReplicationReading {
     if (guest == null || status == null || status.lastSync() == null) {
       return job;
     }
-    ApiCall last =
-        ApiCall.get("/nodes/" + guest.node() + "/tasks")
-            .with("vmid", guest.vmid())
-            .with("typefilter", guest.type() == GuestType.QEMU ? "qmrollback" : "vzrollback")
-            .with("limit", 1);
-    List<Json.Obj> tasks =
+    TaskQuery last =
+        TaskQuery.ended(guest.node())
+            .guest(guest.vmid())
+            .type(guest.type() == GuestType.QEMU ? "qmrollback" : "vzrollback")
+            .limit(1);
+    List<TaskEntry> tasks =
         ClusterAnswers.tolerate(
-            proxmox, last, "rollbacks of " + guest.subject(), unknown, Json::objects);
-    Long ended = tasks == null || tasks.isEmpty() ? null : tasks.getFirst().integer("endtime");
+            "rollbacks of " + guest.subject(), unknown, () -> last.read(proxmox));
+    Instant ended = tasks == null || tasks.isEmpty() ? null : tasks.getFirst().endTime();
     return job.withStatus(
         new ReplicationJob.Status(
             status.lastSync(),
             status.failures(),
             status.error(),
-            ended == null || ended <= status.lastSync().getEpochSecond()
-                ? null
-                : Instant.ofEpochSecond(ended),
+            ended == null || !ended.isAfter(status.lastSync()) ? null : ended,
             volumes(proxmox, job, guest, unknown)));
   }
 

@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.Set;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.json.Json;
+import pivm.proxmox.TaskEntry;
+import pivm.proxmox.TaskQuery;
+import pivm.proxmox.Upid;
 
 /** Finds locks that no task will remove, so that it is useless to wait for them. */
 public record StaleLocks(Proxmox proxmox, Observer observer) {
@@ -20,7 +21,7 @@ public record StaleLocks(Proxmox proxmox, Observer observer) {
 
   /** Returns those of the guests whose locks are known to be stale. Only locks cause calls. */
   public Set<Integer> among(Collection<Integer> vmids, Inventory inventory) {
-    var tasks = new HashMap<String, List<Json.Obj>>();
+    var tasks = new HashMap<String, List<TaskEntry>>();
     var stale = new HashSet<Integer>();
     for (int vmid : Set.copyOf(vmids)) {
       ObservedGuest guest = inventory.guest(vmid);
@@ -38,7 +39,7 @@ public record StaleLocks(Proxmox proxmox, Observer observer) {
                     inventory.online(node)
                         && inventory.rights().has("/nodes/" + node, "Sys.Audit")
                         && tasks.computeIfAbsent(node, this::running).stream()
-                            .noneMatch(task -> mayHold(task, vmid, lock)))
+                            .noneMatch(task -> mayHold(task.upid(), vmid, lock)))
             && isStillLocked(vmid, lock)) {
           stale.add(vmid);
         }
@@ -49,16 +50,14 @@ public record StaleLocks(Proxmox proxmox, Observer observer) {
     return stale;
   }
 
-  private List<Json.Obj> running(String node) {
-    return proxmox
-        .call(ApiCall.get("/nodes/" + node + "/tasks").with("source", "active").with("limit", 1000))
-        .objects();
+  private List<TaskEntry> running(String node) {
+    return TaskQuery.active(node).limit(1000).read(proxmox);
   }
 
-  private static boolean mayHold(Json.Obj task, int vmid, String lock) {
-    String type = task.text("type", "");
+  private static boolean mayHold(Upid task, int vmid, String lock) {
+    String type = task.type();
     return !type.matches(".*(proxy|shell)")
-        && (task.text("id", "").matches(".*\\b" + vmid + "\\b.*")
+        && (task.id().matches(".*\\b" + vmid + "\\b.*")
             || (lock.matches("backup|snapshot.*") && type.equals("vzdump"))
             || ((INDIRECT.contains(lock) || lock.equals("disk"))
                 && type.matches(".*(clone|migrat|tunnel).*")));

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.access.AccessState;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.Permissions;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
@@ -48,11 +49,7 @@ public final class UserPermissions {
    */
   public static Collection<String> paths(Proxmox proxmox) {
     try {
-      return proxmox
-          .call(ApiCall.get("/access/permissions").with("userid", "root@pam"))
-          .asObject()
-          .members()
-          .keySet();
+      return Permissions.read(proxmox, Permissions.CALL.with("userid", "root@pam")).paths();
     } catch (ProxmoxException.Forbidden notForUs) {
       return List.of();
     }

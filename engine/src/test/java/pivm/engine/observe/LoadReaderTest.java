@@ -67,8 +67,8 @@ final class LoadReaderTest {
             .answering(
                 "/nodes/pve-a/tasks?source=active",
                 """
-                [{"type":"vncshell","id":"","user":"a@pam","starttime":1},
-                 {"type":"vzdump","id":"103","user":"a@pam","starttime":1797506340}]\
+                [{"upid":"UPID:pve-a:00000001:00000001:00000001:vncshell::a@pam:"},
+                 {"upid":"UPID:pve-a:00000002:00000002:6B23C524:vzdump:103:a@pam:"}]\
                 """);
     assertThat(text.summary(load(proxmox)))
         .isEqualTo(

@@ -5,19 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.ClusterStatus;
+import pivm.proxmox.NodeCertificates;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.json.Json;
 
 /**
  * Reads the API endpoints of all nodes in a cluster, so that another node can be used if one is
  * down.
  */
 public final class ClusterEndpoints {
-  /** If a custom certificate exists, pveproxy uses it (pve-manager, pveproxy.pm). */
-  static final List<String> CERTIFICATES = List.of("pveproxy-ssl.pem", "pve-ssl.pem");
 
   /**
    * Returns the nodes that are online, along with their certificates. Any authenticated user may
@@ -46,17 +43,8 @@ public final class ClusterEndpoints {
 
   private static @Nullable CertificateFingerprint certificate(Proxmox proxmox, String node) {
     try {
-      List<Json.Obj> shown =
-          proxmox.call(ApiCall.get("/nodes/" + node + "/certificates/info")).objects();
-      for (String file : CERTIFICATES) {
-        for (Json.Obj certificate : shown) {
-          @Nullable String fingerprint = certificate.text("fingerprint");
-          if (certificate.text("filename", "").equals(file) && fingerprint != null) {
-            return CertificateFingerprint.parse(fingerprint);
-          }
-        }
-      }
-      return null;
+      String shown = NodeCertificates.read(proxmox, node).presented().text("fingerprint");
+      return shown == null ? null : CertificateFingerprint.parse(shown);
     } catch (ProxmoxException.NodeUnreachable away) {
       return null;
     }

@@ -15,6 +15,7 @@ import java.util.Set;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
+import pivm.proxmox.NodeCertificates;
 import pivm.proxmox.ProxmoxException;
 
 /** Decides whether a server's certificate is accepted. The rules are those of {@link Endpoint}. */
@@ -38,7 +39,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
       throws CertificateException {
     CertificateFingerprint shown = CertificateFingerprint.of(chain[0]);
     if (pinned.contains(shown)
-        || ClusterEndpoints.CERTIFICATES.stream().anyMatch(name -> isOwn(chain[0], name))
+        || NodeCertificates.PRESENTED.stream().anyMatch(name -> isOwn(chain[0], name))
         || renewals.isSignedByAuthority(chain, type)) {
       return;
     }

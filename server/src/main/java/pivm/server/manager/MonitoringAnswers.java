@@ -10,7 +10,6 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeConditions;
 import pivm.engine.report.MetricsText;
 import pivm.gitops.agent.AgentState;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.server.manager.cache.ClusterCache;
@@ -35,7 +34,7 @@ record MonitoringAnswers(ClusterCache cache, UserLookup visitors, String cluster
           "ready",
           FRESH,
           manager -> {
-            manager.connection().proxmox().call(ApiCall.get("/version"));
+            manager.connection().proxmox().version();
             return true;
           });
     } catch (AccessRefused | ProxmoxException | IllegalStateException away) {

@@ -31,10 +31,9 @@ import pivm.engine.report.plan.PlanReport.StepState;
 import pivm.engine.workers.network.NodeRollback;
 import pivm.engine.workers.network.StagedStore;
 import pivm.engine.workers.network.UnfinishedNetworkChange;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.InterfaceEntry;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
-import pivm.proxmox.json.Json;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.plan.PageRequests;
 import pivm.server.manager.plan.PlanFilter;
@@ -120,20 +119,14 @@ final class NetworkApi implements ManagedKinds.Source {
         "cards " + node,
         FRESH,
         manager -> {
-          List<Card> cards = new ArrayList<>();
           try {
-            ApiCall call = ApiCall.get("/nodes/" + node + "/network");
-            for (Json.Obj one : manager.connection().proxmox().call(call).objects()) {
-              String address = one.text("cidr", one.text("cidr6", ""));
-              String type = one.text("type", "");
-              if (!address.isEmpty() || !type.equals("eth")) {
-                cards.add(new Card(one.text("iface", ""), type, address));
-              }
-            }
+            return InterfaceEntry.read(manager.connection().proxmox(), node).stream()
+                .filter(one -> !one.address().isEmpty() || !one.type().equals("eth"))
+                .map(one -> new Card(one.name(), one.type(), one.address()))
+                .toList();
           } catch (ProxmoxException unseen) {
             return List.of();
           }
-          return cards;
         });
   }
 

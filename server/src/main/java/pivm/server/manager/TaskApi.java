@@ -40,7 +40,7 @@ record TaskApi(ClusterCache cache, AccessRights rights) {
           List<UnreadPart> unread = new CopyOnWriteArrayList<>();
           List<TasksView.Line> lines =
               new TaskLists(manager.connection().proxmox(), seen, unread::add)
-                  .latest(failed, call -> call).stream()
+                  .latest(failed, query -> query).stream()
                       .limit(MOST_TASKS)
                       .map(one -> line(one, List.of(), seen, dates))
                       .toList();
@@ -66,7 +66,7 @@ record TaskApi(ClusterCache cache, AccessRights rights) {
               var lists = new TaskLists(manager.connection().proxmox(), seen, _ -> {});
               Map<String, List<TasksView.Line>> runs = new HashMap<>();
               for (NodeTask task :
-                  lists.latest(false, call -> call.with("typefilter", "vzdump")).stream()
+                  lists.latest(false, query -> query.type("vzdump")).stream()
                       .limit(MOST_BACKUPS)
                       .toList()) {
                 List<String> log =

@@ -2,11 +2,11 @@ package pivm.server.manager;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
@@ -20,14 +20,13 @@ import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.UserPermissions;
 import pivm.engine.rails.Actor;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.RealmEntry;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.https.Credentials;
 import pivm.proxmox.https.Endpoint;
 import pivm.proxmox.https.HttpsProxmox;
 import pivm.proxmox.https.HttpsSettings;
-import pivm.proxmox.json.Json;
 import pivm.server.manager.cache.CachedReading;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.AccessRefused;
@@ -80,16 +79,13 @@ public final class UserLookup {
 
   /** Returns the realms as they are listed on Proxmox's own login page. */
   static List<Realm> realms(ClusterManager manager) {
-    List<Json.Obj> all =
-        new ArrayList<>(
-            manager.connection().proxmox().call(ApiCall.get("/access/domains")).objects());
-    all.sort(Comparator.comparing(one -> !one.flag("default")));
-    return all.stream()
-        .map(one -> {
-          String name = one.text("realm", "");
-          boolean openId = one.text("type", "").equals("openid");
-          return new Realm(name, one.text("comment", name), openId);
-        })
+    return RealmEntry.read(manager.connection().proxmox()).stream()
+        .sorted(Comparator.comparing(one -> !one.isDefault()))
+        .map(one ->
+            new Realm(
+                one.name(),
+                Objects.toString(one.comment(), one.name()),
+                one.type().equals("openid")))
         .toList();
   }
 

@@ -19,6 +19,7 @@ import pivm.engine.model.plan.Difference;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ObjectValues;
 import pivm.engine.model.plan.Sides;
+import pivm.proxmox.NodeDns;
 
 /** Compares one node's network and its declaration with the base. */
 final class NetworkSides {
@@ -60,7 +61,7 @@ final class NetworkSides {
 
   private void names(FieldSelection asked) {
     Map<String, String> declared = RequestedNetwork.names(full);
-    NodeNetwork.Dns dns = seen.dns();
+    NodeDns dns = seen.dns();
     if (full.dns() != null && dns != null) {
       compare(
           "dns",

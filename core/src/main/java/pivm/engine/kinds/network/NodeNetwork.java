@@ -1,6 +1,5 @@
 package pivm.engine.kinds.network;
 
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -97,33 +96,5 @@ public record NodeNetwork(
       }
     }
     return name;
-  }
-
-  /**
-   * A node's DNS settings.
-   *
-   * @param search the search domain; empty if not set
-   */
-  public record Dns(String search, List<String> servers) {
-    /** The side effect of each write (pve-common, {@code update_etc_resolv_conf} in INotify.pm). */
-    public static final String LOSS =
-        "if /etc/resolv.conf has more than one search domain or three name servers, Proxmox drops the others, which its API doesn't show";
-
-    public Dns {
-      servers = List.copyOf(servers);
-    }
-
-    /** Parses the response to {@code GET /nodes/N/dns}. */
-    public static Dns of(Json answer) {
-      Json.Obj dns = answer.asObject();
-      List<String> servers = new ArrayList<>();
-      for (String key : List.of("dns1", "dns2", "dns3")) {
-        String server = dns.text(key);
-        if (server != null && !server.isEmpty()) {
-          servers.add(server);
-        }
-      }
-      return new Dns(dns.text("search", ""), servers);
-    }
   }
 }

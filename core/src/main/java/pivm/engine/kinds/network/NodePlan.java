@@ -24,6 +24,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.Obstacle;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.NodeDns;
 
 /**
  * The differences in one node's network, and the API calls that resolve them.
@@ -218,14 +219,14 @@ record NodePlan(
           fields,
           notes,
           notes.stream()
-              .filter(NodeNetwork.Dns.LOSS::equals)
+              .filter(NodeDns.LOSS::equals)
               .map(note -> MarkedNote.of(note, MarkedNote.Mark.PROMINENT))
               .toList());
     }
 
     private void dns() {
       DesiredNetwork.Dns wanted = desired.dns();
-      NodeNetwork.Dns now = observed.dns();
+      NodeDns now = observed.dns();
       if (wanted == null || now == null) {
         return;
       }
@@ -238,7 +239,7 @@ record NodePlan(
         return;
       }
       otherChanges.add(
-          change("dns", ChangeAction.CHANGE, "declared", fields, List.of(NodeNetwork.Dns.LOSS)));
+          change("dns", ChangeAction.CHANGE, "declared", fields, List.of(NodeDns.LOSS)));
       ApiCall call = ApiCall.put("/nodes/" + node + "/dns").with("search", search);
       for (int i = 0; i < servers.size(); i++) {
         call = call.with("dns" + (i + 1), servers.get(i));

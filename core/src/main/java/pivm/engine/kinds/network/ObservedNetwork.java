@@ -4,6 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.rails.review.HostPreflight;
+import pivm.proxmox.NodeDns;
 
 /**
  * The observed network of one node.
@@ -21,7 +22,7 @@ public record ObservedNetwork(
     NodeNetwork network,
     @Nullable String foreign,
     @Nullable String ours,
-    NodeNetwork.@Nullable Dns dns,
+    @Nullable NodeDns dns,
     @Nullable HostsFile hosts,
     NodeFacts facts,
     @Nullable HostPreflight preflight) {
@@ -30,7 +31,7 @@ public record ObservedNetwork(
       NodeNetwork network,
       @Nullable String foreign,
       @Nullable String ours,
-      NodeNetwork.@Nullable Dns dns,
+      @Nullable NodeDns dns,
       @Nullable HostsFile hosts,
       NodeFacts facts) {
     this(network, foreign, ours, dns, hosts, facts, null);

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import pivm.proxmox.Upid;
 
 /**
  * Node health data that isn't included in the cluster's resource list.
@@ -25,6 +26,10 @@ public record NodeConditions(
     List<ClusterHealth.Risk> troubles) {
 
   public record RunningTask(String node, String type, String id, String user, Instant since) {
+    public static RunningTask of(Upid task) {
+      return new RunningTask(task.node(), task.type(), task.id(), task.user(), task.startTime());
+    }
+
     /** Returns the VMID of the guest that the task works on; 0 if Proxmox names none. */
     public int vmid() {
       return id.matches("\\d{3,9}") ? Integer.parseInt(id) : 0;

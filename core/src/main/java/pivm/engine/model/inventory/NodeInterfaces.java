@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.InterfaceEntry;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.config.WordList;
 import pivm.proxmox.json.Json;
@@ -19,7 +20,7 @@ import pivm.proxmox.json.Json;
 /**
  * How a node's own addresses are connected to its bridges and VLANs.
  *
- * @param listed the answer to {@link #call}
+ * @param listed the answer to {@link InterfaceEntry#call}
  */
 public record NodeInterfaces(List<Json.Obj> listed) {
   public static final int USUAL_MTU = 1500;
@@ -28,10 +29,6 @@ public record NodeInterfaces(List<Json.Obj> listed) {
 
   /** Ends the search in a file whose interfaces form a circle. */
   private static final int DEEPEST = 8;
-
-  public static ApiCall call(String node) {
-    return ApiCall.get("/nodes/" + node + "/network");
-  }
 
   /**
    * An address of the node.

@@ -14,9 +14,7 @@ import pivm.proxmox.Upid;
  */
 public record NodeTask(Upid upid, String status, @Nullable Instant end) {
   public static final Comparator<NodeTask> NEWEST_FIRST =
-      Comparator.comparing(NodeTask::start)
-          .thenComparing(one -> one.upid.text().split(":", 5)[3])
-          .reversed();
+      Comparator.comparing(NodeTask::upid, Upid.OLDEST_FIRST).reversed();
 
   /**
    * A node only drops tasks once it has 50,000 bytes of newer ones (pve-common,

@@ -16,6 +16,7 @@ import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.NodeDns;
 import pivm.proxmox.json.JsonText;
 
 class NodePlanTest {
@@ -50,7 +51,7 @@ class NodePlanTest {
         NodeNetwork.of(JsonText.read(NETWORK), null),
         null,
         null,
-        new NodeNetwork.Dns("lab.example", List.of("10.20.0.1")),
+        new NodeDns("lab.example", List.of("10.20.0.1")),
         new HostsFile(
             "127.0.0.1 localhost\n# ours\n10.20.0.11 pve-01.lab.example pve-01\n10.20.0.5\tnas\n",
             "6afc"),

@@ -4,12 +4,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import pivm.engine.PivmException;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.observe.NodeClock;
 import pivm.engine.run.lock.AbandonedLock;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.PoolList;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 
@@ -25,12 +24,7 @@ public final class Leftovers {
    */
   public static List<String> removePools(Proxmox proxmox, List<String> tokens, Instant now) {
     AbandonedLock.remove(proxmox, tokens, now);
-    Supplier<Map<String, String>> comments =
-        () ->
-            proxmox.call(ApiCall.get("/pools")).objects().stream()
-                .collect(
-                    Collectors.toMap(
-                        pool -> pool.text("poolid", ""), pool -> pool.text("comment", "")));
+    Supplier<Map<String, String>> comments = () -> PoolList.read(proxmox).comments();
     try {
       new HoldPools(new Pools(proxmox, comments, false))
           .removeExpired(NodeClock.agreed(proxmox, now));

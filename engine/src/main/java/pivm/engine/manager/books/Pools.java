@@ -7,6 +7,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.model.inventory.Cluster;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.Permissions;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 
@@ -24,13 +25,7 @@ record Pools(Proxmox proxmox, Supplier<Map<String, String>> comments, boolean as
     if (asRoot || listed.keySet().stream().anyMatch(name -> name.startsWith(Cluster.LOCK_POOLS))) {
       return true;
     }
-    String path = "/pool/" + Cluster.HOLD_POOLS;
-    return proxmox
-        .call(ApiCall.get("/access/permissions").with("path", path))
-        .asObject()
-        .get(path)
-        .asObject()
-        .has("Pool.Audit");
+    return Permissions.on(proxmox, "/pool/" + Cluster.HOLD_POOLS).contains("Pool.Audit");
   }
 
   void create(String name, String comment) {

@@ -90,7 +90,7 @@ public final class StartRecord {
           var unread = new AtomicBoolean();
           List<NodeTask> tasks =
               new TaskLists(pools.proxmox(), seen, _ -> unread.set(true))
-                  .read(call -> call.with("vmid", vmid).with("since", record.until() + 1));
+                  .read(query -> query.guest(vmid).with("since", record.until() + 1));
           if (!unread.get() && StartValues.hasOnlyContinued(tasks)) {
             all.put(vmid, StartValues.replacing(vm, known.ifContinued(vm), known.now()));
           }

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -33,7 +32,7 @@ import pivm.engine.workspace.SavedLogin;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.PoolList;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.CommandProxmox;
@@ -335,9 +334,7 @@ public record ClusterConnection(
             || (proxmox instanceof TimerConnection timer && !timer.isConnected()))) {
       return node.pools();
     }
-    return proxmox.call(ApiCall.get("/pools")).objects().stream()
-        .collect(
-            Collectors.toMap(pool -> pool.text("poolid", ""), pool -> pool.text("comment", "")));
+    return PoolList.read(proxmox).comments();
   }
 
   /** Returns the settings for access over HTTPS. */

@@ -19,11 +19,9 @@ import pivm.engine.store.RecordCodec;
 import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.https.StaticFiles;
-import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.proxmox.schema.PublishedSchema;
 
@@ -58,8 +56,7 @@ public final class NewerKeys {
 
   private Map<GuestType, Set<String>> ask() {
     try (ClusterConnection connection = ClusterConnection.open(workspace)) {
-      Json.Obj answer = connection.proxmox().answer(ApiCall.get("/version")).data().asObject();
-      String version = answer.text("version", "unknown").replaceAll("[^A-Za-z0-9._-]", "_");
+      String version = connection.proxmox().version().replaceAll("[^A-Za-z0-9._-]", "_");
       Path cacheFile = folder().resolve(version + ".json");
       if (Files.isRegularFile(cacheFile)) {
         return read(cacheFile);

@@ -88,7 +88,7 @@ public record OwnLogin(String account, Supplier<Proxmox> opener) {
         timer.scheduleWithFixedDelay(
             () -> {
               try {
-                proxmox.call(ApiCall.get("/version"));
+                proxmox.version();
               } catch (ProxmoxException away) {
                 // There are further attempts before it expires.
               }

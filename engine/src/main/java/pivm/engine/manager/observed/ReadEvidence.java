@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +23,9 @@ import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.observe.IdentityReader;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.Permissions;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.files.ClusterFilesystem;
-import pivm.proxmox.json.Json;
 
 /** Reads the journals, and asks Proxmox, only when a comparison needs it. */
 final class ReadEvidence implements SightingComparison.Evidence {
@@ -80,13 +80,7 @@ final class ReadEvidence implements SightingComparison.Evidence {
   }
 
   private AccessRights on(String path) {
-    Json answer =
-        Reading.attempt(() -> proxmox.call(ApiCall.get("/access/permissions").with("path", path)))
-            .orElse(Json.Null.NULL);
-    return new AccessRights(
-        false,
-        new TreeMap<>(
-            Map.of(
-                path, new TreeSet<>(answer.asObject().get(path).asObject().members().keySet()))));
+    Set<String> held = Reading.attempt(() -> Permissions.on(proxmox, path)).orElse(Set.of());
+    return new AccessRights(false, new TreeMap<>(Map.of(path, new TreeSet<>(held))));
   }
 }

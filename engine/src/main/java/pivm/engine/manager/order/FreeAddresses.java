@@ -32,9 +32,9 @@ import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.store.RecordCodec;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.InterfaceEntry;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.config.GuestConfig;
 
@@ -264,11 +264,10 @@ public final class FreeAddresses {
     new AddressReader(proxmox).read(neighbours).values().forEach(used::addAll);
     seen.nodes().keySet().stream()
         .filter(seen::online)
-        .flatMap(
-            node -> proxmox.call(ApiCall.get("/nodes/" + node + "/network")).objects().stream())
+        .flatMap(node -> InterfaceEntry.read(proxmox, node).stream())
         .forEach(one ->
             Stream.of("address", "address6", "gateway", "gateway6")
-                .forEach(name -> used.add(one.text(name, ""))));
+                .forEach(name -> used.add(one.settings().text(name, ""))));
     if (!seen.nodes().keySet().stream().allMatch(seen::online)) {
       ClusterStatus.read(proxmox).members().forEach(node -> used.add(node.address()));
     }

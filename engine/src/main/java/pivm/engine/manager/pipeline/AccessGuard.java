@@ -30,6 +30,7 @@ import pivm.engine.rails.review.PersonalSteps;
 import pivm.engine.report.NameList;
 import pivm.engine.run.StepGuard;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.Permissions;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 
@@ -176,18 +177,8 @@ final class AccessGuard implements StepGuard {
   private @Nullable String difference(AccessTransition.Shift shift, AccessEvaluator after) {
     String path = shift.path();
     Set<String> expected = after.on(shift.holder(), path).privileges();
-    Set<String> found =
-        context
-            .proxmox()
-            .call(
-                ApiCall.get("/access/permissions")
-                    .with("userid", shift.holder().id())
-                    .with("path", path))
-            .asObject()
-            .get(path)
-            .asObject()
-            .members()
-            .keySet();
+    ApiCall call = Permissions.CALL.with("userid", shift.holder().id()).with("path", path);
+    Set<String> found = Permissions.read(context.proxmox(), call).on(path);
     List<String> differing =
         Stream.concat(
                 found.stream().filter(one -> !expected.contains(one)).map(one -> "has " + one),

@@ -1,18 +1,16 @@
 package pivm.engine.manager.pipeline;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.Upid;
-import pivm.proxmox.json.Json;
+import pivm.proxmox.TaskEntry;
+import pivm.proxmox.TaskQuery;
 
 /**
  * Searches the nodes' task lists to find out how long earlier backups took. Only the guests that a
@@ -34,13 +32,14 @@ final class BackupTimes {
         nodes.add(step.node());
       }
     }
-    var last = new TreeMap<Integer, Json.Obj>();
+    var last = new TreeMap<Integer, TaskEntry>();
     for (String node : nodes) {
+      TaskQuery backups =
+          TaskQuery.ended(node).type("vzdump").with("statusfilter", "ok").limit(MOST);
       try {
-        for (Json.Obj task : proxmox.call(backups(node)).objects()) {
-          Upid upid = Upid.parse(task.text("upid"));
-          if (upid != null && upid.id().matches("\\d{3,9}") && task.integer("endtime") != null) {
-            last.merge(Integer.parseInt(upid.id()), task, BackupTimes::later);
+        for (TaskEntry task : backups.read(proxmox)) {
+          if (task.upid().id().matches("\\d{3,9}") && !task.running()) {
+            last.merge(Integer.parseInt(task.upid().id()), task, BackupTimes::later);
           }
         }
       } catch (ProxmoxException unseen) {
@@ -50,25 +49,14 @@ final class BackupTimes {
     var took = new TreeMap<Integer, Duration>();
     last.forEach((vmid, task) -> {
       if (guests.contains(vmid)) {
-        took.put(vmid, Duration.between(at(task, "starttime"), at(task, "endtime")));
+        took.put(vmid, task.duration());
       }
     });
     return took;
   }
 
-  private static ApiCall backups(String node) {
-    return ApiCall.get("/nodes/" + node + "/tasks")
-        .with("typefilter", "vzdump")
-        .with("statusfilter", "ok")
-        .with("limit", MOST);
-  }
-
-  private static Json.Obj later(Json.Obj one, Json.Obj other) {
-    return at(one, "starttime").isBefore(at(other, "starttime")) ? other : one;
-  }
-
-  private static Instant at(Json.Obj task, String key) {
-    return Instant.ofEpochSecond(task.integer(key, 0));
+  private static TaskEntry later(TaskEntry one, TaskEntry other) {
+    return one.upid().startTime().isBefore(other.upid().startTime()) ? other : one;
   }
 
   private BackupTimes() {}

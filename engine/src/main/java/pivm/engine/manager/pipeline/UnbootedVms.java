@@ -50,7 +50,7 @@ record UnbootedVms(Inventory inventory, Proxmox proxmox, History history) {
     Queue<UnreadPart> unread = new ConcurrentLinkedQueue<>();
     var lists = new TaskLists(proxmox, inventory, unread::add);
     NodeTask last =
-        lists.of(vm.node(), call -> call.with("vmid", vm.vmid())).stream()
+        lists.of(vm.node(), query -> query.guest(vm.vmid())).stream()
             .filter(task -> task.upid().type().matches(TURNS))
             .min(NodeTask.NEWEST_FIRST)
             .orElse(null);
@@ -69,9 +69,7 @@ record UnbootedVms(Inventory inventory, Proxmox proxmox, History history) {
       return false;
     }
     List<Upid> since =
-        lists.read(call -> call.with("since", clone.startTime().getEpochSecond())).stream()
-            .map(NodeTask::upid)
-            .toList();
+        lists.read(query -> query.since(clone.startTime())).stream().map(NodeTask::upid).toList();
     return since.contains(clone)
         && since.stream()
             .noneMatch(task ->

@@ -13,7 +13,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredInterface;
 import pivm.engine.model.manifest.DesiredNetwork;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.InterfaceEntry;
 import pivm.proxmox.ProxmoxException;
 
 /**
@@ -51,8 +51,7 @@ public record NetworkListing(
     }
     try {
       NodeNetwork network =
-          NodeNetwork.of(
-              manager.connection().proxmox().answer(ApiCall.get("/nodes/" + node + "/network")));
+          NodeNetwork.of(manager.connection().proxmox().answer(InterfaceEntry.call(node)));
       nodes.put(node, network);
       if (network.pending() != null) {
         unread.add(new UnreadPart(node, "Proxmox lists its pending network, not the active one"));

@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.acme.AcmeRows;
-import pivm.engine.kinds.datacenter.acme.NodeCertificate;
 import pivm.engine.kinds.datacenter.ha.HaRows;
 import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.kinds.datacenter.system.SystemShape;
@@ -26,6 +25,7 @@ import pivm.engine.observe.Observer;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PrintableText;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.NodeCertificates;
 import pivm.proxmox.config.WordList;
 import pivm.proxmox.json.Json;
 
@@ -125,7 +125,7 @@ public record ObjectStates(ClusterManager manager, DateText dates) {
 
   private String certificate(String node) {
     Long end =
-        NodeCertificate.presented(get("/nodes/" + node + "/certificates/info")).integer("notafter");
+        NodeCertificates.read(manager.connection().proxmox(), node).presented().integer("notafter");
     return end == null
         ? "unknown"
         : (end < dates.now().getEpochSecond() ? "expired " : "expires ")

@@ -18,9 +18,9 @@ import pivm.engine.observe.BackupReader;
 import pivm.engine.rails.backup.BackupName;
 import pivm.engine.store.CachedDocument;
 import pivm.engine.store.Store;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TaskQuery;
 
 /**
  * Remembers each guest's newest backup on each backup server. A server reads a file for every
@@ -110,17 +110,12 @@ final class RecentListings implements BackupReader.Listings {
   private boolean isQuiet(String node, Instant since) {
     try {
       return seen.rights().has("/nodes/" + node, "Sys.Audit")
-          && connection
-              .proxmox()
-              .call(
-                  ApiCall.get("/nodes/" + node + "/tasks")
-                      .with("since", since.minus(LONGEST_TASK).getEpochSecond())
-                      .with("limit", MOST_TASKS))
-              .objects()
+          && TaskQuery.ended(node)
+              .since(since.minus(LONGEST_TASK))
+              .limit(MOST_TASKS)
+              .read(connection.proxmox())
               .stream()
-              .noneMatch(task ->
-                  TASKS.contains(task.text("type", ""))
-                      && task.integer("endtime", 0) >= since.getEpochSecond());
+              .noneMatch(task -> TASKS.contains(task.upid().type()) && task.endedSince(since));
     } catch (ProxmoxException unread) {
       return false;
     }

@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.restore.DeviceNodes;
@@ -32,7 +31,7 @@ import pivm.engine.rails.restore.IntendedRestore;
 import pivm.engine.rails.restore.UsableBackups;
 import pivm.engine.request.Request;
 import pivm.engine.store.OwnerOnly;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.PoolList;
 import pivm.proxmox.config.GuestConfig;
 
 /** Brings the missing guests back, stopped: first those that others need. */
@@ -57,10 +56,7 @@ final class GuestRestores {
     this.former = former;
     this.survivors = survivors;
     configs = new LastConfigs(former, survivors, stages.record().choices());
-    pools =
-        manager.context().proxmox().call(ApiCall.get("/pools")).objects().stream()
-            .map(row -> row.text("poolid", ""))
-            .collect(Collectors.toSet());
+    pools = PoolList.read(manager.context().proxmox()).comments().keySet();
     folder = manager.context().store().downloads().resolve("rebuild");
     survivors.inventory().nodes().keySet().forEach(node -> load.put(node, 0L));
     survivors.inventory().guests().values().forEach(one -> load.merge(one.node(), 1L, Long::sum));

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.manager.ClusterManager;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.NodeEntry;
 import pivm.proxmox.command.NodeShell;
 
 /**
@@ -37,8 +37,7 @@ record JobPaths(ClusterManager manager) {
   }
 
   private List<String> nodes(DesiredObject job) {
-    return manager.context().proxmox().call(ApiCall.get("/nodes")).objects().stream()
-        .map(one -> one.text("node", ""))
+    return NodeEntry.names(manager.context().proxmox()).stream()
         .filter(
             node -> !job.absent() && (job.value("node") == null || node.equals(job.value("node"))))
         .sorted()

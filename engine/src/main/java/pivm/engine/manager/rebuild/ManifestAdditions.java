@@ -36,6 +36,7 @@ import pivm.engine.model.manifest.edit.FirewallAssignment;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.report.NameList;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.NodeEntry;
 import pivm.proxmox.json.Json;
 
 /** The entries for what the lost cluster had, but the manifests don't declare. */
@@ -124,7 +125,7 @@ public final class ManifestAdditions {
         .map(KitSummary.Member::name)
         .sorted(Comparator.comparing(former -> choices.nodes().containsKey(former)))
         .forEach(former -> all.putIfAbsent(choices.node(former), former));
-    all.keySet().retainAll(list("/nodes").stream().map(one -> one.text("node", "")).toList());
+    all.keySet().retainAll(NodeEntry.names(manager.context().proxmox()));
     return all;
   }
 

@@ -33,6 +33,7 @@ import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.request.Request;
 import pivm.engine.workers.collection.CollectionReading;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.InterfaceEntry;
 
 /** The parts of the manifests that each stage applies. */
 record StageRequests(ClusterManager manager) {
@@ -55,14 +56,9 @@ record StageRequests(ClusterManager manager) {
       DesiredNetwork.OfNode own = declared.of(node, nodes);
       if (own != null) {
         List<String> present =
-            manager
-                .context()
-                .proxmox()
-                .call(ApiCall.get("/nodes/" + node + "/network"))
-                .objects()
-                .stream()
-                .filter(row -> row.flag("active"))
-                .map(row -> row.text("iface", ""))
+            InterfaceEntry.read(manager.context().proxmox(), node).stream()
+                .filter(one -> one.settings().flag("active"))
+                .map(InterfaceEntry::name)
                 .toList();
         own.interfaces().stream()
             .filter(one -> !one.absent())

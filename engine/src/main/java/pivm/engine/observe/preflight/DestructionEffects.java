@@ -28,6 +28,8 @@ import pivm.engine.rails.restore.UsableBackups;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
+import pivm.proxmox.TaskEntry;
+import pivm.proxmox.TaskQuery;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
@@ -128,16 +130,9 @@ final class DestructionEffects {
         && Arrays.stream(GuestType.values()).anyMatch(type -> type.apiName().equals(kind));
   }
 
-  /** A node lists the newest tasks first. */
-  private List<Json.Obj> tasks(String type) {
-    return ask.apply(
-            ApiCall.get("/nodes/" + guest.node() + "/tasks")
-                .with("vmid", guest.vmid())
-                .with("typefilter", type)
-                .with("source", "all")
-                .with("limit", 10))
-        .data()
-        .objects();
+  private List<TaskEntry> tasks(String type) {
+    TaskQuery latest = TaskQuery.all(guest.node()).guest(guest.vmid()).type(type).limit(10);
+    return TaskEntry.of(ask.apply(latest.call()).data());
   }
 
   private PreflightReader.Reply jobs() {

@@ -4,16 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import pivm.engine.kinds.datacenter.acme.NodeCertificate;
 import pivm.engine.model.inventory.ClusterHealth.Risk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.trouble.NodeTroubles;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.NodeCertificates;
+import pivm.proxmox.NodeHardware;
 import pivm.proxmox.Proxmox;
-import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.ProxmoxMessages;
 import pivm.proxmox.json.Json;
 
 /** Reads the condition of one node. What can't be read is reported, and doesn't hide the rest. */
@@ -44,14 +43,13 @@ record NodeReading(Proxmox proxmox, Inventory seen, String node, Consumer<Unread
 
   List<Risk> risks(SmartReadings smart, double storageLimit) {
     var judge = new NodeTroubles(node);
+    var hardware = new NodeHardware(proxmox, node);
     List<Risk> risks = new ArrayList<>();
-    for (Json.Obj pool : read("ZFS pools", this::zfsPools)) {
+    for (Json.Obj pool : read("ZFS pools", hardware::zfsPools)) {
       risks.addAll(
           read(
               "ZFS pools",
-              () ->
-                  judge.ofZfsPool(get("/disks/zfs/" + pool.text("name", "")).asObject()).stream()
-                      .toList()));
+              () -> judge.ofZfsPool(hardware.zfsPool(pool.text("name", ""))).stream().toList()));
     }
     risks.addAll(smart.risks(node, unread));
     if (seen.storages().values().stream()
@@ -64,22 +62,10 @@ record NodeReading(Proxmox proxmox, Inventory seen, String node, Consumer<Unread
             "certificate",
             () ->
                 judge
-                    .ofCertificate(
-                        NodeCertificate.presented(get("/certificates/info")), smart.now())
+                    .ofCertificate(NodeCertificates.read(proxmox, node).presented(), smart.now())
                     .stream()
                     .toList()));
     return risks;
-  }
-
-  private List<Json.Obj> zfsPools() {
-    try {
-      return get("/disks/zfs").objects();
-    } catch (ProxmoxException refused) {
-      if (ProxmoxMessages.lacksZfs(String.valueOf(refused.getMessage()))) {
-        return List.of();
-      }
-      throw refused;
-    }
   }
 
   private Json get(String path) {

@@ -18,6 +18,7 @@ import pivm.engine.observe.ParallelReads;
 import pivm.engine.store.CachedDocument;
 import pivm.engine.store.Store;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.NodeHardware;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
@@ -93,9 +94,11 @@ public record SmartReadings(
             && !known.risks(node, now, accepted).isEmpty()
             && !serials(
                     Reading.attempt(() ->
-                            list(node, false).stream()
-                                .map(row -> PhysicalDisk.of(row).after(known.all, known.at, now))
-                                .toList())
+                            new NodeHardware(proxmox, node)
+                                .disks(false).stream()
+                                    .map(
+                                        row -> PhysicalDisk.of(row).after(known.all, known.at, now))
+                                    .toList())
                         .orElse(known.all))
                 .equals(serials(known.all)));
   }
@@ -105,7 +108,7 @@ public record SmartReadings(
     return Reading.attempt(() -> {
       List<PhysicalDisk> all =
           ParallelReads.map(
-              list(node, true),
+              new NodeHardware(proxmox, node).disks(true),
               row -> withCounts(node, row, unread).after(known.all, known.at, at));
       return new Disks(at, all, null, known.lostSoFar().after(known.all, known.at, all, at));
     });
@@ -119,12 +122,6 @@ public record SmartReadings(
         ? Reading.attempt(() -> PhysicalDisk.of(row, proxmox.call(values).asObject()))
             .orReport("sector counts on " + node, unread, disk)
         : disk;
-  }
-
-  private List<Json.Obj> list(String node, boolean smart) {
-    return proxmox
-        .call(ApiCall.get("/nodes/" + node + "/disks/list").with("skipsmart", smart ? 0 : 1))
-        .objects();
   }
 
   private static List<String> serials(List<PhysicalDisk> disks) {

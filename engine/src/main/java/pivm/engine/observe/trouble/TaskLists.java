@@ -14,9 +14,9 @@ import pivm.engine.model.inventory.NodeTask;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.observe.ParallelReads;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxTasks;
+import pivm.proxmox.TaskQuery;
 import pivm.proxmox.TimeSource;
 
 /**
@@ -33,7 +33,7 @@ public record TaskLists(Proxmox proxmox, Inventory seen, Consumer<UnreadPart> un
   private static final int SHORTEST_ID = 4;
 
   /** Returns the tasks that pass a filter, the newest first. */
-  public List<NodeTask> read(UnaryOperator<ApiCall> filter) {
+  public List<NodeTask> read(UnaryOperator<TaskQuery> filter) {
     return ParallelReads.map(
             seen.nodes().keySet().stream().filter(seen::online).toList(), node -> of(node, filter))
         .stream()
@@ -43,33 +43,25 @@ public record TaskLists(Proxmox proxmox, Inventory seen, Consumer<UnreadPart> un
   }
 
   /** Returns the tasks for a list that people read, without consoles. */
-  public List<NodeTask> latest(boolean onlyFailed, UnaryOperator<ApiCall> filter) {
+  public List<NodeTask> latest(boolean onlyFailed, UnaryOperator<TaskQuery> filter) {
     seen.nodes().keySet().stream()
         .filter(node -> !seen.online(node))
         .forEach(node -> unread.accept(new UnreadPart("tasks on " + node, "it is offline")));
-    return read(call -> filter.apply(call.with("errors", onlyFailed ? 1 : 0))).stream()
+    return read(query -> filter.apply(query.with("errors", onlyFailed ? 1 : 0))).stream()
         .filter(one -> !one.isConsole() && (!onlyFailed || one.hasFailed()))
         .toList();
   }
 
-  public List<NodeTask> of(String node, UnaryOperator<ApiCall> filter) {
+  public List<NodeTask> of(String node, UnaryOperator<TaskQuery> filter) {
     if (!seen.rights().has("/nodes/" + node, "Sys.Audit")) {
       unread.accept(
           new UnreadPart(
               "other users' tasks on " + node,
               "reading them requires Sys.Audit on /nodes/" + node));
     }
-    return Reading.attempt(() ->
-            proxmox
-                .call(
-                    filter.apply(
-                        ApiCall.get("/nodes/" + node + "/tasks")
-                            .with("source", "all")
-                            .with("limit", ALL)))
-                .objects())
+    return Reading.attempt(() -> filter.apply(TaskQuery.all(node).limit(ALL)).read(proxmox))
         .orReport("tasks on " + node, unread, List.of())
         .stream()
-        .flatMap(row -> Stream.ofNullable(ProxmoxTasks.listed(row)))
         .map(one -> new NodeTask(one.upid(), Objects.toString(one.status(), ""), one.endTime()))
         .toList();
   }
@@ -84,7 +76,8 @@ public record TaskLists(Proxmox proxmox, Inventory seen, Consumer<UnreadPart> un
             one.upid().text().equals(id)
                 || (id.length() >= SHORTEST_ID && one.id().startsWith(id.toLowerCase(Locale.ROOT)));
     List<NodeTask> found =
-        Stream.concat(read(call -> call.with("errors", 1)).stream(), read(call -> call).stream())
+        Stream.concat(
+                read(query -> query.with("errors", 1)).stream(), read(query -> query).stream())
             .filter(meant)
             .distinct()
             .toList();

@@ -100,11 +100,7 @@ record TaskTroubles(TaskLists lists, Store store, Instant now) {
     List<NodeTask> later = new ArrayList<>();
     ParallelReads.map(
             own,
-            one ->
-                lists.of(
-                    one.upid().node(),
-                    call ->
-                        call.with("vmid", one.vmid()).with("since", one.start().getEpochSecond())))
+            one -> lists.of(one.upid().node(), query -> query.guest(one.vmid()).since(one.start())))
         .forEach(later::addAll);
     Set<Integer> moved =
         later.stream()
@@ -118,7 +114,7 @@ record TaskTroubles(TaskLists lists, Store store, Instant now) {
             Collectors.toMap(
                 one -> one.upid().type(), one -> one.start().getEpochSecond(), Math::min))
         .forEach((type, first) ->
-            later.addAll(lists.read(call -> call.with("typefilter", type).with("since", first))));
+            later.addAll(lists.read(query -> query.type(type).with("since", first))));
     return later;
   }
 

@@ -42,6 +42,7 @@ import pivm.engine.store.Store;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TaskQuery;
 import pivm.proxmox.tasklog.TaskFailure;
 
 /**
@@ -208,8 +209,8 @@ public record TroubleReader(
   }
 
   /** A running task's result counts as unknown. */
-  private static ApiCall notSucceeded(ApiCall call) {
-    return call.with("statusfilter", "error,unknown");
+  private static TaskQuery notSucceeded(TaskQuery query) {
+    return query.with("statusfilter", "error,unknown");
   }
 
   private static List<NodeConditions.RunningTask> running(List<NodeTask> tasks) {
@@ -217,9 +218,7 @@ public record TroubleReader(
         .filter(one -> one.end() == null && !one.isConsole())
         .sorted(NodeTask.NEWEST_FIRST)
         .map(NodeTask::upid)
-        .map(one ->
-            new NodeConditions.RunningTask(
-                one.node(), one.type(), one.id(), one.user(), one.startTime()))
+        .map(NodeConditions.RunningTask::of)
         .toList();
   }
 

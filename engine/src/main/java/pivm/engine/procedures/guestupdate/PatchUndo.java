@@ -24,9 +24,10 @@ import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.workers.replication.ReplicationWorker;
 import pivm.engine.workers.script.GuestSession;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TaskEntry;
+import pivm.proxmox.TaskQuery;
 import pivm.proxmox.Upid;
 
 /**
@@ -174,18 +175,9 @@ final class PatchUndo {
       return known;
     }
     Instant since = context.clockOf(guest.node(), cutOff.begun()).minus(UpdateCopy.SKEW);
-    return context
-        .proxmox()
-        .call(
-            ApiCall.get("/nodes/" + guest.node() + "/tasks")
-                .with("source", "all")
-                .with("vmid", guest.vmid())
-                .with("typefilter", task)
-                .with("since", since.getEpochSecond()))
-        .objects()
-        .stream()
-        .map(entry -> Upid.parse(entry.text("upid")))
-        .filter(Objects::nonNull)
+    TaskQuery begun = TaskQuery.all(guest.node()).guest(guest.vmid()).type(task).since(since);
+    return begun.read(context.proxmox()).stream()
+        .map(TaskEntry::upid)
         .max(Comparator.comparing(Upid::startTime))
         .orElse(null);
   }

@@ -33,9 +33,9 @@ import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.CallOptions;
 import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TaskQuery;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -241,14 +241,10 @@ record GuestMoves(NodeSession node, DrainSettings settings, Instant deadline) {
   }
 
   private boolean isShuttingDown(ObservedGuest guest) {
-    ApiCall tasks =
-        ApiCall.get("/nodes/" + guest.node() + "/tasks")
-            .with("source", "active")
-            .with("vmid", guest.vmid());
+    TaskQuery tasks = TaskQuery.active(guest.node()).guest(guest.vmid());
     return (guest.ha() != null && guest.ha().state().equals("stopped"))
-        || context().proxmox().call(tasks).objects().stream()
-            .anyMatch(
-                one -> !one.has("endtime") && one.text("type", "").matches("(qm|vz)shutdown"));
+        || tasks.running(context().proxmox()).stream()
+            .anyMatch(one -> one.type().matches("(qm|vz)shutdown"));
   }
 
   /** Starts a guest whose memory is reserved, and ends the reservation. */

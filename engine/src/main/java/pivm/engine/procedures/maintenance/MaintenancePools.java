@@ -16,6 +16,7 @@ import pivm.engine.procedures.maintenance.DrainRecord.GuestList;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.RecordCodec.Adapter;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.PoolList;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
@@ -56,14 +57,13 @@ record MaintenancePools(Proxmox proxmox) {
 
   private SortedMap<String, Comment> comments() {
     var all = new TreeMap<String, Comment>();
-    for (Json.Obj pool : proxmox.call(ApiCall.get("/pools")).objects()) {
-      String name = pool.text("poolid", "");
-      if (name.startsWith(Cluster.MAINTENANCE_POOL) && !name.contains("/")) {
-        all.put(
-            name.substring(Cluster.MAINTENANCE_POOL.length()),
-            parse(name, pool.text("comment", "")));
-      }
-    }
+    PoolList.read(proxmox)
+        .comments()
+        .forEach((name, comment) -> {
+          if (name.startsWith(Cluster.MAINTENANCE_POOL) && !name.contains("/")) {
+            all.put(name.substring(Cluster.MAINTENANCE_POOL.length()), parse(name, comment));
+          }
+        });
     return all;
   }
 

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.json.Json;
+import pivm.proxmox.TaskEntry;
+import pivm.proxmox.TaskQuery;
 
 /** Reads the duration of each guest's last task from the nodes' task lists. */
 public final class TaskTimes {
@@ -31,23 +31,17 @@ public final class TaskTimes {
     sources
         .distinct()
         .flatMap(source -> tasks(proxmox, source).stream())
-        .filter(task -> "OK".equals(task.text("status")) && task.text("id", "").matches("\\d{1,9}"))
-        .sorted(Comparator.comparingLong(task -> task.integer("starttime", 0)))
+        .filter(task -> "OK".equals(task.status()) && task.upid().id().matches("\\d{1,9}"))
+        .sorted(Comparator.comparing(task -> task.upid().startTime()))
         .forEachOrdered(task ->
             seconds.put(
-                Integer.valueOf(task.text("id", "")),
-                Math.max(1, task.integer("endtime", 0) - task.integer("starttime", 0))));
+                Integer.valueOf(task.upid().id()), Math.max(1, task.duration().toSeconds())));
     return seconds;
   }
 
-  private static List<Json.Obj> tasks(Proxmox proxmox, Source source) {
+  private static List<TaskEntry> tasks(Proxmox proxmox, Source source) {
     try {
-      return proxmox
-          .call(
-              ApiCall.get("/nodes/" + source.node() + "/tasks")
-                  .with("typefilter", source.type())
-                  .with("limit", TASKS_READ))
-          .objects();
+      return TaskQuery.ended(source.node()).type(source.type()).limit(TASKS_READ).read(proxmox);
     } catch (ProxmoxException unread) {
       return List.of();
     }

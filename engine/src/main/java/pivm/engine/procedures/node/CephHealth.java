@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.NodeEntry;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.ProxmoxMessages;
@@ -78,7 +79,7 @@ public final class CephHealth {
       Json.Obj status = proxmox.call(ApiCall.get("/nodes/" + node + "/ceph/status")).asObject();
       String problem = problem(status);
       // In a single-node cluster, Ceph stops entirely when the guests do.
-      if (problem == null && proxmox.call(ApiCall.get("/nodes")).objects().size() > 1) {
+      if (problem == null && NodeEntry.read(proxmox).size() > 1) {
         List<String> obstacles = new CephDaemons(proxmox, node).stopObstacles(status);
         problem = obstacles.isEmpty() ? null : "Ceph depends on " + String.join(", ", obstacles);
       }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ClusterVotes;
@@ -14,6 +15,9 @@ import pivm.engine.model.inventory.Reading;
 import pivm.engine.observe.VoteReader;
 import pivm.engine.rails.review.HostPreflight;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.InterfaceEntry;
+import pivm.proxmox.NodeService;
+import pivm.proxmox.NodeStatus;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
@@ -129,18 +133,15 @@ public final class HostReader {
   }
 
   static Duration uptime(Proxmox proxmox, String node) {
-    return Duration.ofSeconds(
-        proxmox
-            .call(ApiCall.get("/nodes/" + node + "/status"))
-            .asObject()
-            .integer("uptime", Integer.MAX_VALUE));
+    return Objects.requireNonNullElse(
+        NodeStatus.read(proxmox, node).uptime(), Duration.ofSeconds(Integer.MAX_VALUE));
   }
 
   /** Returns those of Proxmox's services that are running. */
   static List<String> services(Proxmox proxmox, String node) {
-    return proxmox.call(ApiCall.get("/nodes/" + node + "/services")).objects().stream()
-        .filter(one -> "running".equals(one.text("state")))
-        .map(one -> one.text("name", ""))
+    return NodeService.read(proxmox, node).stream()
+        .filter(one -> one.state().equals("running"))
+        .map(NodeService::name)
         .toList();
   }
 
@@ -165,8 +166,7 @@ public final class HostReader {
   }
 
   static Reading<Boolean> pendingNetwork(Proxmox proxmox, String node) {
-    return reading(
-        () -> proxmox.answer(ApiCall.get("/nodes/" + node + "/network")).whole().has("changes"));
+    return reading(() -> proxmox.answer(InterfaceEntry.call(node)).whole().has("changes"));
   }
 
   private static <T> Reading<T> reading(Supplier<T> read) {

@@ -18,7 +18,9 @@ import pivm.engine.workers.script.ScriptAnswer;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.NodeEntry;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TaskQuery;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 
@@ -157,16 +159,12 @@ public final class NodeSession {
 
   /** Returns the names of all nodes of the cluster. */
   public List<String> nodes() {
-    return context.proxmox().call(ApiCall.get("/nodes")).objects().stream()
-        .map(one -> one.text("node", ""))
-        .toList();
+    return NodeEntry.names(context.proxmox());
   }
 
   /** True while the node runs a task of a type, such as {@code stopall}. */
   boolean runsTask(String type) {
-    ApiCall active =
-        ApiCall.get("/nodes/" + node + "/tasks").with("source", "active").with("typefilter", type);
-    return context.proxmox().call(active).objects().stream().anyMatch(one -> !one.has("endtime"));
+    return !TaskQuery.active(node).type(type).running(context.proxmox()).isEmpty();
   }
 
   /** True if the node is a member of the corosync cluster and the cluster has quorum. */
@@ -186,12 +184,11 @@ public final class NodeSession {
    * @return the task that is still running; null if there is none
    */
   public @Nullable String awaitDiskTasks(int minutes) {
-    ApiCall active =
-        ApiCall.get("/nodes/" + node + "/tasks").with("source", "active").with("limit", 1000);
+
     return context.awaitDespiteErrors(
         Wait.upTo(Duration.ofMinutes(minutes)).every(PAUSE).unlessStopped(),
         () ->
-            LoadReader.tasks(node, context.proxmox().call(active)).stream()
+            LoadReader.tasks(context.proxmox(), TaskQuery.active(node).limit(1000)).stream()
                 .map(task ->
                     ("the task " + task.type() + " " + task.id()).strip() + " is running on it")
                 .findFirst()

@@ -1,8 +1,10 @@
 package pivm.engine.procedures.node;
 
 import java.time.Duration;
+import java.time.Instant;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
+import pivm.proxmox.TaskQuery;
 
 /**
  * After a boot, a node lets its {@code startall-onboot-delay} pass, and only then begins the task
@@ -18,14 +20,12 @@ public final class StartAll {
 
   /** True while a node starts its guests, or waits to do so. */
   public static boolean isUnfinished(Proxmox proxmox, String node) {
-    ApiCall tasks = ApiCall.get("/nodes/" + node + "/tasks").with("typefilter", "startall");
     // In this order, a task that begins between the two readings isn't missed.
-    return isDelayed(proxmox, node, tasks)
-        || proxmox.call(tasks.with("source", "active")).objects().stream()
-            .anyMatch(task -> !task.has("endtime"));
+    return isDelayed(proxmox, node)
+        || !TaskQuery.active(node).type("startall").running(proxmox).isEmpty();
   }
 
-  private static boolean isDelayed(Proxmox proxmox, String node, ApiCall tasks) {
+  private static boolean isDelayed(Proxmox proxmox, String node) {
     Duration uptime = HostReader.uptime(proxmox, node);
     if (uptime.compareTo(LONGEST_DELAY.plus(MARGIN)) >= 0) {
       return false;
@@ -38,7 +38,7 @@ public final class StartAll {
     if (delay == 0 || uptime.compareTo(MARGIN.plusSeconds(delay)) >= 0) {
       return false;
     }
-    long boot = HostReader.time(proxmox, node).minus(uptime).getEpochSecond();
-    return proxmox.call(tasks.with("source", "all").with("since", boot)).objects().isEmpty();
+    Instant boot = HostReader.time(proxmox, node).minus(uptime);
+    return TaskQuery.all(node).type("startall").since(boot).read(proxmox).isEmpty();
   }
 }

@@ -1,7 +1,6 @@
 package pivm.engine.procedures.rehearsal;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,10 +12,9 @@ import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.settle.GuestUnlocker;
 import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TaskQuery;
 import pivm.proxmox.Upid;
-import pivm.proxmox.json.Json;
 
 /** Removes copies. This is the only rehearsal code that stops or destroys a guest. */
 record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
@@ -66,21 +64,8 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
         || !restore.node().equals(guest.node())) {
       return false;
     }
-    return tasks(
-            new GuestLocation(guest.type(), guest.vmid(), guest.node()), "all", restore.startTime())
-        .stream()
-        .allMatch(task -> restore.text().equals(task.text("upid")));
-  }
-
-  private List<Json.Obj> tasks(GuestLocation guest, String source, Instant since) {
-    return context
-        .proxmox()
-        .call(
-            ApiCall.get("/nodes/" + guest.node() + "/tasks")
-                .with("source", source)
-                .with("vmid", guest.vmid())
-                .with("since", since.getEpochSecond()))
-        .objects();
+    TaskQuery later = TaskQuery.all(guest.node()).guest(guest.vmid()).since(restore.startTime());
+    return later.read(context.proxmox()).stream().allMatch(task -> restore.equals(task.upid()));
   }
 
   /**
@@ -93,9 +78,8 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
         Wait.upTo(LOCK_WAIT).extendedWhile(() -> guest[0] != null && guest[0].isBeingCreated()),
         () -> {
           boolean busy =
-              tasks(copy, "active", Instant.EPOCH).stream()
-                  .anyMatch(
-                      task -> !task.has("endtime") && !task.text("type", "").endsWith("proxy"));
+              TaskQuery.active(copy.node()).guest(copy.vmid()).running(context.proxmox()).stream()
+                  .anyMatch(task -> !task.type().endsWith("proxy"));
           ObservedGuest now = context.observer().guest(copy);
           guest[0] = now;
           return now != null && (busy || "backup".equals(now.lock()))

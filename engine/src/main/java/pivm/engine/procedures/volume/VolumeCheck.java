@@ -13,7 +13,7 @@ import pivm.engine.model.manifest.FileRole;
 import pivm.engine.procedures.volume.VolumeSurvey.Found;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.text.SpelledNumbers;
-import pivm.proxmox.json.Json;
+import pivm.proxmox.Upid;
 
 /**
  * Decides whether anything may still use a volume. Proxmox itself only protects protected backups
@@ -201,9 +201,9 @@ record VolumeCheck(VolumeSurvey survey, Found found) {
   }
 
   /** A backup job's task has no VMID. Consoles are tasks too, but they don't touch volumes. */
-  private boolean mayUse(Json.Obj task) {
-    String type = task.text("type", "");
-    String id = task.text("id", "");
+  private boolean mayUse(Upid task) {
+    String type = task.type();
+    String id = task.id();
     boolean ofOwner = id.equals(Integer.toString(owner()));
     if (READERS.contains(type)) {
       return true;

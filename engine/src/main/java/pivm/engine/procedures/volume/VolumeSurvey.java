@@ -1,5 +1,6 @@
 package pivm.engine.procedures.volume;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
@@ -20,10 +22,10 @@ import pivm.engine.model.manifest.FileRole;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.json.Json;
+import pivm.proxmox.TaskQuery;
+import pivm.proxmox.Upid;
 
 /** Reads some volumes, and everything that may use them. */
 public final class VolumeSurvey {
@@ -33,7 +35,7 @@ public final class VolumeSurvey {
   private final Inventory inventory;
   private final Supplier<Inventory> listAgain;
   private @Nullable Inventory relisted;
-  private final Map<String, List<Json.Obj>> tasks = new TreeMap<>();
+  private final Map<String, List<Upid>> tasks = new TreeMap<>();
   private final List<String> withoutTasks = new ArrayList<>();
   private final Map<Integer, Long> destroyed = new HashMap<>();
 
@@ -92,14 +94,7 @@ public final class VolumeSurvey {
       return;
     }
     try {
-      List<Json.Obj> active =
-          proxmox
-              .call(
-                  ApiCall.get("/nodes/" + node + "/tasks")
-                      .with("source", "active")
-                      .with("limit", 1000))
-              .objects();
-      tasks.put(node, active.stream().filter(task -> task.integer("endtime") == null).toList());
+      tasks.put(node, TaskQuery.active(node).limit(1000).running(proxmox));
     } catch (ProxmoxException unread) {
       if (unread.concernsAllCalls()) {
         throw unread;
@@ -118,11 +113,11 @@ public final class VolumeSurvey {
   }
 
   /** Describes a running task that matches; null if there is none. */
-  @Nullable String task(Predicate<Json.Obj> which) {
+  @Nullable String task(Predicate<Upid> which) {
     for (var ofNode : tasks.entrySet()) {
-      for (Json.Obj task : ofNode.getValue()) {
+      for (Upid task : ofNode.getValue()) {
         if (which.test(task)) {
-          return "the task " + task.text("type", "") + " on " + ofNode.getKey();
+          return "the task " + task.type() + " on " + ofNode.getKey();
         }
       }
     }
@@ -140,15 +135,12 @@ public final class VolumeSurvey {
             vmid,
             _ ->
                 tasks.keySet().stream()
-                    .flatMap(node ->
-                        proxmox
-                            .call(ApiCall.get("/nodes/" + node + "/tasks").with("vmid", vmid))
-                            .objects()
-                            .stream())
+                    .flatMap(node -> TaskQuery.ended(node).guest(vmid).read(proxmox).stream())
                     .filter(task ->
-                        GUEST_ENDS.contains(task.text("type", ""))
-                            && task.text("id", "").equals(Integer.toString(vmid)))
-                    .mapToLong(task -> task.integer("endtime", 0))
+                        GUEST_ENDS.contains(task.upid().type())
+                            && task.upid().id().equals(Integer.toString(vmid)))
+                    .flatMap(task -> Stream.ofNullable(task.endTime()))
+                    .mapToLong(Instant::getEpochSecond)
                     .max()
                     .orElse(-1));
   }

@@ -22,8 +22,8 @@ import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TaskQuery;
 import pivm.proxmox.Upid;
-import pivm.proxmox.json.Json;
 
 /** Deletes a volume, after checking once more that nothing uses it. */
 public final class VolumeWorker implements OperationWorker {
@@ -120,25 +120,18 @@ public final class VolumeWorker implements OperationWorker {
    */
   private static boolean isGone(VolumeDeletion deletion, String node, WorkContext context) {
     String storage = deletion.name().storage();
-    ApiCall active =
-        ApiCall.get("/nodes/" + node + "/tasks")
-            .with("source", "active")
-            .with("typefilter", "imgdel");
+    TaskQuery active = TaskQuery.active(node).type("imgdel");
     context.await(
         Wait.upTo(LONGEST).unlessStopped(),
         () ->
-            context.proxmox().call(active).objects().stream()
-                    .anyMatch(task -> isDeleting(task, storage))
+            active.running(context.proxmox()).stream()
+                    .anyMatch(task -> ("@" + task.id()).endsWith("@" + storage))
                 ? "for a deletion on " + storage
                 : null);
     ApiCall list = ApiCall.get("/nodes/" + node + "/storage/" + storage + "/content");
     int owner = deletion.name().owner();
     return context.proxmox().call(owner == 0 ? list : list.with("vmid", owner)).objects().stream()
         .noneMatch(row -> deletion.volume().equals(row.text("volid")));
-  }
-
-  private static boolean isDeleting(Json.Obj task, String storage) {
-    return task.integer("endtime") == null && ("@" + task.text("id", "")).endsWith("@" + storage);
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.observed.ObjectKey;
@@ -21,6 +22,8 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TaskEntry;
+import pivm.proxmox.TaskQuery;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 
@@ -254,17 +257,10 @@ public record ClusterActivity(List<ActivityEntry> entries, List<Gap> unread) {
     }
 
     private void tasks(String node, Instant logged) {
-      List<Json.Obj> rows;
+      List<TaskEntry> rows;
       boolean rotated;
       try {
-        rows =
-            proxmox
-                .call(
-                    ApiCall.get("/nodes/" + node + "/tasks")
-                        .with("since", since.getEpochSecond())
-                        .with("source", "all")
-                        .with("limit", MOST))
-                .objects();
+        rows = TaskQuery.all(node).since(since).limit(MOST).read(proxmox);
         rotated = rows.size() >= NodeTask.FEWEST_AFTER_ROTATION && !hasEarlierTask(node);
       } catch (ProxmoxException refused) {
         if (refused.concernsAllCalls()) {
@@ -285,11 +281,13 @@ public record ClusterActivity(List<ActivityEntry> entries, List<Gap> unread) {
         gaps.add(
             new Gap("the oldest tasks on " + node + ": its task log doesn't go back that far"));
       }
-      for (Json.Obj row : rows) {
-        String type = row.text("type", "");
+      for (TaskEntry row : rows) {
+        String type = row.upid().type();
         ActivityEntry task = task(node, row, type);
         if (task.isAny(Set.of(ActivityType.MIGRATED))) {
-          migrations.put(task, Instant.ofEpochSecond(row.integer("endtime", Integer.MAX_VALUE)));
+          migrations.put(
+              task,
+              Objects.requireNonNullElse(row.endTime(), Instant.ofEpochSecond(Integer.MAX_VALUE)));
         }
         boolean known = type.equals("qmconfig") && !task.at().isBefore(logged) && !task.failed();
         if (!TaskWords.isReadOnly(type) && !known) {
@@ -299,31 +297,24 @@ public record ClusterActivity(List<ActivityEntry> entries, List<Gap> unread) {
     }
 
     private boolean hasEarlierTask(String node) {
-      return !proxmox
-          .call(
-              ApiCall.get("/nodes/" + node + "/tasks")
-                  .with("until", since.getEpochSecond())
-                  .with("limit", 1))
-          .objects()
+      return !TaskQuery.ended(node)
+          .with("until", since.getEpochSecond())
+          .limit(1)
+          .read(proxmox)
           .isEmpty();
     }
 
-    private ActivityEntry task(String node, Json.Obj row, String type) {
-      String id = row.text("id", "");
-      String token = row.text("tokenid");
-      String status = row.text("status", "");
+    private ActivityEntry task(String node, TaskEntry row, String type) {
+      String id = row.upid().id();
       int vmid = id.matches("\\d{3,9}") ? Integer.parseInt(id) : 0;
       return new ActivityEntry(
-          Instant.ofEpochSecond(row.integer("starttime", 0)),
-          row.text("user", "") + (token == null ? "" : "!" + token),
+          row.upid().startTime(),
+          row.upid().user(),
           vmid,
           vmid > 0 ? name(kind(type), vmid) : "node " + node + (id.isEmpty() ? "" : ", " + id),
           TaskWords.of(type),
-          !status.isEmpty()
-              && !status.equals("OK")
-              && !status.equals("RUNNING")
-              && !status.startsWith("WARNINGS"),
-          row.text("upid", ""),
+          !row.running() && !row.succeeded(),
+          row.upid().text(),
           TaskWords.activity(type),
           List.of());
     }

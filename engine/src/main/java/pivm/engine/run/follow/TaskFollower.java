@@ -3,24 +3,24 @@ package pivm.engine.run.follow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.run.progress.LongCommands;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.Permissions;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.ProxmoxTasks;
+import pivm.proxmox.TaskEntry;
+import pivm.proxmox.TaskQuery;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.Upid;
-import pivm.proxmox.json.Json;
 import pivm.proxmox.tasklog.TaskFailure;
 
 /** Waits for tasks to end, and finds tasks in a node's task list. */
@@ -39,12 +39,12 @@ public final class TaskFollower {
 
   private final Proxmox proxmox;
   private final RunWaits waits;
-  private final pivm.proxmox.ProxmoxTasks tasks;
+  private final ProxmoxTasks tasks;
 
   public TaskFollower(Proxmox proxmox, RunWaits waits) {
     this.proxmox = proxmox;
     this.waits = waits;
-    this.tasks = new pivm.proxmox.ProxmoxTasks(proxmox, new AbortableTime(waits));
+    this.tasks = new ProxmoxTasks(proxmox, new AbortableTime(waits));
   }
 
   /**
@@ -67,8 +67,8 @@ public final class TaskFollower {
         };
     try {
       return switch (tasks.await(upid, keeping)) {
-        case pivm.proxmox.ProxmoxTasks.Outcome.Ok _ -> new TaskEnd(true, "OK", lastLines(logTail));
-        case pivm.proxmox.ProxmoxTasks.Outcome.Warnings(int count) ->
+        case ProxmoxTasks.Outcome.Ok _ -> new TaskEnd(true, "OK", lastLines(logTail));
+        case ProxmoxTasks.Outcome.Warnings(int count) ->
             new TaskEnd(true, "WARNINGS: " + count, lastLines(logTail));
       };
     } catch (ProxmoxException.TaskFailed failed) {
@@ -103,22 +103,14 @@ public final class TaskFollower {
    * @param types the task types to include
    */
   public List<Upid> begun(String node, String id, List<String> types, Instant since) {
-    List<Upid> found = new ArrayList<>();
-    ApiCall all =
-        ApiCall.get("/nodes/" + node + "/tasks")
-            .with("source", "all")
-            .with("since", since.getEpochSecond())
-            .with("limit", MOST);
+    TaskQuery all = TaskQuery.all(node).since(since).limit(MOST);
     boolean ofGuest = id.chars().allMatch(Character::isDigit);
-    Json list = proxmox.call(ofGuest ? all.with("vmid", id) : all);
-    for (Json.Obj entry : list.objects()) {
-      Upid upid = Upid.parse(entry.text("upid"));
-      if (upid != null && upid.id().equals(id) && types.contains(upid.type())) {
-        found.add(upid);
-      }
-    }
-    found.sort(Comparator.comparing(Upid::startTime).thenComparing(Upid::text));
-    return found;
+    return (ofGuest ? all.with("vmid", id) : all)
+        .read(proxmox).stream()
+            .map(TaskEntry::upid)
+            .filter(upid -> upid.id().equals(id) && types.contains(upid.type()))
+            .sorted(Comparator.comparing(Upid::startTime).thenComparing(Upid::text))
+            .toList();
   }
 
   /**
@@ -158,25 +150,13 @@ public final class TaskFollower {
   }
 
   private Stream<Upid> running(String node) {
-    return listed(node, ApiCall.get("/nodes/" + node + "/tasks").with("source", "active")).stream()
-        .filter(task -> !task.ended())
-        .map(ListedTask::upid);
+    return listed(node, TaskQuery.active(node)).stream()
+        .filter(TaskEntry::running)
+        .map(TaskEntry::upid);
   }
 
-  /** An entry of a node's task list. */
-  private record ListedTask(Upid upid, @Nullable Long end) {
-    boolean ended() {
-      return end != null;
-    }
-  }
-
-  private List<ListedTask> listed(String node, ApiCall call) {
-    return proxmox.call(call.with("limit", MOST)).objects().stream()
-        .map(entry -> {
-          Upid upid = Upid.parse(entry.text("upid"));
-          return upid == null ? null : new ListedTask(upid, entry.integer("endtime"));
-        })
-        .filter(Objects::nonNull)
+  private List<TaskEntry> listed(String node, TaskQuery query) {
+    return query.limit(MOST).read(proxmox).stream()
         .filter(task -> task.upid().node().equals(node))
         .toList();
   }
@@ -198,27 +178,18 @@ public final class TaskFollower {
    * other users' tasks only to users with audit permission.
    */
   public boolean isOnlyTask(Upid own, int vmid, List<String> types) {
-    String path = "/nodes/" + own.node();
-    Json.Obj rights =
-        proxmox
-            .call(ApiCall.get("/access/permissions").with("path", path))
-            .asObject()
-            .get(path)
-            .asObject();
-    if (!rights.has("Sys.Audit")) {
+    if (!Permissions.on(proxmox, "/nodes/" + own.node()).contains("Sys.Audit")) {
       return false;
     }
     for (String type : types) {
-      ApiCall all = ApiCall.get(path + "/tasks").with("source", "all").with("typefilter", type);
-      List<ListedTask> tasks = listed(own.node(), all);
+      List<TaskEntry> tasks = listed(own.node(), TaskQuery.all(own.node()).type(type));
       boolean rival =
           tasks.stream()
               .filter(task -> !task.upid().text().equals(own.text()))
               .filter(task -> mayConcern(task.upid(), vmid))
               .anyMatch(task -> {
-                Long end = task.end();
                 boolean ours = task.upid().user().equals(own.user());
-                return end == null || (!ours && end >= own.startTime().getEpochSecond());
+                return task.running() || (!ours && task.endedSince(own.startTime()));
               });
       boolean known = tasks.stream().anyMatch(task -> task.upid().text().equals(own.text()));
       if (rival || (type.equals(own.type()) && !known)) {
@@ -230,20 +201,10 @@ public final class TaskFollower {
 
   /** Returns the tasks on a node that have created or are creating a guest with this VMID. */
   public List<Upid> creationTasks(String node, int vmid, Instant since) {
-    List<Upid> found = new ArrayList<>();
-    Json list =
-        proxmox.call(
-            ApiCall.get("/nodes/" + node + "/tasks")
-                .with("source", "all")
-                .with("since", since.getEpochSecond())
-                .with("limit", MOST));
-    for (Json.Obj entry : list.objects()) {
-      Upid upid = Upid.parse(entry.text("upid"));
-      if (upid != null && makes(upid, vmid)) {
-        found.add(upid);
-      }
-    }
-    return found;
+    return TaskQuery.all(node).since(since).limit(MOST).read(proxmox).stream()
+        .map(TaskEntry::upid)
+        .filter(upid -> makes(upid, vmid))
+        .toList();
   }
 
   private boolean makes(Upid upid, int vmid) {
@@ -262,7 +223,7 @@ public final class TaskFollower {
    */
   public boolean isBackupWith(Upid upid, String notes) {
     while (true) {
-      pivm.proxmox.ProxmoxTasks.TaskEntry now = tasks.status(upid);
+      TaskEntry now = tasks.status(upid);
       for (String line : tasks.log(upid)) {
         if (line.contains("starting new backup job: ")) {
           return line.contains(notes);

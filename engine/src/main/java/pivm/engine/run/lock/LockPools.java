@@ -8,6 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import pivm.engine.model.inventory.Cluster;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.PoolList;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 
@@ -77,14 +78,7 @@ final class LockPools {
 
   /** Reads the pools over the API, which shows only those that the user may audit. */
   public static Supplier<Map<String, String>> over(Proxmox proxmox) {
-    return () -> {
-      var comments = new TreeMap<String, String>();
-      proxmox
-          .call(ApiCall.get("/pools"))
-          .objects()
-          .forEach(pool -> comments.put(pool.text("poolid", ""), pool.text("comment", "")));
-      return comments;
-    };
+    return () -> PoolList.read(proxmox).comments();
   }
 
   static String name(long number) {

@@ -14,8 +14,8 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.PoolList;
 import pivm.proxmox.Proxmox;
-import pivm.proxmox.json.Json;
 
 /**
  * Records which version of each secret was sent last. The record is a pool's comment, which every
@@ -24,7 +24,7 @@ import pivm.proxmox.json.Json;
 public final class SecretVersions {
   private static final String POOL = Cluster.SECRETS_POOL;
   private static final String TITLE = "PIVM has sent these versions of secrets:";
-  private static final ApiCall POOLS = ApiCall.get("/pools");
+
   private static final int BYTES = 6;
 
   static boolean isReadable(ObjectReader reader) {
@@ -32,12 +32,13 @@ public final class SecretVersions {
   }
 
   static boolean isSent(ObjectSecret secret, SecretReference reference, ObjectReader reader) {
-    return words(comment(reader.call(POOLS))).contains(word(secret, reference));
+    return words(PoolList.of(reader.call(PoolList.CALL)).comments().get(POOL))
+        .contains(word(secret, reference));
   }
 
   /** Records a change that was made. The cluster's lock keeps other managers from doing so too. */
   synchronized void record(ClusterCollection row, ObjectOperation write, Proxmox proxmox) {
-    String comment = comment(proxmox.call(POOLS));
+    String comment = PoolList.read(proxmox).comments().get(POOL);
     SortedSet<String> words = words(comment);
     if (write.action() != ChangeAction.CHANGE) {
       words.removeIf(word -> word.startsWith(object(row.secretOf(write.id(), ""))));
@@ -61,14 +62,6 @@ public final class SecretVersions {
                   .with("comment", TITLE + " " + String.join(" ", words));
       proxmox.call(call.with("poolid", POOL));
     }
-  }
-
-  private static @Nullable String comment(Json pools) {
-    return pools.objects().stream()
-        .filter(pool -> POOL.equals(pool.text("poolid")))
-        .map(pool -> pool.text("comment", ""))
-        .findFirst()
-        .orElse(null);
   }
 
   private static SortedSet<String> words(@Nullable String comment) {

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +13,10 @@ import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.NodeEntry;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TaskEntry;
+import pivm.proxmox.TaskQuery;
 import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
 
@@ -188,8 +190,7 @@ final class InterruptedTransfer {
       return on(cutOff.node(), operation, cutOff, context);
     }
     Upid latest = null;
-    for (Json.Obj node : context.proxmox().call(ApiCall.get("/nodes")).objects()) {
-      String name = node.text("node", "");
+    for (String name : NodeEntry.names(context.proxmox())) {
       try {
         Upid one = on(name, operation, cutOff, context);
         if (one != null && (latest == null || one.startTime().isAfter(latest.startTime()))) {
@@ -205,15 +206,9 @@ final class InterruptedTransfer {
   private static @Nullable Upid on(
       String node, ImageOperation operation, CutOff cutOff, WorkContext context) {
     Instant since = context.clockOf(node, cutOff.begun()).minus(ROUNDING);
-    ApiCall call =
-        ApiCall.get("/nodes/" + node + "/tasks")
-            .with("source", "all")
-            .with("typefilter", type(operation))
-            .with("since", since.getEpochSecond())
-            .with("limit", 500);
-    return context.proxmox().call(call).objects().stream()
-        .map(entry -> Upid.parse(entry.text("upid")))
-        .filter(Objects::nonNull)
+    TaskQuery tasks = TaskQuery.all(node).type(type(operation)).since(since).limit(500);
+    return tasks.read(context.proxmox()).stream()
+        .map(TaskEntry::upid)
         .filter(upid -> belongsTo(operation, cutOff, upid, context))
         .max(Comparator.comparing(Upid::startTime))
         .orElse(null);

@@ -32,6 +32,7 @@ import pivm.engine.observe.KindObserver;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.review.HostPreflight;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.NodeDns;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.Subnet;
@@ -143,10 +144,7 @@ public final class NetworkKind implements KindObserver {
     boolean ours = staged != null && staged.is(pending);
     NodeNetwork inUse = ours && staged != null ? staged.before() : now;
     Proxmox proxmox = networks.proxmox();
-    NodeNetwork.Dns dns =
-        declared.dns() == null
-            ? null
-            : NodeNetwork.Dns.of(proxmox.call(ApiCall.get("/nodes/" + node + "/dns")));
+    NodeDns dns = declared.dns() == null ? null : NodeDns.read(proxmox, node);
     HostsFile hosts = declared.hosts().isEmpty() ? null : hosts(proxmox, node);
     GuestBridges bridges =
         TouchedBridges.of(node, declared, inUse).isEmpty()

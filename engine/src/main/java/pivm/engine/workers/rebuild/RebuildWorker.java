@@ -22,6 +22,7 @@ import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.TaskQuery;
 import pivm.proxmox.Upid;
 import pivm.proxmox.command.NodeShell;
 
@@ -103,16 +104,11 @@ public record RebuildWorker(NodeShell shell) implements OperationWorker {
   private WorkEnd clear(RebuildOperation.ClearRemnant guest, String node, WorkContext context)
       throws IOException, InterruptedException {
     int vmid = guest.vmid();
-    ApiCall tasks =
-        ApiCall.get("/nodes/" + node + "/tasks").with("source", "active").with("vmid", vmid);
+    TaskQuery tasks = TaskQuery.active(node).guest(vmid);
     String busy =
         context.await(
             Wait.upTo(Duration.ofDays(1)).every(Duration.ofSeconds(3)).unlessStopped(),
-            () ->
-                context.proxmox().call(tasks).objects().stream()
-                        .allMatch(task -> task.has("endtime"))
-                    ? null
-                    : "for its earlier restore");
+            () -> tasks.running(context.proxmox()).isEmpty() ? null : "for its earlier restore");
     if (busy != null) {
       return WorkEnd.failed("a task is still working on it");
     }

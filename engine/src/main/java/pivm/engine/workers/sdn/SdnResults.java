@@ -3,7 +3,6 @@ package pivm.engine.workers.sdn;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,11 +26,11 @@ import pivm.engine.run.work.WorkContext;
 import pivm.engine.workers.collection.CollectionReading;
 import pivm.engine.workers.health.GuestHealthChecks;
 import pivm.engine.workers.health.HealthDiagnosis;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TaskEntry;
+import pivm.proxmox.TaskQuery;
 import pivm.proxmox.Upid;
 import pivm.proxmox.command.NodeShell;
-import pivm.proxmox.json.Json;
 
 /**
  * Finds out what applying SDN did to the nodes and guests. Proxmox's own task succeeds even if
@@ -94,19 +93,11 @@ record SdnResults(WorkContext context, NodeShell shell, boolean fromGit) {
   }
 
   private String lastReload(String node) {
-    return context
-        .proxmox()
-        .call(
-            ApiCall.get("/nodes/" + node + "/tasks")
-                .with("typefilter", "srvreload")
-                .with("source", "all"))
-        .objects()
-        .stream()
-        .filter(task -> "networking".equals(task.text("id")))
-        .max(
-            Comparator.comparingLong((Json.Obj task) -> task.integer("starttime", 0))
-                .thenComparingLong(task -> task.integer("pstart", 0)))
-        .map(task -> task.text("upid", ""))
+    return TaskQuery.all(node).type("srvreload").read(context.proxmox()).stream()
+        .map(TaskEntry::upid)
+        .filter(task -> task.id().equals("networking"))
+        .max(Upid.OLDEST_FIRST)
+        .map(Upid::text)
         .orElse("");
   }
 

@@ -219,7 +219,8 @@ class PreflightReaderTest {
   private static FakeProxmox with(FakeProxmox proxmox, String task, long... starts) {
     var rows = new ArrayList<String>();
     for (long start : starts) {
-      rows.add("{\"starttime\":" + start + ",\"status\":\"OK\"}");
+      String upid = "UPID:pve-01:00000001:00000001:%08X:%s:210:root@pam:".formatted(start, task);
+      rows.add("{\"upid\":\"%s\",\"endtime\":%d,\"status\":\"OK\"}".formatted(upid, start + 1));
     }
     return proxmox.answering(
         "/nodes/pve-01/tasks?limit=10&source=all&typefilter=" + task + "&vmid=210",

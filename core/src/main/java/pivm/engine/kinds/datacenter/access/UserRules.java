@@ -21,8 +21,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.UndoRemainder;
-import pivm.proxmox.ApiCall;
-import pivm.proxmox.config.WordList;
+import pivm.proxmox.GroupEntry;
 import pivm.proxmox.json.Json;
 
 /** Protects root@pam, and leaves to a directory what its sync or login rewrites. */
@@ -119,10 +118,9 @@ final class UserRules extends HolderRules {
    */
   private static void leftOverGroups(
       ObjectDifference change, ObjectFacts facts, ObjectReview review) {
-    for (Json.Obj group :
-        facts.answer(ApiCall.get("/access/groups"), "the groups", review).objects()) {
-      String name = group.text("groupid", "");
-      if (WordList.split(group.text("users")).contains(change.id())
+    for (GroupEntry group : GroupEntry.of(facts.answer(GroupEntry.CALL, "the groups", review))) {
+      String name = group.name();
+      if (group.users().contains(change.id())
           && !CollectionField.words(change.after().get(GROUPS)).contains(name)) {
         review.block(
             "group "

@@ -1,5 +1,6 @@
 package pivm.engine.kinds.datacenter.acme;
 
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,9 @@ import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.UndoRemainder;
-import pivm.proxmox.ApiCall;
-import pivm.proxmox.json.Json;
+import pivm.proxmox.NodeCertificates;
+import pivm.proxmox.TaskEntry;
+import pivm.proxmox.TaskQuery;
 
 /** Keeps orders within the authority's limits, and PIVM's own connection working. */
 final class CertificateRules implements CollectionRules {
@@ -155,8 +157,8 @@ final class CertificateRules implements CollectionRules {
     if (trusted.contains(ObjectReader.CLUSTER_AUTHORITY)) {
       if (!names.isEmpty()
           && Collections.disjoint(names, trusted)
-          && NodeCertificate.presented(
-                  reader.call(ApiCall.get("/nodes/localhost/certificates/info")))
+          && new NodeCertificates(reader.call(NodeCertificates.call("localhost")).objects())
+              .presented()
               .text("fingerprint", "")
               .equals(present.fingerprint())) {
         review.block(
@@ -181,21 +183,17 @@ final class CertificateRules implements CollectionRules {
   }
 
   private static void earlierOrders(String path, ObjectReader reader, ObjectReview review) {
-    List<Json.Obj> orders =
-        reader
-            .call(
-                ApiCall.get(path + "/tasks")
-                    .with("source", "all")
-                    .with("typefilter", "acmenewcert"))
-            .objects();
-    if (orders.stream().anyMatch(task -> !task.has("endtime"))) {
+    TaskQuery query = TaskQuery.all(path.substring("/nodes/".length())).type("acmenewcert");
+    List<TaskEntry> orders = TaskEntry.of(reader.call(query.call()));
+    if (orders.stream().anyMatch(TaskEntry::running)) {
       review.block("the node is ordering a certificate; plan again when that task has ended");
     }
-    List<Json.Obj> failed =
+    List<TaskEntry> failed =
         orders.stream()
+            .filter(task -> !task.succeeded())
             .filter(task ->
-                !task.text("status", "").matches("OK|WARNINGS.*")
-                    && task.integer("endtime", 0) > NodeCertificate.now(path, reader) - HOUR)
+                task.endedSince(
+                    Instant.ofEpochSecond(NodeCertificate.now(path, reader) - HOUR + 1)))
             .toList();
     if (failed.size() >= MOST_FAILURES) {
       review.block(

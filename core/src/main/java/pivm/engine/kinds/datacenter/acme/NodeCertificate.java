@@ -4,9 +4,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.NodeCertificates;
 import pivm.proxmox.json.Json;
 
 /**
@@ -16,19 +16,11 @@ import pivm.proxmox.json.Json;
  */
 public record NodeCertificate(
     boolean custom, Set<String> names, String fingerprint, boolean expired) {
-  private static final String CUSTOM = "pveproxy-ssl.pem";
-
-  /** Picks it from a node's certificates; an empty object if there is none. */
-  public static Json.Obj presented(Json all) {
-    return Stream.of(CUSTOM, "pve-ssl.pem")
-        .flatMap(file -> all.objects().stream().filter(one -> file.equals(one.text("filename"))))
-        .findFirst()
-        .orElse(Json.object().build());
-  }
 
   static NodeCertificate read(String nodePath, ObjectReader reader) {
-    Json.Obj shown = presented(reader.call(ApiCall.get(nodePath + "/certificates/info")));
-    boolean custom = CUSTOM.equals(shown.text("filename"));
+    Json all = reader.call(ApiCall.get(nodePath + "/certificates/info"));
+    Json.Obj shown = new NodeCertificates(all.objects()).presented();
+    boolean custom = NodeCertificates.CUSTOM.equals(shown.text("filename"));
     return new NodeCertificate(
         custom,
         new TreeSet<>(

@@ -13,7 +13,6 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
-import pivm.engine.kinds.network.NodeNetwork;
 import pivm.engine.model.boot.CloudInitInstance;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredNetwork;
@@ -21,6 +20,7 @@ import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.UndoRemainder;
+import pivm.proxmox.NodeDns;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.Subnet;
 
@@ -117,6 +117,6 @@ final class DnsRules implements CollectionRules {
 
   @Override
   public List<String> warnings(ObjectDifference change, ObjectFacts then) {
-    return List.of(NodeNetwork.Dns.LOSS);
+    return List.of(NodeDns.LOSS);
   }
 }

@@ -18,7 +18,7 @@ import pivm.engine.kinds.network.NodeNetwork;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.Place;
 import pivm.engine.model.plan.UndoRemainder;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.InterfaceEntry;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
 
@@ -66,8 +66,7 @@ final class HostsRules implements CollectionRules {
     }
     if (!now.addresses(node).equals(next.addresses(node))) {
       List<String> own =
-          NodeNetwork.of(facts.reader().call(ApiCall.get("/nodes/" + node + "/network")), null)
-              .addresses();
+          NodeNetwork.of(facts.reader().call(InterfaceEntry.call(node)), null).addresses();
       Optional.ofNullable(now.ownNameProblem(next, node, own::contains)).ifPresent(review::block);
       if (next.addresses(node).contains(address) && !own.contains(address)) {
         review.block(

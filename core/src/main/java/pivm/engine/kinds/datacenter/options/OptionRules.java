@@ -12,7 +12,7 @@ import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.network.NodeNetwork;
 import pivm.engine.model.manifest.Setting;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.InterfaceEntry;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
@@ -72,9 +72,7 @@ final class OptionRules implements CollectionRules {
     }
     for (String node : facts.inventory().nodes().keySet()) {
       Json interfaces =
-          facts.inventory().online(node)
-              ? facts.find(ApiCall.get("/nodes/" + node + "/network"))
-              : null;
+          facts.inventory().online(node) ? facts.find(InterfaceEntry.call(node)) : null;
       if (interfaces == null
           || NodeNetwork.of(interfaces, null).addresses().stream().noneMatch(subnet::holds)) {
         review.risk("use a " + option + " network in which no address of {} is known", node);

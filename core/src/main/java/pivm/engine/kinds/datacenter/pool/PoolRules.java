@@ -16,6 +16,7 @@ import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.reference.GuestLinks;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.PoolList;
 import pivm.proxmox.json.Json;
 
 /** Protects pools that are in use, and lets guests join a pool created by the same plan. */
@@ -31,7 +32,7 @@ final class PoolRules implements CollectionRules {
 
   /** This call lists all members, including those that the user isn't allowed to see. */
   private static ApiCall members(ObjectDifference change) {
-    return ApiCall.get("/pools").with("poolid", change.id());
+    return PoolList.CALL.with("poolid", change.id());
   }
 
   @Override

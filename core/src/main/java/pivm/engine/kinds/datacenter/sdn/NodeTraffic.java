@@ -13,6 +13,7 @@ import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeInterfaces;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.InterfaceEntry;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
 
@@ -24,7 +25,7 @@ record NodeTraffic(ObjectFacts facts, ObjectReview review) {
   /** Returns a node's own interfaces; none if it is offline, which blocks every change anyway. */
   List<Json.Obj> of(String node) {
     return facts.inventory().online(node)
-        ? facts.reader().call(NodeInterfaces.call(node)).objects()
+        ? facts.reader().call(InterfaceEntry.call(node)).objects()
         : List.of();
   }
 

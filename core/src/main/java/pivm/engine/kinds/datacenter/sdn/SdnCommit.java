@@ -17,7 +17,6 @@ import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.StagedCommit;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.NodeInterfaces;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.operation.CommitOperation;
@@ -27,6 +26,7 @@ import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.InterfaceEntry;
 import pivm.proxmox.ProxmoxException;
 
 /**
@@ -56,7 +56,7 @@ public final class SdnCommit extends StagedCommit {
       List<String> pending = state.pending();
       return pending.isEmpty()
           ? state.unreadyNodes(
-              node -> reader.response(NodeInterfaces.call(node)).whole().has("changes"))
+              node -> reader.response(InterfaceEntry.call(node)).whole().has("changes"))
           : List.of(SdnState.foreign(pending));
     } catch (ProxmoxException refused) {
       return List.of("the pending changes can't be read (" + ObjectReader.reason(refused) + ")");
