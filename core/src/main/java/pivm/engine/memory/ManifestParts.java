@@ -3,10 +3,10 @@ package pivm.engine.memory;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -20,7 +20,15 @@ import pivm.engine.text.JsonTree;
 
 /** Compares and combines versions of a folder's texts, entry by entry. Each text is parsed once. */
 public final class ManifestParts {
-  private final Map<String, JsonParts> parsed = new HashMap<>();
+  private final Map<String, Version> byContent = new HashMap<>();
+
+  /** Spares comparing a large text again for each of its entries. */
+  private final IdentityHashMap<String, Version> byIdentity = new IdentityHashMap<>();
+
+  /** Stands for all equal texts. */
+  private static final class Version {
+    private @Nullable JsonParts parsed;
+  }
 
   /**
    * An entry, a profile, a field of one, or the like.
@@ -36,6 +44,17 @@ public final class ManifestParts {
       return file.equals(other.file)
           && other.path.size() >= path.size()
           && other.path.subList(0, path.size()).equals(path);
+    }
+
+    /** A guest's entry may be part of a range's. */
+    private boolean overlaps(Part other) {
+      VmidRange own = guests();
+      VmidRange theirs = other.guests();
+      return contains(other)
+          || other.contains(this)
+          || (own != null
+              && theirs != null
+              && (own.contains(theirs.first()) || theirs.contains(own.first())));
     }
 
     /** Returns the path without the name of the list of guests. */
@@ -74,7 +93,19 @@ public final class ManifestParts {
 
   @Nullable JsonParts at(Map<String, String> texts, Part part) {
     String text = texts.get(part.file());
-    return text == null ? null : parsed.computeIfAbsent(text, JsonParts::new).at(part.path());
+    if (text == null) {
+      return null;
+    }
+    Version version = version(text);
+    if (version.parsed == null) {
+      version.parsed = new JsonParts(text);
+    }
+    return version.parsed.at(part.path());
+  }
+
+  private Version version(String text) {
+    return byIdentity.computeIfAbsent(
+        text, _ -> byContent.computeIfAbsent(text, _ -> new Version()));
   }
 
   boolean has(Map<String, String> texts, Part part) {
@@ -82,7 +113,9 @@ public final class ManifestParts {
   }
 
   boolean differs(Part part, Map<String, String> one, Map<String, String> other) {
-    if (Objects.equals(one.get(part.file()), other.get(part.file()))) {
+    String text = one.get(part.file());
+    String otherText = other.get(part.file());
+    if (text != null && otherText != null && version(text).equals(version(otherText))) {
       return false;
     }
     JsonParts first = at(one, part);
@@ -195,6 +228,21 @@ public final class ManifestParts {
       }
     });
     return result;
+  }
+
+  /**
+   * Repeats an edit of a manifest in a text that somebody else has edited meanwhile.
+   *
+   * @param before the text that both have started from
+   * @return null if both have touched the same entry
+   */
+  public static @Nullable String merged(String file, String before, String edited, String present) {
+    var parts = new ManifestParts();
+    List<Part> mine = parts.changed(Map.of(file, before), Map.of(file, edited));
+    List<Part> theirs = parts.changed(Map.of(file, before), Map.of(file, present));
+    boolean clash =
+        mine.isEmpty() || mine.stream().anyMatch(one -> theirs.stream().anyMatch(one::overlaps));
+    return clash ? null : parts.with(Map.of(file, present), Map.of(file, edited), mine).get(file);
   }
 
   /** Adding an entry to a list can change the line breaks and commas around it. */

@@ -2,15 +2,20 @@ package pivm.engine.manager.order;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.memory.ManifestParts;
 import pivm.engine.memory.ManifestVersion;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.Place;
@@ -122,35 +127,80 @@ final class ManifestCopy implements AutoCloseable {
 
   /** Implements {@link OrderDraft#declare}. */
   Runnable declare() throws IOException {
-    var edits = new FileEdits();
-    changed.forEach((name, text) -> edits.add(folder.root().resolve(name), before.get(name), text));
     return ManifestEditLock.withLock(
         folder.workspace(),
         () -> {
-          try {
-            new ManifestVersions(folder.workspace())
-                .writing(
-                    ManifestVersion.Event.of(ManifestVersion.Cause.DRAFT),
-                    () -> {
-                      edits.write();
-                      return edits;
-                    });
-          } catch (SafeFile.Changed other) {
-            throw new PivmException(
-                ExitCode.FAILED,
-                List.of(
-                    folder.root().relativize(other.file())
-                        + " has just changed. Nothing was done; try again."),
-                other);
+          var edits = new FileEdits();
+          List<Runnable> back = new ArrayList<>();
+          for (var edited : changed.entrySet()) {
+            String name = edited.getKey();
+            String present = text(name);
+            String text = repeated(name, before.get(name), edited.getValue(), present);
+            if (text == null) {
+              throw new PivmException(
+                  ExitCode.FAILED, name + " has just changed. Nothing was done; try again.");
+            }
+            edits.add(folder.root().resolve(name), present, text);
+            back.add(() -> takeBack(name, text, present));
           }
-          return () ->
-              edits
-                  .undo()
-                  .forEach(left ->
-                      warn(
-                          folder.root().relativize(left)
-                              + " still declares changes that were not applied"));
+          new ManifestVersions(folder.workspace())
+              .writing(
+                  ManifestVersion.Event.of(ManifestVersion.Cause.DRAFT),
+                  () -> {
+                    edits.write();
+                    return edits;
+                  });
+          return () -> back.reversed().forEach(Runnable::run);
         });
+  }
+
+  private void takeBack(String name, String written, @Nullable String earlier) {
+    // An interrupted thread gets no file lock.
+    boolean interrupted = Thread.interrupted();
+    boolean done;
+    try {
+      done =
+          ManifestEditLock.withLock(
+              folder.workspace(),
+              () -> {
+                String present = text(name);
+                String text = repeated(name, written, earlier, present);
+                if (text == null && !written.equals(present)) {
+                  return false;
+                }
+                var edits = new FileEdits();
+                edits.add(folder.root().resolve(name), present, text);
+                edits.write();
+                return true;
+              });
+    } catch (IOException | PivmException unwritable) {
+      done = false;
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    if (!done) {
+      warn(name + " still declares changes that were not applied");
+    }
+  }
+
+  /**
+   * Returns a file's present text with an edit, which may have been made before others edited other
+   * entries; null if it doesn't fit any more. A null text stands for no file.
+   */
+  private static @Nullable String repeated(
+      String name, @Nullable String from, @Nullable String to, @Nullable String present) {
+    if (Objects.equals(from, present)) {
+      return to;
+    }
+    return from == null || to == null || present == null
+        ? null
+        : ManifestParts.merged(name, from, to, present);
+  }
+
+  private @Nullable String text(String name) throws IOException {
+    Path file = folder.root().resolve(name);
+    return Files.exists(file) ? SafeFile.read(file) : null;
   }
 
   private void warn(String warning) {

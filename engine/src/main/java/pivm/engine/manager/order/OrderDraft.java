@@ -363,7 +363,7 @@ public final class OrderDraft implements AutoCloseable {
    * Writes the edits to the real manifests.
    *
    * @return an action that undoes it
-   * @throws PivmException if one of the manifests has changed since it was copied
+   * @throws PivmException if one of the edited entries has changed since it was copied
    */
   Runnable declare() throws IOException {
     if (lacksSecrets()) {

@@ -1,0 +1,104 @@
+package pivm.cli.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import pivm.cli.InProcess;
+import pivm.cli.fixture.GuestsFixture;
+import pivm.cli.terminal.Terminal;
+import pivm.engine.ExitCode;
+
+/** Edits of one manifest that overlap in time. */
+class SimultaneousEditsTest extends GuestsFixture {
+  @BeforeEach
+  void importGuests() {
+    done("init", ".");
+    done("import");
+  }
+
+  @Test
+  void editsOfDifferentGuestsWaitInLine() throws Exception {
+    List<Callable<InProcess.Result>> edits =
+        Stream.of("100", "102", "104")
+            .<Callable<InProcess.Result>>map(
+                vmid -> () -> pivm.run("guest", "set", vmid, "swap=" + vmid, "--apply", "--yes"))
+            .toList();
+
+    try (var threads = Executors.newCachedThreadPool()) {
+      for (Future<InProcess.Result> edit : threads.invokeAll(edits)) {
+        assertThat(edit.get().exit()).as("%s", edit.get()).isEqualTo(ExitCode.DONE);
+      }
+    }
+
+    assertThat(Stream.of(100, 102, 104)).allMatch(vmid -> value(vmid, "swap").equals("" + vmid));
+    done("plan", "--detailed-exitcode");
+  }
+
+  @Test
+  void anEditOfAnotherGuestDuringThePlanStaysAndIsNotApplied() {
+    InProcess.Result result = setSwapOf100WhileRenaming("ct102");
+
+    assertThat(result.exit()).as("%s", result).isEqualTo(ExitCode.DONE);
+    assertThat(value(100, "swap")).isEqualTo("88");
+    assertThat(value(102, "hostname")).isEqualTo("ct102");
+    assertThat(done("plan").out()).contains("later").doesNotContain("swap");
+  }
+
+  @Test
+  void anEditOfTheSameGuestDuringThePlanIsNotOverwritten() {
+    InProcess.Result result = setSwapOf100WhileRenaming("ct100");
+
+    assertThat(result.err()).contains("has just changed");
+    assertThat(value(100, "swap")).isEqualTo("512");
+    assertThat(done("plan").out()).contains("later").doesNotContain("swap");
+  }
+
+  @Test
+  void aBlockedEditIsTakenBackFromBesideALaterOne() throws IOException {
+    String before = Files.readString(manifest());
+    renameWhileReading100("ct104", text -> !text.equals(before));
+
+    ends(ExitCode.BLOCKED, "guest", "set", "100", "memory=900G", "--apply", "--yes");
+
+    assertThat(manifest()).hasContent(before.replace("ct104", "later"));
+  }
+
+  /** At a terminal, an edit is planned before it is written. */
+  private InProcess.Result setSwapOf100WhileRenaming(String name) {
+    renameWhileReading100(name, _ -> true);
+    return pivm.on(new Terminal(true, true, true, 120, false))
+        .run("guest", "set", "100", "swap=88", "--apply");
+  }
+
+  private void renameWhileReading100(String name, Predicate<String> due) {
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          if (request.path().endsWith("/100/pending")) {
+            rename(name, due);
+          }
+          return answer.apply(request);
+        });
+  }
+
+  private synchronized void rename(String name, Predicate<String> due) {
+    try {
+      String text = Files.readString(manifest());
+      if (due.test(text) && text.contains(name)) {
+        declare(text.replace(name, "later"));
+      }
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+}
