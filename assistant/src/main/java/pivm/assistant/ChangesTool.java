@@ -2,15 +2,21 @@ package pivm.assistant;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import pivm.engine.manager.kind.ObjectName;
+import pivm.engine.manager.observed.ClusterChanges;
 import pivm.engine.manager.observed.Timeline;
 import pivm.engine.manager.observed.TimelineRow;
 import pivm.engine.manager.observed.TimelineUndos;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.NameList;
 import pivm.engine.report.OthersText;
@@ -36,7 +42,8 @@ record ChangesTool(ToolContext context) {
       return ToolAnswer.error("since must be 24h, 7d or a date such as 2026-12-17.");
     }
     var manager = context.manager();
-    Timeline all = manager.changes().timeline(from);
+    SortedSet<Integer> named = named(find);
+    Timeline all = manager.changes().timeline(from, named);
     var history =
         new ChangeHistory(context, find, TimelineUndos.of(all, manager.undoneSince(from)));
     for (TimelineRow row : all.rows()) {
@@ -50,6 +57,10 @@ record ChangesTool(ToolContext context) {
             .filter(plan -> !plan.order().edits().isEmpty() && !plan.at().isBefore(from))
             .forEach(history::add);
     List<String> gaps = new ArrayList<>(all.gaps());
+    if (!named.isEmpty()) {
+      gaps.add(
+          "the latest changes of other guests than the named one; to read them, leave out find");
+    }
     try {
       int read = 0;
       var commits = ManifestCommits.of(context.workspace());
@@ -73,6 +84,17 @@ record ChangesTool(ToolContext context) {
     lines.addAll(listed);
     return ToolAnswer.of(AnswerPages.of(lines, cursor))
         .with(Json.object().put("changes", Json.array(history.changes())).build());
+  }
+
+  /** Returns the guests with exactly this name or VMID; none if it is quick to read them all. */
+  private SortedSet<Integer> named(String find) {
+    Collection<ObservedGuest> listed =
+        find.isEmpty() ? List.of() : context.manager().connection().observer().listed();
+    return listed.stream()
+        .filter(_ -> listed.size() > ClusterChanges.FEW_GUESTS)
+        .filter(one -> one.name().equalsIgnoreCase(find) || find.equals("" + one.vmid()))
+        .map(ObservedGuest::vmid)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /**

@@ -6,8 +6,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.ClusterQueries;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
@@ -37,6 +39,7 @@ import pivm.engine.report.LoadJson;
 import pivm.engine.report.LoadText;
 import pivm.engine.report.TroubleText;
 import pivm.engine.report.plan.DiskGrowth;
+import pivm.engine.report.plan.PlanReport;
 import pivm.engine.run.history.History;
 import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.ProxmoxException;
@@ -49,12 +52,13 @@ record GuestTools(ToolContext context) {
   private static final int MOST_RUNS = 10;
 
   ToolAnswer show(int vmid, String part) throws InterruptedException {
+    PlanningResult planned = context.guests(new TreeSet<>(List.of(vmid))).planned();
+    PlanReport report = ToolContext.report(planned);
     GuestState state =
-        GuestStates.of(
-                context.report(),
-                context.guests().planned().request().activeHolds(),
-                context.dates())
-            .getOrDefault(vmid, GuestState.SYNC);
+        context.manager().declared().guests().guest(vmid) == null
+            ? GuestState.FOREIGN
+            : GuestStates.of(report, planned.request().activeHolds(), context.dates())
+                .getOrDefault(vmid, GuestState.SYNC);
     ObservedGuest known = context.seen().guest(vmid);
     if (known == null) {
       return ToolAnswer.error(
@@ -99,16 +103,15 @@ record GuestTools(ToolContext context) {
             .of(
                 known,
                 new ClusterQueries(context.manager())
-                    .troubles()
-                    .of(known.withConfig(guest.config()), context.seen()),
+                    .troubles(known.withConfig(guest.config()), context.seen()),
                 StatusTool::next)
             .forEach(line -> lines.add(UntrustedText.sentence(line, context.seen())));
         lines.addAll(load(guest, load, text));
-        lines.addAll(summary(known, guest.config()));
+        lines.addAll(summary(known, guest.config(), report));
       }
     }
     return ToolAnswer.of(lines)
-        .with(data(known, state, config).with("load", LoadJson.of(load, text)));
+        .with(data(known, state, config, report).with("load", LoadJson.of(load, text)));
   }
 
   /**
@@ -140,11 +143,11 @@ record GuestTools(ToolContext context) {
     return lines;
   }
 
-  private Json.Obj data(ObservedGuest guest, GuestState state, @Nullable GuestConfig config)
-      throws InterruptedException {
-    Coverage coverage = context.report().coverage();
+  private Json.Obj data(
+      ObservedGuest guest, GuestState state, @Nullable GuestConfig config, PlanReport report) {
+    Coverage coverage = report.coverage();
     List<Json.Obj> differences =
-        context.report().changes().stream()
+        report.changes().stream()
             .filter(change -> Objects.equals(change.vmid(), guest.vmid()))
             .map(change -> PlanData.change(change, coverage, context.seen()))
             .toList();
@@ -170,14 +173,14 @@ record GuestTools(ToolContext context) {
         + shown(path, Objects.requireNonNullElse(to, "none"));
   }
 
-  private List<String> summary(ObservedGuest guest, @Nullable GuestConfig config)
+  private List<String> summary(ObservedGuest guest, @Nullable GuestConfig config, PlanReport report)
       throws InterruptedException {
     List<String> lines = new ArrayList<>();
     Map<String, String> pendingSides = new HashMap<>();
-    for (Change change : context.report().changes()) {
+    for (Change change : report.changes()) {
       if (Objects.equals(change.vmid(), guest.vmid())) {
         for (FieldChange field : change.fields()) {
-          Side side = context.report().coverage().comparison().side(change, field);
+          Side side = report.coverage().comparison().side(change, field);
           String where = side == Side.UNKNOWN ? "" : " (changed in " + side.shown() + ")";
           if (field.effect() != ChangeEffect.PENDING || change.action() != ChangeAction.PENDING) {
             lines.add(ToolPlanText.field(field, " now, git says ") + where);

@@ -297,7 +297,7 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
       return resolved;
     }
     var fields = new TreeSet<String>();
-    context.report().changes().stream()
+    ToolContext.report(context.guests(vmids)).changes().stream()
         .filter(one -> one.vmid() != null && vmids.contains(one.vmid()))
         .flatMap(one -> one.fields().stream())
         .forEach(field -> fields.add(field.path()));

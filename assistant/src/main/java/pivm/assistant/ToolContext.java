@@ -5,6 +5,7 @@ import java.time.ZoneId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
@@ -110,11 +111,17 @@ final class ToolContext implements AutoCloseable {
   PreparedPlan guests() throws InterruptedException {
     PreparedPlan known = guests;
     if (known == null) {
-      known = manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS));
+      known = guests(new TreeSet<>());
       guests = known;
-      seen = known.planned().inventory();
     }
     return known;
+  }
+
+  /** Only reads and compares some guests. That plan doesn't list undeclared ones. */
+  PreparedPlan guests(SortedSet<Integer> vmids) throws InterruptedException {
+    PreparedPlan plan = manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS).on(vmids));
+    seen = plan.planned().inventory();
+    return plan;
   }
 
   PlanReport report() throws InterruptedException {

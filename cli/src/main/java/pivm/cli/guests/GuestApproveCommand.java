@@ -56,7 +56,8 @@ public final class GuestApproveCommand implements Command {
     try (ClusterManager manager = followed.acting(call)) {
       DesiredState desired = manager.declared().guests();
       SortedSet<Integer> vmids = manager.guests(call.parsed().parameters());
-      PlanningResult planned = manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS)).planned();
+      PlanningResult planned =
+          manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS).on(vmids)).planned();
       for (int vmid : vmids) {
         show(call, entry(desired, vmid), planned);
       }

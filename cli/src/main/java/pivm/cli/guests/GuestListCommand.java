@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +93,7 @@ public final class GuestListCommand implements Command {
     SortedMap<Integer, GuestState> states = new TreeMap<>();
     try (ClusterManager manager = followed.manager(call)) {
       PlanningResult planned =
-          call.output().json() || !show.isEmpty() ? null : planned(call, manager);
+          call.output().json() || !show.isEmpty() ? null : planned(call, manager, new TreeSet<>());
       ClusterConnection connection = manager.connection();
       Inventory inventory =
           planned != null
@@ -181,11 +182,14 @@ public final class GuestListCommand implements Command {
   /**
    * Returns null rather than failing if the manifests have errors, because the guests can still be
    * listed.
+   *
+   * @param guests empty for all
    */
-  public static @Nullable PlanningResult planned(CommandCall call, ClusterManager manager)
+  public static @Nullable PlanningResult planned(
+      CommandCall call, ClusterManager manager, SortedSet<Integer> guests)
       throws InterruptedException {
     try {
-      return manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS)).planned();
+      return manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS).on(guests)).planned();
     } catch (PivmException wrong) {
       if (wrong.exit() != ExitCode.BAD_MANIFEST) {
         throw wrong;

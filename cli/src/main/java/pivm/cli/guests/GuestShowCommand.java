@@ -87,11 +87,12 @@ public final class GuestShowCommand implements Command {
                     .with("load", LoadJson.of(load, new LoadText(call.output().dates()))));
         return ExitCode.DONE;
       }
-      PlanningResult planned = declared ? GuestListCommand.planned(call, manager) : null;
+      var one = new TreeSet<>(Set.of(vmid));
+      PlanningResult planned = declared ? GuestListCommand.planned(call, manager, one) : null;
       Inventory seen =
           planned != null
               ? planned.inventory()
-              : connection.observer().observe(ObservationRequest.of(new TreeSet<>(Set.of(vmid))));
+              : connection.observer().observe(ObservationRequest.of(one));
       ObservedGuest guest = NamedGuest.in(seen, vmid, connection.place());
       Inventory detailed = connection.observer().details(seen, needs(guest, seen));
       List<String> addresses =
@@ -118,7 +119,7 @@ public final class GuestShowCommand implements Command {
               new TroubleText(call.output().dates())
                   .of(
                       guest,
-                      new ClusterQueries(manager).troubles().of(guest, seen),
+                      new ClusterQueries(manager).troubles(guest, seen),
                       ClusterHealth.Risk::next));
       Hold hold = planned == null ? null : planned.request().activeHold(vmid);
       if (hold != null) {

@@ -142,8 +142,9 @@ public final class ImportCommand implements Command {
     var guests = new GuestsImport(call, manager, report);
     ObjectsImport objects = ObjectsImport.of(call, manager);
     SortedSet<Integer> words = guests.named(objects.guestWords());
+    ObservationRequest wanted = objects.needs(words);
     Inventory inventory =
-        new FirewallAdoption(manager).observe(new ObservationRequest(words, true, null));
+        new FirewallAdoption(manager).observe(terraform == null ? wanted : wanted.andOthers());
     VisibilityNote.warn(call, inventory, manager.connection().user());
     SortedSet<Integer> named = terraform == null ? words : terraform.guests(inventory);
     boolean byName = !named.isEmpty() || !objects.guestWords().isEmpty();
@@ -218,8 +219,7 @@ public final class ImportCommand implements Command {
       withGuests = objects.withGuests();
       var selection = new GuestsImport(call, manager, new ImportReport());
       SortedSet<Integer> named = selection.named(objects.guestWords());
-      Inventory inventory =
-          manager.connection().observer().observe(ObservationRequest.everything());
+      Inventory inventory = manager.connection().observer().observe(objects.needs(named));
       VisibilityNote.warn(call, inventory, manager.connection().user());
       List<ObservedGuest> ready =
           withGuests

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SortedSet;
 import pivm.cli.plan.SelectedResources;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.kinds.ResourceKinds;
@@ -17,6 +18,7 @@ import pivm.engine.manager.kind.ObjectName;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.settings.FolderKeys;
+import pivm.engine.observe.ObservationRequest;
 import pivm.engine.report.PrintableText;
 
 /**
@@ -55,6 +57,16 @@ record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> gues
   /** True if the command also applies to guests. */
   boolean withGuests() {
     return call.parsed().parameters().isEmpty() || !guestWords.isEmpty() || call.parsed().has(ALL);
+  }
+
+  /** Other guests than the named ones are only read if the command imports more than these. */
+  ObservationRequest needs(SortedSet<Integer> guests) {
+    boolean onlyGuests =
+        !guestWords.isEmpty()
+            && guestWords.equals(call.parsed().parameters())
+            && !call.parsed().has(ALL);
+    ObservationRequest own = ObservationRequest.whole(guests);
+    return onlyGuests ? own : own.andOthers();
   }
 
   /**

@@ -44,8 +44,7 @@ public record UndeclaredGuest(CommandCall call, FollowedCluster followed, int vm
     }
     try (ClusterManager manager = call.manager()) {
       var vmids = new TreeSet<>(List.of(vmid));
-      Inventory seen =
-          new FirewallAdoption(manager).observe(new ObservationRequest(vmids, true, null));
+      Inventory seen = new FirewallAdoption(manager).observe(ObservationRequest.whole(vmids));
       ObservedGuest guest = seen.guest(vmid);
       if (guest == null
           || !isNamed(guest)

@@ -3,6 +3,8 @@ package pivm.cli.plan;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +52,7 @@ public final class ChangesCommand implements Command {
     Instant since = call.parsed().moment(SINCE, "24h", call.output().dates());
     try (ClusterManager manager = call.manager()) {
 
-      Timeline all = manager.changes().timeline(since);
+      Timeline all = manager.changes().timeline(since, guests(call.parsed().parameters(), manager));
       List<TimelineRow> rows =
           (call.output().json() ? all.rows() : all.brief())
               .stream()
@@ -78,6 +80,18 @@ public final class ChangesCommand implements Command {
       manager.changes().begin();
     } catch (PivmException unconnected) {
       // The first command that reaches the cluster begins the record.
+    }
+  }
+
+  /** Returns none unless all words name present guests. */
+  private static SortedSet<Integer> guests(List<String> words, ClusterManager manager) {
+    try {
+      return words.isEmpty() || words.stream().anyMatch(word -> ObjectName.parse(word) != null)
+          ? new TreeSet<>()
+          : manager.guests(words);
+    } catch (PivmException unknown) {
+      // The record may still know the name.
+      return new TreeSet<>();
     }
   }
 

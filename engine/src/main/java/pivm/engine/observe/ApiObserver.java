@@ -74,7 +74,7 @@ final class ApiObserver implements Observer {
     List<ObservedGuest> wanted = unread(request, guests, answers, rights);
     var cluster = reading.cluster(new TreeSet<>(guests.keySet()), rights);
     var storages = resources.storages(answers.rows(ClusterQuestion.STORAGES), nodes);
-    var reader = new GuestConfigReader(proxmox, nodes, ha, request.everyConfig());
+    var reader = new GuestConfigReader(proxmox, nodes, ha, request.rawLines());
     // Objects that are planned from the outline may name a guest.
     reader.readNames(guests);
     outline.accept(

@@ -10,17 +10,31 @@ import org.jspecify.annotations.Nullable;
  *
  * @param managed VMIDs whose configuration is read; for other guests, the cluster's resource list
  *     is sufficient
- * @param everyConfig true to read the configuration of every guest, for an import
+ * @param everyConfig true to read the configuration of every guest
+ * @param rawLines true to read containers' raw LXC settings too, which takes a second call for each
  * @param earlier an observation whose configurations may be used again; null to read all of them
  */
 public record ObservationRequest(
-    SortedSet<Integer> managed, boolean everyConfig, @Nullable EarlierObservation earlier) {
+    SortedSet<Integer> managed,
+    boolean everyConfig,
+    boolean rawLines,
+    @Nullable EarlierObservation earlier) {
   public ObservationRequest {
     managed = Collections.unmodifiableSortedSet(new TreeSet<>(managed));
   }
 
   public static ObservationRequest of(SortedSet<Integer> managed) {
-    return new ObservationRequest(managed, false, null);
+    return new ObservationRequest(managed, false, false, null);
+  }
+
+  /** Requests some guests as an import needs them: with the containers' raw LXC settings. */
+  public static ObservationRequest whole(SortedSet<Integer> guests) {
+    return new ObservationRequest(guests, false, true, null);
+  }
+
+  /** Returns a request that reads all other guests too. */
+  public ObservationRequest andOthers() {
+    return new ObservationRequest(managed, true, rawLines, earlier);
   }
 
   /**
@@ -28,12 +42,12 @@ public record ObservationRequest(
    * observation. If that observation is null, all requested guests are read.
    */
   public ObservationRequest since(@Nullable EarlierObservation before) {
-    return new ObservationRequest(managed, everyConfig, before);
+    return new ObservationRequest(managed, everyConfig, rawLines, before);
   }
 
   /** Requests every guest with its configuration, including the containers' raw LXC settings. */
   public static ObservationRequest everything() {
-    return new ObservationRequest(new TreeSet<>(), true, null);
+    return whole(new TreeSet<>()).andOthers();
   }
 
   public boolean wants(int vmid) {

@@ -532,16 +532,12 @@ public final class ManifestTexts {
       throws IOException {
     SortedMap<Integer, Path> places = entries.declaring(vmids);
 
-    // Only a reading of everything has the raw lines.
     boolean declared =
         places.keySet().containsAll(vmids)
             && entries.desired().only(vmids).guests().stream()
                 .allMatch(one -> RawLines.declared(one) == null);
     Inventory inventory =
-        cluster.apply(
-            declared
-                ? ObservationRequest.of(vmids)
-                : new ObservationRequest(new TreeSet<>(places.keySet()), true, null));
+        cluster.apply(declared ? ObservationRequest.of(vmids) : ObservationRequest.whole(vmids));
     DesiredState before = sketched(inventory.guests());
     Map<FirewallScope, List<String>> rules =
         inventory.firewall() == null

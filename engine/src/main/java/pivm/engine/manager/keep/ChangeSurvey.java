@@ -311,7 +311,12 @@ public final class ChangeSurvey {
 
   private Inventory withRawLines() {
     if (complete == null) {
-      complete = manager.connection().observer().observe(ObservationRequest.everything());
+      ObservationRequest named = ObservationRequest.whole(request.guests());
+      complete =
+          manager
+              .connection()
+              .observer()
+              .observe(request.guests().isEmpty() ? named.andOthers() : named);
     }
     return complete;
   }

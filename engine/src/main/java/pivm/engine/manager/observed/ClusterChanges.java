@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -45,7 +46,7 @@ import pivm.proxmox.ProxmoxException;
 /** Records what a manager reads of its cluster, and answers what has changed there. */
 public final class ClusterChanges {
   /** Up to this many guests, reading everything takes about a second. */
-  private static final int FEW_GUESTS = 50;
+  public static final int FEW_GUESTS = 50;
 
   private static final Duration FULL_READING = Duration.ofHours(1);
 
@@ -150,10 +151,11 @@ public final class ClusterChanges {
 
   /** Reads and records everything. */
   public Inventory readAll() throws InterruptedException {
-    return readAll(_ -> {});
+    return read(ObservationRequest.everything(), _ -> {});
   }
 
-  private Inventory readAll(Consumer<String> unread) throws InterruptedException {
+  private Inventory read(ObservationRequest guests, Consumer<String> unread)
+      throws InterruptedException {
     if (!connection.hasApi()) {
       return listed();
     }
@@ -166,13 +168,15 @@ public final class ClusterChanges {
           fast.observer().files() == null
               ? ""
               : whole.basis(fast.observer().observe(ObservationRequest.of(new TreeSet<>())));
-      Inventory seen = whole.read(unread);
+      Inventory seen = whole.read(guests, unread);
       if (!record(Readings.of(fast), unread)) {
-        seen = whole.read(unread);
+        seen = whole.read(guests, unread);
         record(Readings.of(fast), unread);
       }
-      quietly(
-          () -> new ObservedStore(store.get()).put(new ObservedStore.FullReading(began, basis)));
+      if (guests.everyConfig()) {
+        quietly(
+            () -> new ObservedStore(store.get()).put(new ObservedStore.FullReading(began, basis)));
+      }
       return seen;
     }
   }
@@ -261,8 +265,19 @@ public final class ClusterChanges {
 
   /** Reads everything, and returns all changes since a time that this connection may see. */
   public Timeline timeline(Instant since) throws InterruptedException {
+    return timeline(since, new TreeSet<>());
+  }
+
+  /**
+   * Variant that lacks the latest changes of other guests, unless Proxmox's logs have them.
+   *
+   * @param guests empty for all
+   */
+  public Timeline timeline(Instant since, SortedSet<Integer> guests) throws InterruptedException {
     var unread = new LinkedHashSet<String>();
-    return timeline(since, readAll(unread::add)).withGaps(unread);
+    ObservationRequest named = ObservationRequest.whole(guests);
+    return timeline(since, read(guests.isEmpty() ? named.andOthers() : named, unread::add))
+        .withGaps(unread);
   }
 
   /** Variant that only reads the logs. */

@@ -25,7 +25,7 @@ record RecordingObserver(Observer observer, Readings readings) implements Observ
   public Inventory observe(ObservationRequest request, Consumer<ClusterOutline> outline) {
     Instant began = Readings.now();
     Inventory seen = observer.observe(request, outline);
-    readings.guests(began, request, seen, request.everyConfig() || files() != null);
+    readings.guests(began, request, seen, request.rawLines() || files() != null);
     return seen;
   }
 

@@ -40,11 +40,12 @@ record WholeCluster(ClusterConnection connection) {
       List.of("", "ha", "mapping", "sdn", "sdn/firewall", "firewall", "virtual-guest");
 
   /**
+   * @param guests the guests whose configurations and firewalls are read
    * @param unread is told what has failed, but not what the reader may not see
    */
-  Inventory read(Consumer<String> unread) throws InterruptedException {
+  Inventory read(ObservationRequest guests, Consumer<String> unread) throws InterruptedException {
     Readings readings = Readings.of(connection);
-    Inventory seen = connection.observer().observe(ObservationRequest.everything());
+    Inventory seen = connection.observer().observe(guests);
     if (!Readings.isCurrent(seen)) {
       unread.accept("the latest changes of settings: the cluster has no quorum");
       return seen;

@@ -10,11 +10,13 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.observed.ClusterChanges;
+import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.StoragePlace;
@@ -165,6 +167,15 @@ public record ClusterQueries(ClusterManager manager) {
     List<ObservedGuest> running =
         seen.guests().values().stream().filter(ObservedGuest::running).filter(which).toList();
     return manager.containerUpdates().waiting(agent, running, seen.rights());
+  }
+
+  /**
+   * Returns the troubles of one guest.
+   *
+   * @param guest includes its configuration
+   */
+  public List<ClusterHealth.Risk> troubles(ObservedGuest guest, Inventory seen) {
+    return troubles().of(guest, seen, manager.declared().ifValid(ResourceKinds.GUESTS));
   }
 
   public TroubleReader troubles() {

@@ -1,12 +1,17 @@
 package pivm.engine.observe.trouble;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.rails.AddressUse;
 import pivm.proxmox.config.GuestConfig;
 
@@ -18,6 +23,17 @@ final class SharedAddresses {
    * @param node empty if the address is taken on all nodes
    */
   private record Claim(AddressUse.Address address, String node) {}
+
+  /** Returns the guests whose entries have one of a guest's addresses. */
+  static Set<Integer> declaring(ObservedGuest guest, DesiredState entries) {
+    GuestConfig config = guest.config();
+    Set<AddressUse.Address> own =
+        config == null ? Set.of() : AddressUse.of(guest.type(), config.values()).keySet();
+    return entries.guests().stream()
+        .filter(entry -> !Collections.disjoint(own, AddressUse.declared(entry)))
+        .map(DesiredGuest::vmid)
+        .collect(Collectors.toSet());
+  }
 
   /** A risk names only its own guest, because its reader may not see the others. */
   static List<ClusterHealth.Risk> risks(Inventory seen) {

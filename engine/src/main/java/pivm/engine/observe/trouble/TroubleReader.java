@@ -27,6 +27,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.model.settings.StandingAdvice;
@@ -254,13 +255,20 @@ public record TroubleReader(
    * Returns the part of the list that is about one guest.
    *
    * @param guest includes its configuration
+   * @param entries tell a large cluster's guests that may have the same address
    */
-  public List<Risk> of(ObservedGuest guest, Inventory seen) {
+  public List<Risk> of(ObservedGuest guest, Inventory seen, DesiredState entries) {
     if (!seen.online(guest.node())) {
       return List.of();
     }
     var guests = new TreeMap<>(seen.guests());
     guests.put(guest.vmid(), guest);
+    var rivals = new TreeMap<>(guests);
+    rivals.values().removeIf(one -> !guest.running() || !one.running());
+    if (guests.size() > MOST_CONFIGS) {
+      rivals.keySet().retainAll(SharedAddresses.declaring(guest, entries));
+    }
+    guests.putAll(observer.withAddresses(seen.withGuests(rivals)).guests());
     Inventory hosted = observer.withHosting(seen.withGuests(guests), List.of(guest), List.of());
     var conditions =
         new NodeConditions(
