@@ -56,30 +56,30 @@
     </test.parallel>
 
     <angus-mail.version>2.0.5</angus-mail.version>
-    <jackson.version>3.2.4</jackson.version>
-    <snakeyaml.version>3.0.1</snakeyaml.version>
+    <jackson.version>3.3.1</jackson.version>
+    <snakeyaml.version>3.2</snakeyaml.version>
     <jagged.version>1.0.0</jagged.version>
     <diff-utils.version>4.18</diff-utils.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-io.version>2.22.0</commons-io.version>
-    <httpcore.version>5.4.3</httpcore.version>
+    <httpcore.version>5.5.1</httpcore.version>
     <hikaricp.version>7.1.0</hikaricp.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>
-    <jetty.version>12.1.15</jetty.version>
-    <mcp.version>2.2.0</mcp.version>
+    <jetty.version>12.1.16</jetty.version>
+    <mcp.version>2.2.1</mcp.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
 
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <pitest.version>1.30.2</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <jmh.version>1.37</jmh.version>
 
-    <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <!-- MissingSummary and friends police prose; the rest of Error Prone's warnings fail the build through -Werror. -->
     <errorprone.flags>-XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:EmptyBlockTag:OFF -Xep:InvalidBlockTag:OFF -Xep:StringSplitter:OFF -Xep:AnnotateFormatMethod:OFF</errorprone.flags>
     <google-java-format.version>2.0.0</google-java-format.version>
@@ -230,15 +230,15 @@
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -256,7 +256,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>${test.jvm}</argLine>
           <!-- As the launcher does: the locale decides how Java encodes file names and arguments. -->
@@ -289,7 +289,7 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
+            <version>3.12.0</version>
             <configuration>
               <java>
                 <googleJavaFormat>

@@ -115,7 +115,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
+        <version>3.8.1</version>
         <executions>
           <execution>
             <id>assemble</id>
@@ -139,7 +139,7 @@
       <!-- *IT tests run what was assembled. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>${test.jvm}</argLine>
           <!-- As the launcher does: the locale decides how Java encodes file names and arguments. -->
