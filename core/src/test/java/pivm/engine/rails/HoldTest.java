@@ -79,14 +79,6 @@ class HoldTest {
     assertThat(Hold.entry(moved)).isEqualTo(Hold.entry(same));
   }
 
-  @Test
-  void aHoldOfAnEarlierVersionStandsAndNoApprovalCountsByItsHash() {
-    String earlier = "fce8364fa7b0";
-    var hold = new Hold(210, NOW, Hold.Cause.ROLLED_BACK, "rolled back by human:root", earlier);
-    assertThat(hold.isActive(ENTRY, NOW)).isTrue();
-    assertThat(Hold.entry(ENTRY)).isNotEqualTo(earlier);
-  }
-
   private static Map<String, Record> changed(Record record, String path)
       throws ReflectiveOperationException {
     var all = new TreeMap<String, Record>();

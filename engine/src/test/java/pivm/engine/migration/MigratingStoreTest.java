@@ -27,6 +27,8 @@ import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Described;
@@ -75,6 +77,31 @@ class MigratingStoreTest {
 
   private static Hold held(Store store, int vmid) {
     return Objects.requireNonNull(ClusterBooks.offline(store).holds().get(vmid));
+  }
+
+  @Test
+  void aHoldOfTheFirstFormatStandsUntilItsEntryChanges() throws IOException {
+    String manifest =
+        """
+        [{"type": "vm", "vmid": 210, "hostname": "web", "template": "local:iso/debian.iso",
+          "storage": "local-lvm:8", "memory": 1024, "node": "pve-01", "pool": "shop",
+          "ha": {"state": "started", "failback": true, "max_restart": 2, "max_relocate": 1,
+                 "rules": ["near"]}}]
+        """;
+    DesiredState same = ManifestReader.read("guests.json", manifest).value();
+    DesiredState edited =
+        ManifestReader.read("guests.json", manifest.replace("1024", "2048")).value();
+    write(
+        "consents.jsonl",
+        hold(210, "'reason':'rolled back by anna','entry':'fce8364fa7b0'") + "\n");
+    Instant now = Instant.parse("2027-01-01T00:00:00Z");
+    Store store = open();
+    assertThat(held(store, 210).isActive(edited.guests().getFirst(), now)).isTrue();
+
+    FormerHolds.tie(store, same);
+
+    assertThat(held(store, 210).isActive(same.guests().getFirst(), now)).isTrue();
+    assertThat(held(store, 210).isActive(edited.guests().getFirst(), now)).isFalse();
   }
 
   @Test
