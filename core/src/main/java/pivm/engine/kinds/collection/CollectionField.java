@@ -211,14 +211,13 @@ public record CollectionField(
 
   /** Proxmox returns some property strings and lists as objects; their members become parts. */
   private static List<String> items(Json value) {
-    List<String> items = new ArrayList<>();
     if (value instanceof Json.Obj object) {
+      List<String> items = new ArrayList<>();
       object.members().forEach((name, one) -> items.add(name + "=" + String.join(";", items(one))));
       return List.of(String.join(",", items));
     }
     if (value instanceof Json.Arr list) {
-      list.values().forEach(one -> items.addAll(items(one)));
-      return items;
+      return list.values().stream().flatMap(one -> items(one).stream()).toList();
     }
     String text = value.asText();
     return text == null ? List.of() : List.of(text);
