@@ -57,6 +57,7 @@
 
     <angus-mail.version>2.0.5</angus-mail.version>
     <jackson.version>3.3.1</jackson.version>
+    <jackson-annotations.version>2.23</jackson-annotations.version>
     <snakeyaml.version>3.2</snakeyaml.version>
     <jagged.version>1.0.0</jagged.version>
     <diff-utils.version>4.18</diff-utils.version>
@@ -138,6 +139,12 @@
         <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
         <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <!-- The protocol's library brings an older one than jackson-databind needs. -->
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-annotations</artifactId>
+        <version>${jackson-annotations.version}</version>
       </dependency>
       <dependency>
         <groupId>org.snakeyaml</groupId>

@@ -242,7 +242,7 @@ record ChangeRemarks(PlanningResult planned) {
       remarks.add(
           "Windows only finds VirtIO disks and cards with the drivers on the virtio-win ISO; add it as a second CD drive");
     }
-    return remarks;
+    return List.copyOf(remarks);
   }
 
   private static boolean makesGuest(Step step) {

@@ -43,7 +43,7 @@ record FirewallText(ToolContext context) {
               + "; the user can see all with: pivm firewall list "
               + vmid);
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   private String marked(String line) {

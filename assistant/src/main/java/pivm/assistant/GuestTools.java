@@ -140,7 +140,7 @@ record GuestTools(ToolContext context) {
                 : growth.text(request))
         .distinct()
         .forEach(lines::add);
-    return lines;
+    return List.copyOf(lines);
   }
 
   private Json.Obj data(
@@ -267,7 +267,7 @@ record GuestTools(ToolContext context) {
         lines.add(one.getKey() + "=" + shown(one.getKey(), one.getValue()));
       }
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   /** Hides secrets and untrusted text. */

@@ -58,7 +58,7 @@ record PlacementWarnings(ToolContext context) {
                 + (seen.nodes().size() > 1 ? "; cluster_status shows the other nodes." : "."));
       }
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   private static boolean isStrained(ClusterHealth health, String node) {

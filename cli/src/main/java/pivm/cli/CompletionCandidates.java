@@ -91,7 +91,7 @@ final class CompletionCandidates {
           .distinct()
           .forEach(all::add);
     }
-    return all;
+    return List.copyOf(all);
   }
 
   /** Returns the position of the parameter being typed; null if it is the value of an option. */

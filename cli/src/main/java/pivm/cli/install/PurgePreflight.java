@@ -112,7 +112,7 @@ final class PurgePreflight {
         }
       }
     }
-    return files;
+    return List.copyOf(files);
   }
 
   /** Returns a confirmation ID, which becomes invalid as soon as a file in the folders changes. */

@@ -108,7 +108,7 @@ public final class EditorFiles {
         patterns.add("!/" + other.path());
       }
     }
-    return patterns;
+    return List.copyOf(patterns);
   }
 
   private static Json.Builder matching(List<String> patterns) {

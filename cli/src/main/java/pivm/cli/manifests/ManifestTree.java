@@ -136,7 +136,7 @@ public final class ManifestTree {
         }
       }
     }
-    return items;
+    return List.copyOf(items);
   }
 
   private static Item shipped(CommandEnvironment shell, Path file) throws IOException {

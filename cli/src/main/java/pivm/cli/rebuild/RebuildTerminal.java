@@ -73,7 +73,7 @@ record RebuildTerminal(CommandCall call, ClusterManager cluster, @Nullable Kit k
       }
     }
     notes.add("Remove the offline key from this machine, and write a new kit: pivm kit");
-    return notes;
+    return List.copyOf(notes);
   }
 
   private boolean succeeds(RebuildRecord record, List<String> words) {

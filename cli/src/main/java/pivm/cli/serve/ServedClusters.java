@@ -1,5 +1,6 @@
 package pivm.cli.serve;
 
+import java.util.Collections;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +119,7 @@ record ServedClusters(CommandCall call, @Nullable Fleet fleet) {
             name,
             new AssistantApi.Site(
                 basis(cluster), cluster == null ? call.workspace() : cluster.settings())));
-    return sites;
+    return Collections.unmodifiableMap(sites);
   }
 
   /**

@@ -182,7 +182,7 @@ public final class Prompt {
         }
       }
     }
-    return answers;
+    return List.copyOf(answers);
   }
 
   /**

@@ -55,7 +55,7 @@ public final class ProxmoxFailure {
     lines.add(
         "  If its fingerprint matches \"shown\", put that in PIVM_FINGERPRINT. If not, this is a different"
             + " machine.");
-    return lines;
+    return List.copyOf(lines);
   }
 
   private static String ends(String fingerprint) {

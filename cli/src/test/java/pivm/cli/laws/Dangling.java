@@ -118,7 +118,7 @@ final class Dangling {
             .forEach(field ->
                 breaches.add(
                     Law.NOTHING_DANGLES.broken(file + " still names " + name + " in " + field))));
-    return breaches;
+    return List.copyOf(breaches);
   }
 
   /** Returns the fields whose values contain one of the words, outside the guest's own entry. */

@@ -71,6 +71,6 @@ final class SeeingLess {
       }
     }
     cluster.intercept((request, answer) -> answer.apply(request));
-    return breaches;
+    return List.copyOf(breaches);
   }
 }

@@ -172,7 +172,7 @@ final class Silence {
     }
     cluster.intercept((request, answer) -> answer.apply(request));
     files.restore();
-    return breaches;
+    return List.copyOf(breaches);
   }
 
   /** What a plan couldn't read anyway doesn't tell of the read that has failed. */

@@ -1,5 +1,6 @@
 package pivm.cli.laws;
 
+import java.util.Collections;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -133,7 +134,7 @@ final class SimulatedTestbed implements Testbed, TimeSource {
     }
     var variables = new HashMap<>(sshd.variables());
     variables.put("PIVM_SIMULATOR", "");
-    return variables;
+    return Collections.unmodifiableMap(variables);
   }
 
   @Override

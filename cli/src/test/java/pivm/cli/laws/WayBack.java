@@ -58,7 +58,7 @@ final class WayBack {
                     + (wasPending(run, left) ? "the pending " : "")
                     + left))
         .forEach(breaches::add);
-    return breaches;
+    return List.copyOf(breaches);
   }
 
   private static boolean isAsLastStarted(Run run, Difference left, @Nullable Dump started) {

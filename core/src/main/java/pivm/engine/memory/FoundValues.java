@@ -128,7 +128,7 @@ public record FoundValues(SortedSet<String> hashes) {
         }
       }
     }
-    return hashes;
+    return List.copyOf(hashes);
   }
 
   /** Returns the fields of a later plan's change that no longer have the value that was found. */

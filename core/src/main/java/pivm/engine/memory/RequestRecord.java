@@ -278,7 +278,7 @@ public record RequestRecord(
       }
       if (replaced || run.id().equals(since)) {
         between.forEach(Run::requireIntact);
-        return between;
+        return List.copyOf(between);
       }
     }
     return List.of();

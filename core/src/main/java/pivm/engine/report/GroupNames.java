@@ -112,7 +112,7 @@ final class GroupNames {
     if (!hosts.isEmpty()) {
       parts.add(hosts(List.copyOf(hosts)));
     }
-    return parts;
+    return List.copyOf(parts);
   }
 
   private Label withHosts(Label label, NumberSet addresses, End end, Set<Subject> unnamed) {

@@ -215,7 +215,7 @@ public final class JsonParts {
       }
       entries.add(new JsonTree.Member(element.start(), element.start(), id, element));
     }
-    return entries;
+    return List.copyOf(entries);
   }
 
   private static @Nullable String id(JsonTree.Obj entry) {

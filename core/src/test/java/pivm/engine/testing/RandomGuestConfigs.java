@@ -146,7 +146,7 @@ public final class RandomGuestConfigs {
       if (random.nextDouble() < density) {
         names.add(key.pattern());
       }
-      return names;
+      return List.copyOf(names);
     }
     while (random.nextDouble() < density && names.size() < 4) {
       int index =

@@ -73,7 +73,7 @@ public final class NodeRestore {
               + copies.resolve(former)
               + ".");
     }
-    return notes;
+    return List.copyOf(notes);
   }
 
   /** Hook scripts must be executable; the others may have passwords for cloud-init. */

@@ -114,7 +114,7 @@ final class HealthRollback {
                     + found.reason());
           }
         });
-    return watched;
+    return List.copyOf(watched);
   }
 
   /**

@@ -116,7 +116,7 @@ final class ApiObserver implements Observer {
         guests.put(guest.vmid(), GuestFacts.with(guest, config));
       }
     }
-    return unread;
+    return List.copyOf(unread);
   }
 
   private static RecentTasks since(

@@ -52,7 +52,7 @@ public final class UnlistedSnapshots {
             .forEach(one -> found.add(dataset + "@" + one));
       }
     }
-    return found;
+    return List.copyOf(found);
   }
 
   private static List<String> oldestFirst(String dataset, String node, NodeShell shell) {

@@ -73,7 +73,7 @@ record PartialResult(
       lines.add(
           RunSummary.Line.bad(
               name, "now", "it may hold another guest's data disks, so don't destroy it"));
-      return lines;
+      return List.copyOf(lines);
     }
     if (!destroying && done.stream().anyMatch(Operation.HandOver.class::isInstance)) {
       // No undo brings a disk back from its keeper.
@@ -91,7 +91,7 @@ record PartialResult(
     if (!back.isEmpty()) {
       lines.add(RunSummary.Line.bad(name, "to go back", back));
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   /** True if an operation deletes a snapshot that the same run took before. */

@@ -88,7 +88,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
               .findFirst()
               .orElseThrow(() -> gone(settings, name)));
     }
-    return before;
+    return List.copyOf(before);
   }
 
   private static PivmException gone(Workspace settings, String name) {

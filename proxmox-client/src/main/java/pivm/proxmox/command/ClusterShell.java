@@ -1,5 +1,6 @@
 package pivm.proxmox.command;
 
+import java.util.Collections;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,6 +87,6 @@ record ClusterShell(String local, Path pmxcfs, @Nullable Path folder) implements
     } catch (JsonText.Malformed unknown) {
       return Map.of();
     }
-    return addresses;
+    return Collections.unmodifiableMap(addresses);
   }
 }

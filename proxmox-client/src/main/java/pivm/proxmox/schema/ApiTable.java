@@ -160,7 +160,7 @@ public final class ApiTable {
         problems.add(parameter.name() + ": is required");
       }
     }
-    return problems;
+    return List.copyOf(problems);
   }
 
   private static Map<String, String> pathVariables(String pattern, String path) {

@@ -264,7 +264,7 @@ public final class Access {
           both.put(privilege, users && propagate);
         }
       });
-      return both;
+      return Collections.unmodifiableMap(both);
     }
     return all;
   }

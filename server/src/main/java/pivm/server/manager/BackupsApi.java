@@ -279,7 +279,7 @@ public record BackupsApi(ClusterCache cache) {
                     + dates.day(oldest)
                     + ": "
                     + RehearsalText.summary(status.rehearsals())));
-    return sentences;
+    return List.copyOf(sentences);
   }
 
   /** Returns the action that closes a gap; null if that takes an edit. */

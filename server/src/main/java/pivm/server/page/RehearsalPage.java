@@ -145,7 +145,7 @@ public final class RehearsalPage {
     if (copy != null && (ended != CopyPhase.RESTORE || seen.copyLeft())) {
       steps.add(step(!seen.copyLeft(), "Remove the copy", Duration.ZERO));
     }
-    return steps;
+    return List.copyOf(steps);
   }
 
   private static Html step(boolean done, String text, Duration took) {

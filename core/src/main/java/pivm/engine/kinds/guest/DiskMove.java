@@ -200,6 +200,6 @@ public record DiskMove(ObservedGuest guest, String key, String target) {
         && guest.snapshots().stream().anyMatch(one -> !OwnSnapshot.is(one))) {
       notes.add("its snapshots stay on the old volume, so a rollback returns to that volume");
     }
-    return notes;
+    return List.copyOf(notes);
   }
 }

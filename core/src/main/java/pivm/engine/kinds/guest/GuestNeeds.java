@@ -131,7 +131,7 @@ public final class GuestNeeds {
     old.stream()
         .filter(one -> !staying.contains(one))
         .forEach(one -> needs.add(new Need(one, Use.ENDED)));
-    return needs;
+    return List.copyOf(needs);
   }
 
   private static Stream<Address> named(

@@ -159,7 +159,7 @@ public final class WebListing {
       }
     }
     versions.sort(VersionOrder.NEWEST_LAST.reversed());
-    return versions;
+    return List.copyOf(versions);
   }
 
   private WebListing() {}

@@ -184,7 +184,7 @@ public final class AccessDifference {
       byReason.forEach((reason, parts) ->
           changes.add(
               new AccessChange(wider, false, can() + clauses(parts), reason, privileges(parts))));
-      return changes;
+      return List.copyOf(changes);
     }
 
     private Administrators.@Nullable Route route() {

@@ -141,7 +141,7 @@ public final class FirewallFile {
         // Proxmox only logs it.
       }
     }
-    return rules;
+    return List.copyOf(rules);
   }
 
   public static List<String> lines(FirewallConfig config) {

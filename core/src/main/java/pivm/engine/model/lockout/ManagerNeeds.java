@@ -78,7 +78,7 @@ final class ManagerNeeds {
     if (hidden && manager.declared().isEmpty()) {
       all.addAll(anybody("PIVM"));
     }
-    return all;
+    return List.copyOf(all);
   }
 
   private List<Endpoint> anybody(String name) {

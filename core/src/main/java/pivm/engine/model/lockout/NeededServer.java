@@ -68,7 +68,7 @@ public record NeededServer(String purpose, String host, String ports, Set<String
     if (ports.equals(MONITOR_PORTS) && !all.isEmpty()) {
       all.add(new NeededServer("the OSDs of " + purpose, "", OSD_PORTS, storage.nodes()));
     }
-    return all;
+    return List.copyOf(all);
   }
 
   private static String ports(Storage storage) {

@@ -127,6 +127,6 @@ public record SetupOperation(
     if (script != null) {
       commands.add(inside + "sh -s <" + script);
     }
-    return commands;
+    return List.copyOf(commands);
   }
 }

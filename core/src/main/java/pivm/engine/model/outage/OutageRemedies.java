@@ -69,7 +69,7 @@ final class OutageRemedies {
               + ","
               + String.join(",", able));
     }
-    return commands;
+    return List.copyOf(commands);
   }
 
   private Inventory replicated(ObservedGuest guest, String node) {

@@ -45,13 +45,13 @@ public final class ReplicaStart {
     }
     if (guest.byHa()) {
       steps.add("Wait a few minutes for HA to recover it.");
-      return steps;
+      return List.copyOf(steps);
     }
     String folder = guest.type() == GuestType.QEMU ? "qemu-server" : "lxc";
     steps.add(
         "As root on %s: mv /etc/pve/nodes/%s/%s/%d.conf /etc/pve/nodes/%s/%s/"
             .formatted(target, guest.node(), folder, guest.vmid(), target, folder));
     steps.add("pivm guest start " + guest.vmid());
-    return steps;
+    return List.copyOf(steps);
   }
 }

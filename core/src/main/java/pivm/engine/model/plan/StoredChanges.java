@@ -62,7 +62,7 @@ public record StoredChanges(GuestType type, SortedMap<String, String> started) {
         fields.add(new FieldChange(path, orNull(had), orNull(stored), ChangeEffect.PENDING, WHY));
       }
     });
-    return fields;
+    return List.copyOf(fields);
   }
 
   /** True if a change only gives a key the values back that the guest still runs with. */

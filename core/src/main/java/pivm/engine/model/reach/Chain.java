@@ -111,7 +111,7 @@ public record Chain(List<Match> matches) {
       }
     }
     if (met.size() == 2 && !met.getFirst().packets().covers(packets)) {
-      return met;
+      return List.copyOf(met);
     }
     List<Match> deciding = new ArrayList<>();
     PacketSet rest = PacketSet.of(packets.widened(met.stream().map(Match::packets).toList()));
@@ -126,7 +126,7 @@ public record Chain(List<Match> matches) {
       }
       rest = match.certain() ? unmatched : rest;
     }
-    return deciding;
+    return List.copyOf(deciding);
   }
 
   /** Shortens chains to the matches that each of some packets' services can meet. */

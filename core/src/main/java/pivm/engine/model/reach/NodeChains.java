@@ -144,7 +144,7 @@ record NodeChains(FirewallState state, Host host, RuleLists lists) {
                             COROSYNC));
                   }
                 }));
-    return all;
+    return List.copyOf(all);
   }
 
   /** Only the nodes can resolve a link's host name, but it must lead to one of their addresses. */

@@ -137,7 +137,7 @@ public final class ReachFinder {
           host, inbound, services(inbound ? ways(all, host) : ways(host, all), Reach.OPEN));
       parts.addFirst(all);
     }
-    return parts;
+    return List.copyOf(parts);
   }
 
   /**

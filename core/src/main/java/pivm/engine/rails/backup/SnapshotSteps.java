@@ -147,7 +147,7 @@ final class SnapshotSteps {
               + SnapshotReplication.reason(job, guest, request.inventory()));
       return List.of();
     }
-    return obsolete;
+    return List.copyOf(obsolete);
   }
 
   private String freeName(String stem) {

@@ -96,7 +96,7 @@ public final class ConnectionComparison implements ClusterComparison {
     if (!was.isOff() || !will.isOff()) {
       all.addAll(new ConnectionLines(plan).all());
     }
-    return all;
+    return List.copyOf(all);
   }
 
   /**

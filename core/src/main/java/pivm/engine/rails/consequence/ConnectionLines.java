@@ -255,7 +255,7 @@ final class ConnectionLines {
                 approval.about("off", host.subject().address().id(), cards)));
       }
     }
-    return all;
+    return List.copyOf(all);
   }
 
   private Consequence line(ConnectionChange change) {

@@ -39,7 +39,7 @@ final class ConnectionPromiseChanges {
         .reasons(PROMISE)
         .forEach((changed, reason) ->
             all.add(unchecked(new UncheckedPromise(promise.text(), reason), changed)));
-    return all;
+    return List.copyOf(all);
   }
 
   /** A promise may name any guest, so seeing the changed one isn't enough to read this line. */

@@ -50,7 +50,7 @@ record LockOutLines(ConnectionPlan plan, ConnectionUses uses) {
               "not compared: the guests' manifests can't be read; see pivm validate",
               Approval.of("leave the health ports unchecked").about("health unchecked")));
     }
-    return all;
+    return List.copyOf(all);
   }
 
   private Consequence line(Need need, List<Loss> losses) {

@@ -37,7 +37,7 @@ public final class AddressRail implements RailRule {
             }
           }
         });
-    return clashes;
+    return List.copyOf(clashes);
   }
 
   /**

@@ -203,7 +203,7 @@ public final class AttachedVolumes {
       }
     }
     users.removeIf(use -> !use.isSame(volume, before.node(step), before.inventory()));
-    return users;
+    return List.copyOf(users);
   }
 
   /** Returns the existing disks that a step sends to Proxmox, by key. */

@@ -47,7 +47,7 @@ public final class FormerVolumes {
             keys.add(key);
           }
         });
-    return keys;
+    return List.copyOf(keys);
   }
 
   static List<DestructiveAction> actions(Step step, ProjectedCluster before) {

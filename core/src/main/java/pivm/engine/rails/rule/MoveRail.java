@@ -80,7 +80,7 @@ public final class MoveRail implements RailRule {
     if (!atOnce && verdicts.stream().noneMatch(Verdict::isBlocked)) {
       verdicts.addAll(renamedVolumes(step, move.target(), guest, before));
     }
-    return verdicts;
+    return List.copyOf(verdicts);
   }
 
   /**

@@ -97,7 +97,7 @@ public final class NamingRail implements RailRule {
                   Rail.NAMING, step.id(), before.subject(step), "must keep the tag " + AutoName.TAG)
               .advising("don't remove it"));
     }
-    return verdicts;
+    return List.copyOf(verdicts);
   }
 
   /** True if an assistant created the guest, in this run or earlier. */

@@ -86,7 +86,7 @@ public final class NodeAddressRail implements RailRule {
                       .advising(
                           first + "use another tag, or a bridge that has the node's address")));
     }
-    return verdicts;
+    return List.copyOf(verdicts);
   }
 
   static String taking(ReservedAddresses.Owner owner) {

@@ -91,7 +91,7 @@ record StepClaims(Step step, ProjectedCluster before, Inventory listed) {
         freed.add(claim(disk, storage.id(), SpaceNeed.exactly(bytes), bytes));
       }
     }
-    return freed;
+    return List.copyOf(freed);
   }
 
   /**
@@ -160,7 +160,7 @@ record StepClaims(Step step, ProjectedCluster before, Inventory listed) {
     List<SpaceClaim> claims =
         new ArrayList<>(DiskCopies.ofMigration(guest, move, isNew(guest), now));
     claims.addAll(DiskCopies.ofPartners(before.partners(move), move.target(), now));
-    return claims;
+    return List.copyOf(claims);
   }
 
   private List<SpaceClaim> restored(Operation.Create create, @Nullable ObservedGuest old) {

@@ -131,7 +131,7 @@ class RootEffectsTest {
         .filter(part -> !part.defaultKey() && part.alias() == null)
         .map(SubKey::name)
         .forEach(part -> values.addAll(List.of(first + part + "=1", first + part + "=2")));
-    return values;
+    return List.copyOf(values);
   }
 
   @Test

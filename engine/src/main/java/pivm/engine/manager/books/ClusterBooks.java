@@ -1,5 +1,6 @@
 package pivm.engine.manager.books;
 
+import java.util.Collections;
 import java.io.UncheckedIOException;
 import java.time.ZoneId;
 import java.util.Collection;
@@ -165,7 +166,7 @@ public final class ClusterBooks {
       var guests = new TreeMap<>(observer.observe(ObservationRequest.of(vmids)).guests());
       guests.keySet().retainAll(vmids);
       guests.values().removeIf(guest -> !SameGuest.showsMarks(guest));
-      return guests;
+      return Collections.unmodifiableMap(guests);
     } catch (ProxmoxException away) {
       // The holds then bind whichever guests have their VMIDs.
       return Map.of();

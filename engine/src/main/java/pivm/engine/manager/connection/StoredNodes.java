@@ -37,7 +37,7 @@ record StoredNodes(List<StoredNode> nodes) {
                 URI.create(node.address()),
                 Set.of(CertificateFingerprint.parse(node.fingerprint()))));
       }
-      return endpoints;
+      return List.copyOf(endpoints);
     } catch (IOException | JsonText.Malformed | IllegalArgumentException unreadable) {
       return List.of();
     }

@@ -236,7 +236,7 @@ public final class UnplannedEdits {
         .forEach(
             field -> notes.add("the new " + field + " " + EffectTable.atCreation(entry, field)));
     notes.addAll(weakerSafeguards(old, entry));
-    return notes;
+    return List.copyOf(notes);
   }
 
   private static List<String> weakerSafeguards(DesiredGuest old, DesiredGuest entry) {

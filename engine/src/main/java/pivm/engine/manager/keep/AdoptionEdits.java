@@ -116,7 +116,7 @@ public record AdoptionEdits(ClusterManager manager, Inventory seen) {
     List<ManifestChange> edits =
         new ArrayList<>(List.of(new ManifestChange.EditEntries(ofGuestEnd(change))));
     if (row != null && row.guestEnd().declares(name.id(), manager.declared().guests())) {
-      return edits;
+      return List.copyOf(edits);
     }
     if (change.isDeleted()) {
       return List.of(new ManifestChange.ForgetObject(name.kind().word(), name.id()));
@@ -153,7 +153,7 @@ public record AdoptionEdits(ClusterManager manager, Inventory seen) {
           .forEach(line -> manager.workspace().remark("left out: " + line));
       edits.addAll(found.changes());
     }
-    return edits;
+    return List.copyOf(edits);
   }
 
   /** Returns the edits of the guests' entries that name or declare a changed object. */

@@ -90,7 +90,7 @@ public record RollbackAdoption(ClusterManager manager) {
     if (rollback.renewal() instanceof RollbackHolds holds) {
       holds.afterAdoption(vmid);
     }
-    return told;
+    return List.copyOf(told);
   }
 
   /** The person has named the guest, but only for what the rollback itself has changed. */

@@ -187,7 +187,7 @@ record AddressPool(AddressRange range, int prefix, String gateway, List<AddressR
                     Stream.of(dhcp, servers, leased.stream()).flatMap(one -> one).toList()));
           }
         });
-    return pools;
+    return List.copyOf(pools);
   }
 
   /** Returns a collection's objects as they are once the manifest is applied. */

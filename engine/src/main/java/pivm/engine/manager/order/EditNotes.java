@@ -68,6 +68,6 @@ public final class EditNotes {
                 row.kind(), edit.id(), word[0], word[1], declared.ifValid(ResourceKinds.GUESTS)));
       }
     }
-    return notes;
+    return List.copyOf(notes);
   }
 }

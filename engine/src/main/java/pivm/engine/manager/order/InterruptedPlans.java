@@ -141,7 +141,7 @@ public record InterruptedPlans(ClusterManager manager) {
       }
     }
     store.change(IDLE, _ -> RecordCodec.COMMON.json(idle));
-    return ended;
+    return List.copyOf(ended);
   }
 
   /**

@@ -58,7 +58,7 @@ public record UnmetChanges(Order order, PlanningResult compared) {
     }
     var lines = new ArrayList<>(new UnmetChanges(draft.order(), prepared.planned()).despitePlan());
     lines.addAll(rawLines(prepared, draft.manager()));
-    return lines;
+    return List.copyOf(lines);
   }
 
   /** Compares the fields that an order's edits name with the cluster, as it is now. */

@@ -1,5 +1,6 @@
 package pivm.engine.manager.pipeline;
 
+import java.util.Collections;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -95,7 +96,7 @@ final class BaseForm {
     for (Json item : items) {
       words.add(String.valueOf(item.asText()));
     }
-    return words;
+    return Collections.unmodifiableSet(words);
   }
 
   private static Json array(Set<String> words) {

@@ -46,7 +46,7 @@ final class BootStarts {
                     + ", which is still starting its guests in their order"));
       }
     }
-    return deferred;
+    return List.copyOf(deferred);
   }
 
   private static boolean startsAll(String node, Proxmox proxmox) {

@@ -90,7 +90,7 @@ public final class PlanApplier implements AutoCloseable {
           reports.add(resumer.settle(run, journal, holds));
         }
       }
-      return reports;
+      return List.copyOf(reports);
     }
   }
 

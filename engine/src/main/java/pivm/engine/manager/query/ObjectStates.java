@@ -1,5 +1,6 @@
 package pivm.engine.manager.query;
 
+import java.util.Collections;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -58,7 +59,7 @@ public record ObjectStates(ClusterManager manager, DateText dates) {
         .existing()
         .forEach((id, fields) ->
             states.put(id, Reading.attempt(() -> state.apply(id, fields)).orElse("unknown")));
-    return states;
+    return Collections.unmodifiableMap(states);
   }
 
   /**

@@ -166,7 +166,7 @@ final class FormerCluster {
       guests.forEach((vmid, bytes) ->
           all.add(new FormerMemory(vmid, node, bytes, allocated, total, 0, 0, now)));
     }
-    return all;
+    return List.copyOf(all);
   }
 
   boolean hadFirewall() {

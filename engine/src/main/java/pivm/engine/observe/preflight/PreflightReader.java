@@ -288,6 +288,6 @@ public final class PreflightReader {
         .filter(other -> other.running() && other.config() == null)
         .forEach(other ->
             users.add("perhaps " + other.subject() + ", whose configuration can't be read"));
-    return users;
+    return List.copyOf(users);
   }
 }

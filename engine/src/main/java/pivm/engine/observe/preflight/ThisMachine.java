@@ -1,5 +1,6 @@
 package pivm.engine.observe.preflight;
 
+import java.util.Collections;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
@@ -115,7 +116,7 @@ public final class ThisMachine implements GuestRoles.LocalNetwork {
           for (InetAddress one : InetAddress.getAllByName(host)) {
             found.add(one.getHostAddress());
           }
-          return found;
+          return Collections.unmodifiableSet(found);
         });
     Thread.ofVirtual().start(asked);
     try {

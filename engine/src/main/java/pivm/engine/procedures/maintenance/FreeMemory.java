@@ -200,7 +200,7 @@ public final class FreeMemory {
         refused.add(move.guest());
       }
     }
-    return refused;
+    return List.copyOf(refused);
   }
 
   /** The memory of a node; null if it is unknown. */

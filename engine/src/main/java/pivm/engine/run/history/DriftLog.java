@@ -203,7 +203,7 @@ public final class DriftLog {
                   && change.field(one.name(guest.type())) != null)
           .forEach(one -> times.putIfAbsent(one, change.seen()));
     }
-    return times;
+    return Collections.unmodifiableMap(times);
   }
 
   /** Returns the fields that differ from git. */

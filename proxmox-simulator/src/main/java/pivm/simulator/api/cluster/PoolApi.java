@@ -40,7 +40,7 @@ final class PoolApi {
             found.add(new Doc().put("poolid", name).putIfPresent("comment", pool.comment()));
           }
         });
-    return found;
+    return List.copyOf(found);
   }
 
   private static Pool existing(Call call, String name, String prefix) {

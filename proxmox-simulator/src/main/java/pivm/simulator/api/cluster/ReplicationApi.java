@@ -186,7 +186,7 @@ public final class ReplicationApi {
         n++) {
       found.add(new Doc().put("n", n + 1).put("t", lines.get((int) n)));
     }
-    return found;
+    return List.copyOf(found);
   }
 
   private static @Nullable Void scheduleNow(Call call) {

@@ -1,5 +1,6 @@
 package pivm.server.manager.cache;
 
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +90,7 @@ public final class CommitIndex {
     if (found != null) {
       found.forEach((id, origin) -> lines.put(id, line(origin, filter)));
     }
-    return lines;
+    return Collections.unmodifiableMap(lines);
   }
 
   private Map<String, Origin> origins(List<String> ids) {

@@ -186,7 +186,7 @@ record ChangeLines(
                 unkeptGuest(vmid)));
       }
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   private Revert revert(TimelineRow row) {

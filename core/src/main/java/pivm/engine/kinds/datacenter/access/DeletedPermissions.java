@@ -79,7 +79,7 @@ public final class DeletedPermissions {
             Stream.concat(object.fields().stream(), Stream.of(RECORDED)).toList(),
             object.failed()));
     byId.forEach((id, fields) -> all.add(new ObjectRunChanges(ROW, id, fields, object.failed())));
-    return all;
+    return List.copyOf(all);
   }
 
   /** True if an object was removed, and its permissions weren't recorded. */

@@ -90,6 +90,6 @@ final class RealmRules implements CollectionRules {
                 && "1".equals(one.getValue().get(DEFAULT)))
         .map(one -> "realm " + one.getKey() + " is then no longer the default, even after an undo")
         .forEach(warnings::add);
-    return warnings;
+    return List.copyOf(warnings);
   }
 }

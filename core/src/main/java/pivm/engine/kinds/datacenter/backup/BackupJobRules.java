@@ -242,7 +242,7 @@ final class BackupJobRules implements CollectionRules {
           RequiredPrivileges.on(
               "/storage/" + fleecing, "use it for fleecing", "Datastore.AllocateSpace"));
     }
-    return needs;
+    return List.copyOf(needs);
   }
 
   @Override

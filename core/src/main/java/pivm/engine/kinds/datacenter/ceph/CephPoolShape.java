@@ -81,7 +81,7 @@ final class CephPoolShape extends KeyedShape {
       calls.add(1, call(ApiCall.Method.PUT, path, names.getLast()).with("min_size", fewest));
     }
     calls.removeIf(call -> call.parameters().isEmpty());
-    return calls;
+    return List.copyOf(calls);
   }
 
   /** No plan would notice the reset of a min_size that isn't declared. */

@@ -111,6 +111,6 @@ final class GuestReplicas {
                 .with("target", Setting.of(missing.removeFirst())));
       }
     }
-    return jobs;
+    return List.copyOf(jobs);
   }
 }

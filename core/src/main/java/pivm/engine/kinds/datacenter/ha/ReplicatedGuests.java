@@ -199,6 +199,6 @@ final class ReplicatedGuests extends Ownership {
           new EntryEdit(
               guest.vmid(), SCHEDULE, schedule.isEmpty() ? Json.Null.NULL : Json.of(schedule)));
     }
-    return edits;
+    return List.copyOf(edits);
   }
 }

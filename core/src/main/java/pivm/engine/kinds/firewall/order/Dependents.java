@@ -60,7 +60,7 @@ final class Dependents {
             .anyMatch(one -> !Collections.disjoint(one.options().keySet(), switches))) {
       found.addAll(everybody);
     }
-    return found;
+    return Collections.unmodifiableSet(found);
   }
 
   private Set<FirewallScope> users(Part name) {

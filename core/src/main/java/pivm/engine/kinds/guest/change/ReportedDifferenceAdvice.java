@@ -35,7 +35,7 @@ final class ReportedDifferenceAdvice {
       notes.add(
           "it has settings that its entry does not declare: declare them, set them to null to remove them, or set \"others\": \"ignore\"");
     }
-    return notes;
+    return List.copyOf(notes);
   }
 
   static boolean isReported(FieldChange field) {

@@ -533,7 +533,7 @@ final class ClonePlanner {
         }
       }
     }
-    return notes;
+    return List.copyOf(notes);
   }
 
   /**

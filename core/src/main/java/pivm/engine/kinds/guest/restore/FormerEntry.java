@@ -232,6 +232,6 @@ final class FormerEntry {
         .files()
         .contradicting(path.getLast(), value)
         .forEach(field -> edits.add(new EntryEdit(entry.vmid(), field, Json.Null.NULL)));
-    return edits;
+    return List.copyOf(edits);
   }
 }

@@ -277,7 +277,7 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
             returning.add(name);
           }
         });
-    return returning;
+    return List.copyOf(returning);
   }
 
   private static boolean isSetting(String name, String value) {

@@ -56,6 +56,6 @@ public final class RenamedNeeds {
             new EntryEdit(guest.vmid(), PATH, Json.array(names.stream().map(Json::of).toList())));
       }
     }
-    return edits;
+    return List.copyOf(edits);
   }
 }

@@ -1,5 +1,6 @@
 package pivm.engine.model.manifest.read;
 
+import java.util.Collections;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -188,6 +189,6 @@ public final class FieldReader {
                     + name
                     + ", which isn't a field that can be ignored"
                     + NearestName.hint(name, known)));
-    return names;
+    return Collections.unmodifiableSet(names);
   }
 }

@@ -55,7 +55,7 @@ final class FirewallLines {
             line.start(), "this is " + line.describe() + "; write the line as one string");
       }
     }
-    return texts;
+    return List.copyOf(texts);
   }
 
   /** A header after the first lines would start another list, so that is an error. */

@@ -61,6 +61,6 @@ public final class PromiseList {
         findings.error(promise.start(), String.valueOf(wrong.getMessage()));
       }
     }
-    return valid;
+    return List.copyOf(valid);
   }
 }

@@ -1,5 +1,6 @@
 package pivm.engine.model.manifest.read;
 
+import java.util.Collections;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,7 +62,7 @@ public record SharedFields(
           onlyOneType(layer, findings);
           profiles.put(name, layer);
         });
-    return profiles;
+    return Collections.unmodifiableMap(profiles);
   }
 
   /**
