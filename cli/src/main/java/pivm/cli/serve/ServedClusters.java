@@ -2,6 +2,7 @@ package pivm.cli.serve;
 
 import java.util.Collections;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

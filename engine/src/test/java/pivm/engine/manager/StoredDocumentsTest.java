@@ -16,6 +16,7 @@ import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.ScheduledPlans;
+import pivm.engine.migration.MigratingStore;
 import pivm.engine.model.manifest.Checksum;
 import pivm.engine.run.history.DriftLog;
 import pivm.engine.secret.ClusterKey;
@@ -133,6 +134,7 @@ class StoredDocumentsTest {
             + "\"reason\":\"new memory\",\"staying\":{\"shutDown\":[210],\"running\":[]},\"window\":true},"
             + "\"by\":\"human:root\",\"opens\":\"2026-12-24T12:00:00Z\",\"problem\":\"\"}}";
     put("maintenance", waiting);
+    new MigratingStore(store).migrate();
     List<PlanRecord> due = new ScheduledPlans(store).due(AT);
     assertThat(due)
         .extracting(PlanRecord::words)
@@ -140,9 +142,10 @@ class StoredDocumentsTest {
         .asString()
         .startsWith("empty node pve-2 on ");
     assertThat(new PlanRecords(store).all()).isEqualTo(due);
-    assertThat(text("maintenance")).isEqualTo("{}");
+    assertThat(text("maintenance")).isEqualTo("null");
 
     put("maintenance", "{\"pve-2\":{\"request\":{\"request\":\"start-cluster\"}}}");
+    new MigratingStore(store).migrate();
     assertThat(new PlanRecords(store).all()).isEqualTo(due);
   }
 

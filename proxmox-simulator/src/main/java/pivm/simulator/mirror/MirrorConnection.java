@@ -145,8 +145,11 @@ final class MirrorConnection {
 
   private void endless(Mirror.File file, boolean headOnly) throws IOException {
     head(200, "OK", "Content-Type: " + file.type() + "\r\n");
+    if (headOnly) {
+      return;
+    }
     var nothing = new byte[PIECE];
-    while (!headOnly) {
+    while (true) {
       socket.getOutputStream().write(nothing);
     }
   }

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.io.UncheckedIOException;
 import java.time.ZoneId;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

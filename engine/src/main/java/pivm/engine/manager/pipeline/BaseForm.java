@@ -2,6 +2,7 @@ package pivm.engine.manager.pipeline;
 
 import java.util.Collections;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

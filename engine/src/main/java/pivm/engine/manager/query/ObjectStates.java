@@ -2,6 +2,7 @@ package pivm.engine.manager.query;
 
 import java.util.Collections;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

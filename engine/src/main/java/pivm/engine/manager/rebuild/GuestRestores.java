@@ -371,7 +371,7 @@ final class GuestRestores {
             guest.type(),
             guest.vmid(),
             node,
-            pools.contains(guest.pool()) ? guest.pool() : null,
+            guest.pool() != null && pools.contains(guest.pool()) ? guest.pool() : null,
             restore,
             guest.withheld().keySet(),
             folder.toString()));

@@ -3,6 +3,7 @@ package pivm.engine.model.manifest.read;
 import java.util.Collections;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;

@@ -2,6 +2,7 @@ package pivm.engine.model.manifest.read;
 
 import java.util.Collections;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
