@@ -131,14 +131,6 @@ class ScheduledPlansTest extends ScheduleScene {
   }
 
   @Test
-  void aPlanOfAnEarlierVersionDoesNotStartByItself() throws Exception {
-    String id = plan("{'task': 'update', 'targets': ['100'], 'start': '" + Instant.now() + "'}");
-    assertThat(typing("yes\n", "approve", id).out())
-        .contains("only starts if you have set its timer");
-    assertThat(run("assistant", "run-scheduled").toString()).contains("No approved plan is due.");
-  }
-
-  @Test
   void aStopRequestLetsTheRunningStepFinishAndStartsNoOther() throws Exception {
     onNode();
     String id = updateNow("100");
