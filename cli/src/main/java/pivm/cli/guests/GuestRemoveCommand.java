@@ -2,7 +2,6 @@ package pivm.cli.guests;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.FollowedCluster;
@@ -15,7 +14,6 @@ import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.manager.pipeline.EntryIdentities;
@@ -63,14 +61,7 @@ public final class GuestRemoveCommand implements Command {
       // The guest is not destroyed unless its entry can be removed afterwards.
       new ManifestTexts(call.workspace()).apply(List.of(new ManifestChange.RemoveDestroyed(vmid)));
       var destroy = new Request.Act(vmid, new GuestActionPlanner.Destroy());
-      var flow = new ApplyFlow(call, manager, destroy);
-      ExitCode exit = flow.apply();
-      Map<Integer, String> destroyed =
-          ActionFollowUp.of(manager, destroy, flow.outcome()).destroyed();
-      if (!destroyed.isEmpty()) {
-        takeOut(call, new ManifestChange.RemoveDestroyed(destroyed));
-      }
-      return exit;
+      return new ApplyFlow(call, manager, destroy).apply();
     }
   }
 

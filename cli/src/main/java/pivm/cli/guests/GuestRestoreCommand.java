@@ -5,7 +5,6 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.FollowedCluster;
-import pivm.cli.plan.ManualGuestChange;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -13,7 +12,6 @@ import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.restore.BackupDate;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
-import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.query.RemovedGuests;
 import pivm.engine.request.Request;
@@ -66,9 +64,7 @@ public final class GuestRestoreCommand implements Command {
         return flow.shown();
       }
       ExitCode exit = flow.apply();
-      new ManualGuestChange(call, manager)
-          .declare(followed, ActionFollowUp.of(manager, restore, flow.outcome()));
-      boolean runs = ActionFollowUp.isLeftRunning(restore, flow.outcome());
+      boolean runs = flow.outcome().leavesRunning(restore);
       String state = runs ? "running" : "stopped";
       if (exit == ExitCode.DONE && options.as() != null) {
         int copy = flow.outcome().prepared().planned().plan().steps().getFirst().vmid();

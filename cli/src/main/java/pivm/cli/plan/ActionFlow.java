@@ -5,16 +5,12 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.WaitingEdits;
 import pivm.engine.model.action.Action;
 import pivm.engine.request.Request;
 
-/**
- * Shows, schedules or runs an action's request. Afterwards, the guests' entries are updated, so
- * that the next apply doesn't revert the action.
- */
+/** Shows, schedules or runs an action's request. */
 public record ActionFlow(CommandCall call, ClusterManager manager, FollowedCluster followed) {
   static final String AT = "--at";
 
@@ -36,22 +32,12 @@ public record ActionFlow(CommandCall call, ClusterManager manager, FollowedClust
             ? new WaitingEdits(manager)
                 .with(act, new Prompt(call).present() && !call.parsed().has("--yes"))
             : asked;
-    return apply(request, new ApplyFlow(call, manager, request));
+    return new ApplyFlow(call, manager, request).apply();
   }
 
   /** Runs a further request of a command, whose first one has used up {@code --confirm}. */
-  public ExitCode runNext(Request request) throws IOException, InterruptedException {
+  public ExitCode runNext(Request request) throws InterruptedException {
     manager.declared().forget();
-    return apply(request, new ApplyFlow(call, manager, request).withoutConfirmations());
-  }
-
-  private ExitCode apply(Request request, ApplyFlow flow) throws IOException, InterruptedException {
-
-    ExitCode exit = flow.apply();
-    if (request instanceof Request.Act act) {
-      new ManualGuestChange(call, manager)
-          .declare(followed, ActionFollowUp.of(manager, act, flow.outcome()));
-    }
-    return exit;
+    return new ApplyFlow(call, manager, request).withoutConfirmations().apply();
   }
 }

@@ -27,7 +27,6 @@ import pivm.engine.manager.order.DraftedEdit;
 import pivm.engine.manager.order.RunObserver;
 import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.backup.WithoutBackup;
@@ -244,11 +243,6 @@ public final class ApplyFlow implements ApplyClient {
     return dialog.exit();
   }
 
-  /** Returns the manifest changes that accompany the plan. */
-  List<EntryEdit> edits() {
-    return ended == null ? List.of() : ended.prepared().edits(ended.run());
-  }
-
   /** Returns the result, along with the plan that the decision was based on. */
   public ApplyOutcome outcome() {
     return Objects.requireNonNull(ended, "the outcome was requested before the apply ended");
@@ -263,6 +257,7 @@ public final class ApplyFlow implements ApplyClient {
     while (outcome().run() == null && plansAgain(outcome().prepared())) {
       exit = applied();
     }
+    new ProposalPrinter(call).show(outcome().finished());
     if (exit == ExitCode.DONE && begun && request instanceof Request.Reconcile) {
       new CopyExpiry(call, manager).noteNewSnapshots(outcome().prepared().planned());
     }

@@ -19,7 +19,6 @@ import pivm.cli.terminal.Prompt;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.LoginNeed;
 import pivm.engine.manager.ManagerCaller;
@@ -392,12 +391,6 @@ public final class ApproveCommand implements Command {
         new ApplyFlow(call, manager, shown.request())
             .after(new AccessApproval(shown.planned(), typed, login));
     ExitCode exit = flow.apply();
-    var change = new ManualGuestChange(call, manager);
-    if (shown.request() instanceof Request.Act act) {
-      change.declare(followed, ActionFollowUp.of(manager, act, flow.outcome()));
-    } else if (shown.request() instanceof Request.Restore restore) {
-      change.declare(followed, ActionFollowUp.of(manager, restore, flow.outcome()));
-    }
     if (exit == ExitCode.DONE) {
       boolean rest =
           flow.outcome().prepared().planned().plan().steps().size()

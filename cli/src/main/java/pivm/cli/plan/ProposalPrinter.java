@@ -1,56 +1,93 @@
 package pivm.cli.plan;
 
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.manager.Finished;
+import pivm.engine.manager.HeldUntilMerged;
+import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.plan.PlanJson;
 import pivm.gitops.proposal.Proposals;
 import pivm.proxmox.json.Json;
 
-/** Shows a proposal while it is being created. */
+/** Shows proposals, and what else became of the manifests after a run. */
 public record ProposalPrinter(CommandCall call) {
 
   public ExitCode send(Proposals proposals, Proposals.Draft draft) throws InterruptedException {
     if (call.output().json()) {
       call.stopIfDryRun("propose: " + String.join("\n", draft.lines()));
-      call.output().json(form(draft, proposals.send(draft)));
-      return ExitCode.DONE;
+    } else {
+      printChange(draft.lines(), draft.planned());
+      call.stopIfDryRun("be proposed in the repository");
     }
-    draft
-        .lines()
-        .forEach(
-            line -> call.output().line(PrintableText.line(line.replaceFirst("^\\+\\+\\+ ", ""))));
+    printSent(proposals.send(draft).of(draft));
+    return ExitCode.DONE;
+  }
+
+  /** Ends the command with an error if the manifests couldn't be updated. */
+  void show(List<Finished> finished) {
+    for (Finished one : finished) {
+      switch (one) {
+        case Finished.Written(String sentence) -> call.printProgress(sentence);
+        case Finished.Held(HeldUntilMerged guests) ->
+            call.printProgress(
+                "\n"
+                    + one.sentence().replaceFirst("\\.$", ", or until you run pivm guest release ")
+                    + guests.entries().getFirst().vmid()
+                    + ".");
+        case Finished.Proposed proposal -> {
+          if (!call.output().json()) {
+            printChange(proposal.lines(), proposal.planned());
+          }
+          printSent(proposal);
+        }
+        case Finished.NotProposed(PivmException why) -> why.lines().forEach(call::printProgress);
+        case Finished.NotWritten(RuntimeException why) -> throw why;
+      }
+    }
+  }
+
+  private void printChange(List<String> lines, @Nullable PlanningResult planned) {
+    lines.forEach(
+        line -> call.output().line(PrintableText.line(line.replaceFirst("^\\+\\+\\+ ", ""))));
     call.output().line("");
-    if (draft.planned() == null) {
+    if (planned == null) {
       call.output().line("The guests stay as they are.");
     } else {
-      PlanPrinter.ofMerge(call, draft.planned());
+      PlanPrinter.ofMerge(call, planned);
     }
-    call.stopIfDryRun("be proposed in the repository");
-    Proposals.SentProposal proposal = proposals.send(draft);
+  }
+
+  private void printSent(Finished.Proposed proposal) {
+    if (call.output().json()) {
+      call.output().json(form(proposal));
+      return;
+    }
     call.output().line("");
     if (proposal.page() != null) {
       call.output().line("Proposed: " + proposal.page());
       call.printProgress("It will be applied when it is merged.");
-      return ExitCode.DONE;
+    } else {
+      call.output().line("Proposed as branch " + proposal.branch() + ".");
+      call.printProgress("It will be applied when it is merged into " + proposal.into() + ":");
+      call.printProgress("  " + proposal.merging());
     }
-    call.output().line("Proposed as branch " + proposal.branch() + ".");
-    call.printProgress("It will be applied when it is merged into " + proposal.into() + ":");
-    call.printProgress("  " + proposal.merging());
-    return ExitCode.DONE;
   }
 
-  private static Json form(Proposals.Draft draft, Proposals.SentProposal proposal) {
+  private static Json form(Finished.Proposed proposal) {
     return Json.object()
         .put("branch", proposal.branch())
         .put("into", proposal.into())
-        .put("commit", draft.commit().id())
+        .put("commit", proposal.commit())
         .put("page", proposal.page())
         .put(
             "plan",
-            draft.planned() == null
+            proposal.planned() == null
                 ? Json.Null.NULL
-                : PlanJson.of(PlanPrinter.report(draft.planned())))
+                : PlanJson.of(PlanPrinter.report(proposal.planned())))
         .build();
   }
 }

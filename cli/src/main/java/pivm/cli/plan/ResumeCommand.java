@@ -1,6 +1,7 @@
 package pivm.cli.plan;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -12,9 +13,9 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.Finished;
 import pivm.engine.manager.order.InterruptedPlans;
 import pivm.engine.manager.order.ResumeClient;
 import pivm.engine.manager.order.Resumption;
@@ -139,9 +140,8 @@ public final class ResumeCommand implements Command {
     }
 
     @Override
-    public void propose(ClusterManager own, ActionFollowUp followUp)
-        throws IOException, InterruptedException {
-      new ManualGuestChange(call, own).declare(followed, followUp);
+    public void show(List<Finished> finished) {
+      new ProposalPrinter(call).show(finished);
     }
   }
 }

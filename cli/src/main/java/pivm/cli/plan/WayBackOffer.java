@@ -20,7 +20,6 @@ record WayBackOffer(CommandCall call, ClusterManager manager) {
     var guests = new TreeSet<>(failed.failedStarts());
     guests.retainAll(off);
     RunResult run = failed.run();
-    // Under git, an undo also takes a proposal, which is the command's work.
     if (run != null
         && !guests.isEmpty()
         && !run.interrupted()

@@ -19,9 +19,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.edit.ManifestDifference;
-import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
@@ -592,19 +590,6 @@ final class AvailabilityTest extends CollectionsFixture {
         .contains("out of the HA rule pin, which is then deleted", "--confirm");
     applyAndUndo();
     assertThat(members("pin")).isEqualTo("vm:102");
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "ha.rules, true",
-    "backup_job, true",
-    "replicate, true",
-    "replicate_schedule, true",
-    "memory, false"
-  })
-  void someFieldsOfAGuestAreRevertedByAnObjectsStep(String field, boolean follows) {
-    var edit = new EntryEdit(100, List.of(field.split("\\.")), null);
-    assertThat(PreparedPlan.followsObject(edit)).isEqualTo(follows);
   }
 
   @Test

@@ -28,9 +28,7 @@ import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.model.operation.Operation;
 import pivm.engine.observe.Observer;
-import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.engine.request.Request;
 import pivm.engine.workspace.Workspace;
@@ -46,7 +44,7 @@ import pivm.proxmox.ProxmoxException;
  * @param cause the reason why the guests are held until git has the same values
  * @param done what was done: {@code moved to pve-2}
  */
-public record ActionFollowUp(
+record ActionFollowUp(
     SortedMap<Integer, List<String>> fields,
     Map<Integer, String> destroyed,
     Hold.Cause cause,
@@ -56,7 +54,7 @@ public record ActionFollowUp(
    * Follows an apply. An action can take effect although its run fails or is stopped, such as a
    * move after which the guest isn't started.
    */
-  public static ActionFollowUp of(ClusterManager manager, Request.Act act, ApplyOutcome outcome) {
+  static ActionFollowUp of(ClusterManager manager, Request.Act act, ApplyOutcome outcome) {
     SortedSet<Integer> done = outcome.wellDone(act.vmids());
     // An empty plan needs no approval, so it must not let an assistant's command edit entries.
     if (outcome.run() != null
@@ -77,8 +75,7 @@ public record ActionFollowUp(
   /**
    * Follows a restore. If the guest's entry stayed absent, the next plan would destroy it again.
    */
-  public static ActionFollowUp of(
-      ClusterManager manager, Request.Restore restore, ApplyOutcome outcome) {
+  static ActionFollowUp of(ClusterManager manager, Request.Restore restore, ApplyOutcome outcome) {
     int vmid = restore.vmid();
     DesiredGuest entry = manager.declared().guests().guest(vmid);
     SortedMap<Integer, List<String>> fields = new TreeMap<>();
@@ -87,8 +84,7 @@ public record ActionFollowUp(
         && restore.options().as() == null
         && outcome.prepared().planned().inventory().guest(vmid) == null
         && outcome.wellDone(new TreeSet<>(List.of(vmid))).contains(vmid)) {
-      fields.put(
-          vmid, List.of(isLeftRunning(restore, outcome) ? "state=running" : "state=stopped"));
+      fields.put(vmid, List.of(outcome.leavesRunning(restore) ? "state=running" : "state=stopped"));
     } else if (entry != null
         && restore.options().evenIfOff() != null
         && outcome.wellDone(new TreeSet<>(List.of(vmid))).contains(vmid)) {
@@ -98,15 +94,17 @@ public record ActionFollowUp(
     return new ActionFollowUp(fields, Map.of(), Hold.Cause.CHANGED, "restored");
   }
 
-  /** True if a restore starts its guest. */
-  public static boolean isLeftRunning(Request.Restore restore, ApplyOutcome outcome) {
-    return restore.options().isLive()
-        || outcome.prepared().planned().plan().steps().stream()
-            .anyMatch(step -> step.operation() instanceof Operation.Start);
+  /** Adds the guests of a later run. */
+  ActionFollowUp and(ActionFollowUp later) {
+    var allFields = new TreeMap<>(fields);
+    allFields.putAll(later.fields);
+    var allDestroyed = new TreeMap<>(destroyed);
+    allDestroyed.putAll(later.destroyed);
+    return new ActionFollowUp(allFields, allDestroyed, cause, done);
   }
 
   /** Follows an action whose process was killed. */
-  public static ActionFollowUp ofInterrupted(ClusterManager manager, Request.Act act) {
+  static ActionFollowUp ofInterrupted(ClusterManager manager, Request.Act act) {
     SortedSet<Integer> held =
         manager.source() != null
             ? act.vmids()
@@ -167,7 +165,8 @@ public record ActionFollowUp(
     String done =
         switch (action) {
           case GuestActionPlanner.Start _ -> "started";
-          case GuestActionPlanner.Shutdown _, GuestActionPlanner.Stop _ -> "shut down";
+          case GuestActionPlanner.Shutdown _ -> "shut down";
+          case GuestActionPlanner.Stop _ -> "powered off";
           case GuestActionPlanner.Migrate(String node) -> "moved to " + node;
           case GuestActionPlanner.MoveDisk(String disk, String storage) ->
               disk + " moved to " + storage;
@@ -218,7 +217,7 @@ public record ActionFollowUp(
   }
 
   /** Returns the edits of the manifests, one for each group of guests with the same fields. */
-  public List<ManifestChange.SetFields> changes() {
+  List<ManifestChange.SetFields> changes() {
     List<ManifestChange.SetFields> changes = new ArrayList<>();
     for (List<String> same : new LinkedHashSet<>(fields.values())) {
       var guests = new TreeSet<>(fields.keySet());
@@ -229,35 +228,30 @@ public record ActionFollowUp(
   }
 
   /** Edits the manifests, and returns a sentence for each edit. */
-  public List<String> write(ClusterManager manager) throws IOException {
+  List<String> write(ClusterManager manager) throws IOException {
     manager.base().watch();
-    try {
-      List<Hold> others =
-          manager.books().holds().values().stream()
-              .filter(hold -> !hold.isForAnyEntry())
-              .filter(hold -> hold.outlastsActions() && fields.containsKey(hold.vmid()))
-              .filter(hold -> hold.isActive(entry(manager, hold), hold.since()))
-              .toList();
-      List<String> told = write(manager.workspace());
-      // This edit is no answer to a guest's other manual changes, so their holds outlast it.
-      manager.declared().forget();
-      for (Hold hold : others) {
-        manager
-            .books()
-            .hold(
-                new Hold(
-                    hold.vmid(),
-                    hold.since(),
-                    hold.cause(),
-                    hold.reason(),
-                    Hold.entry(entry(manager, hold)),
-                    hold.until()));
-      }
-      return told;
-    } catch (IOException | RuntimeException failed) {
-      manager.keepHolds();
-      throw failed;
+    List<Hold> others =
+        manager.books().holds().values().stream()
+            .filter(hold -> !hold.isForAnyEntry())
+            .filter(hold -> hold.outlastsActions() && fields.containsKey(hold.vmid()))
+            .filter(hold -> hold.isActive(entry(manager, hold), hold.since()))
+            .toList();
+    List<String> told = write(manager.workspace());
+    // This edit is no answer to a guest's other manual changes, so their holds outlast it.
+    manager.declared().forget();
+    for (Hold hold : others) {
+      manager
+          .books()
+          .hold(
+              new Hold(
+                  hold.vmid(),
+                  hold.since(),
+                  hold.cause(),
+                  hold.reason(),
+                  Hold.entry(entry(manager, hold)),
+                  hold.until()));
     }
+    return told;
   }
 
   private static DesiredGuest entry(ClusterManager manager, Hold hold) {
@@ -276,8 +270,7 @@ public record ActionFollowUp(
     if (!destroyed.isEmpty()) {
       ManifestTexts.writeFollowUp(workspace, new ManifestChange.RemoveDestroyed(destroyed))
           .files()
-          .forEach(file ->
-              told.add("The destroyed guest was removed from " + workspace.relative(file) + "."));
+          .forEach(file -> told.add("It was removed from " + workspace.relative(file) + "."));
     }
     return told;
   }
@@ -294,11 +287,6 @@ public record ActionFollowUp(
         + path[0]
         + "\": "
         + (path.length == 1 ? value : "{\"" + path[1] + "\": " + value + "}");
-  }
-
-  /** Keeps the git agent from reverting the action. */
-  public HeldUntilMerged hold(ClusterManager manager, Actor by) {
-    return HeldUntilMerged.hold(manager, by, cause, done, new TreeSet<>(fields.keySet()));
   }
 
   private static SortedMap<Integer, List<String>> fields(

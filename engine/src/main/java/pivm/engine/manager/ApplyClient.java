@@ -1,9 +1,11 @@
 package pivm.engine.manager;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.connection.OwnLogin;
+import pivm.engine.rails.Actor;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
@@ -80,6 +82,19 @@ public interface ApplyClient {
 
     @Override
     void close();
+  }
+
+  /**
+   * Returns the time until which a start or stop is meant to last. Its guests are held until then,
+   * and their entries stay. With null, the entries follow the action.
+   */
+  default @Nullable Instant switchesPowerUntil() {
+    return null;
+  }
+
+  /** Returns the person who has approved a stored plan; null if there is none. */
+  default Actor.@Nullable Human approver() {
+    return null;
   }
 
   /** Names the guests of a run that ran before, and that it or an earlier run has left off. */

@@ -28,12 +28,15 @@ import pivm.engine.run.progress.StepResult;
  * @param run null if nothing was run
  * @param left a plan of the remaining differences; null for a one-off action, or if nothing was run
  * @param unverified a sentence for each changed guest whose health check gave no answer
+ * @param accepted true if the client let it run, even if there was nothing to do
  */
 public record ApplyOutcome(
     PreparedPlan prepared,
     @Nullable RunResult run,
     @Nullable PlanningResult left,
-    List<String> unverified) {
+    List<String> unverified,
+    boolean accepted,
+    List<Finished> finished) {
   /** Takes the place of "Verified" if {@link #isPartlyUndone}. */
   public static final String PARTLY_UNDONE = "What was left out stays as it is.";
 
@@ -41,7 +44,20 @@ public record ApplyOutcome(
 
   public ApplyOutcome(
       PreparedPlan prepared, @Nullable RunResult run, @Nullable PlanningResult left) {
-    this(prepared, run, left, List.of());
+    this(prepared, run, left, List.of(), run != null, List.of());
+  }
+
+  ApplyOutcome with(List<Finished> manifests) {
+    return new ApplyOutcome(prepared, run, left, unverified, accepted, manifests);
+  }
+
+  /** Throws the reason why the manifests couldn't be updated, if there is one. */
+  public static void requireWritten(List<Finished> finished) {
+    for (Finished one : finished) {
+      if (one instanceof Finished.NotWritten(RuntimeException why)) {
+        throw why;
+      }
+    }
   }
 
   /**
@@ -68,7 +84,9 @@ public record ApplyOutcome(
         prepared,
         new RunResult(run.run(), steps, run.interrupted(), run.tooManyFailures()),
         left,
-        unverified);
+        unverified,
+        accepted,
+        finished);
   }
 
   /** Returns a sentence for each guest that keeps the change which has broken it. */
@@ -99,6 +117,13 @@ public record ApplyOutcome(
       }
     }
     return well;
+  }
+
+  /** True if a restore starts its guest. */
+  public boolean leavesRunning(Request.Restore restore) {
+    return restore.options().isLive()
+        || prepared.planned().plan().steps().stream()
+            .anyMatch(step -> step.operation() instanceof Operation.Start);
   }
 
   /** Returns the guests that the run has tried to start or restart, in vain. */

@@ -27,13 +27,13 @@ import pivm.engine.manager.edit.ImageFinder;
 import pivm.engine.manager.edit.PlannedFields;
 import pivm.engine.manager.identity.IdentityCheck;
 import pivm.engine.manager.keep.OfferLog;
-import pivm.engine.manager.keep.RollbackAdoption;
 import pivm.engine.manager.observed.ClusterChanges;
 import pivm.engine.manager.observed.Readings;
 import pivm.engine.manager.pipeline.BackgroundObservation;
 import pivm.engine.manager.pipeline.NamedTemplates;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.rebuild.RebuildRecord;
+import pivm.engine.memory.OpenRequest;
 import pivm.engine.memory.Owed;
 import pivm.engine.migration.MigratingStore;
 import pivm.engine.model.inventory.Inventory;
@@ -75,9 +75,8 @@ public final class ClusterManager implements AutoCloseable {
   private volatile @Nullable String identity;
   private @Nullable ClusterParts parts;
   private @Nullable RequestPlanner planner;
-  private @Nullable Turn kept;
 
-  private boolean entriesOutdated;
+  private int outdatedEntries;
   private boolean forPower;
   private @Nullable Owed resumed;
 
@@ -318,8 +317,7 @@ public final class ClusterManager implements AutoCloseable {
 
   /**
    * Applies part or all of a request. A change is made if the client permits it, and if it is
-   * approved or needs no approval. After an action on guests or an undo, other runs wait until this
-   * manager is closed.
+   * approved or needs no approval. The manifests then follow an action or an undo.
    *
    * @param ids the ids of the questions that this call answers
    */
@@ -330,29 +328,54 @@ public final class ClusterManager implements AutoCloseable {
         && apply.resources().contains(ResourceKinds.GUESTS)) {
       OfferLog.noteDeclared(this);
     }
-    endTurn();
     RequestApplier applier = applier();
-    Turn turn = applier.turn(request, client);
-    kept = turn;
+    try (Turn turn = applier.turn(request, client)) {
+      ApplyOutcome outcome = run(applier, request, ids, client, turn);
+      int before = outdatedEntries;
+      try {
+        return outcome.accepted() ? outcome.with(finish(outcome, client)) : outcome;
+      } finally {
+        if (outdatedEntries > before) {
+          turn.atEnd(() -> {});
+        }
+      }
+    }
+  }
+
+  private ApplyOutcome run(
+      RequestApplier applier, Request request, List<String> ids, ApplyClient client, Turn turn)
+      throws InterruptedException {
     changes.beforeRun(turn::hasStarted);
     List<Step> unverified = List.of();
-    ApplyOutcome outcome;
     try {
-      outcome = applier.apply(request, ids, client, turn);
+      ApplyOutcome outcome = applier.apply(request, ids, client, turn);
       if (turn.hasStarted() && !request.isRepeatable()) {
         unverified = outcome.prepared().planned().reviewed().runnable();
       }
       commits.end(outcome, declared);
+      return outcome;
     } finally {
       changes.afterRun(unverified);
-      // After an action, the caller updates entries or holds. A run in between would revert the
-      // action.
-      if (!request.outdatesEntries()) {
-        endTurn();
-      }
     }
-    new RollbackAdoption(this).after(outcome).forEach(workspace::remark);
-    return outcome;
+  }
+
+  /** A rebuild follows the manifests, and so does a resume that starts guests again. */
+  private List<Finished> finish(ApplyOutcome outcome, ApplyClient client)
+      throws InterruptedException {
+    Request request = outcome.prepared().request();
+    if (caller.rebuilds() || (resumed != null && !request.equals(resumed.rest()))) {
+      return List.of();
+    }
+    var finishing = new Finishing(this, caller);
+    return resumed != null && resumed.open().request() instanceof Request.Act act
+        ? finishing.afterKill(resumed.open(), act, outcome, client)
+        : finishing.after(outcome, client);
+  }
+
+  /** Lets the manifests follow an action that was killed, and has nothing left to run. */
+  public List<Finished> finishKilled(OpenRequest begun, Request.Act act)
+      throws InterruptedException {
+    return new Finishing(this, caller).afterKill(begun, act);
   }
 
   /** Makes this manager's next runs part of an unfinished request; null for new requests. */
@@ -362,26 +385,16 @@ public final class ClusterManager implements AutoCloseable {
 
   /** Keeps the guests of the last action on hold, because their entries couldn't be updated. */
   void keepHolds() {
-    entriesOutdated = true;
-    if (kept != null) {
-      kept.atEnd(() -> {});
-    }
+    outdatedEntries++;
   }
 
   /** True if the entries of an action's guests couldn't be updated. */
   public boolean hasOutdatedEntries() {
-    return entriesOutdated;
+    return outdatedEntries > 0;
   }
 
   boolean isAssistantsCommand() {
     return caller.actor() instanceof Actor.Assistant && !caller.hasTurn();
-  }
-
-  private void endTurn() {
-    if (kept != null) {
-      kept.close();
-      kept = null;
-    }
   }
 
   /**
@@ -389,7 +402,6 @@ public final class ClusterManager implements AutoCloseable {
    * run.
    */
   public void settle(ApplyClient client) throws InterruptedException {
-    endTurn();
     applier().settle(client);
   }
 
@@ -660,7 +672,6 @@ public final class ClusterManager implements AutoCloseable {
   @Override
   public void close() {
     try (connection) {
-      endTurn();
       if (parts != null && !forPower) {
         changes.record();
       }

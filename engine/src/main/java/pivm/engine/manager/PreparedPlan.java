@@ -277,12 +277,6 @@ public record PreparedPlan(
         earlier);
   }
 
-  /** True if an edit changes an entry's HA rules, backup job or replication. */
-  public static boolean followsObject(EntryEdit edit) {
-    return ClusterCollections.ALL.stream()
-        .anyMatch(row -> row.guestEnd().fields().contains(edit.path()));
-  }
-
   /** True for an undo that has changes to revert, but can't revert any of them in the cluster. */
   public boolean revertsNothing() {
     return !remains.isEmpty() && planned.plan().isEmpty();

@@ -144,7 +144,7 @@ record RequestApplier(
           .context()
           .requests()
           .check(parts.context().observer(), new RunIdentities(parts.context())::isAnother);
-      return new ApplyOutcome(approved, null, null);
+      return new ApplyOutcome(approved, null, null, List.of(), true, List.of());
     }
     // The health checks take their time, and earlier runs must keep their work until this one
     // begins.
@@ -191,7 +191,7 @@ record RequestApplier(
       List<String> unverified =
           rollback().unverified(approved, begun.open().duties(Duty.Check.class));
       ApplyOutcome outcome =
-          new ApplyOutcome(approved, result, left, unverified).withFailed(failed);
+          new ApplyOutcome(approved, result, left, unverified, true, List.of()).withFailed(failed);
       gate.compared(outcome, declared);
       return outcome;
     } catch (PivmException failure) {
@@ -215,7 +215,7 @@ record RequestApplier(
     return request.outdatesEntries() && GitSource.of(parts.context().store()) == null;
   }
 
-  /** A run with holds only counts as finished once the caller has updated the entries. */
+  /** A run with holds only counts as finished once {@link Finishing} has updated the entries. */
   private RunResult runHolding(
       Turn turn, PreparedPlan approved, PlanApprovals answers, RequestRecorder.Begun begun)
       throws InterruptedException {

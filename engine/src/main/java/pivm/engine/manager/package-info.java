@@ -3,8 +3,8 @@
  * asks for approval through the caller's {@link pivm.engine.manager.ApplyClient}, applies the plan
  * and verifies the result.
  *
- * <p>An action that outdates an entry holds its guest ({@code ActionHolds}) until {@code
- * ActionFollowUp} has updated the entry, so that nothing reverts it after a crash.
+ * <p>An action that outdates an entry holds its guest ({@code ActionHolds}) until {@code Finishing}
+ * has updated the entry, so that nothing reverts it after a crash.
  */
 @NullMarked
 package pivm.engine.manager;

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.manager.Finished;
 import pivm.engine.manager.order.NewestManifests;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.edit.ManifestChange;
@@ -44,7 +45,12 @@ public interface Proposals extends NewestManifests {
    * @param page the web page of the pull request; null if PIVM could not open one
    * @param merging how to merge it: a page on which a pull request can be opened, or a command
    */
-  record SentProposal(String branch, String into, @Nullable String page, String merging) {}
+  record SentProposal(String branch, String into, @Nullable String page, String merging) {
+    public Finished.Proposed of(Draft draft) {
+      return new Finished.Proposed(
+          draft.lines(), draft.planned(), draft.commit().id(), branch, into, page, merging);
+    }
+  }
 
   /**
    * An open proposal, whether it was created by PIVM or by someone else.

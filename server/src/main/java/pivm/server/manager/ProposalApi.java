@@ -12,7 +12,6 @@ import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.rails.Actor;
 import pivm.engine.secret.ClusterKey;
 import pivm.engine.secret.SealedSecret;
@@ -224,13 +223,6 @@ public final class ProposalApi implements ProposalService {
     } finally {
       forgetOpen();
     }
-  }
-
-  /** Opens a proposal for a change that was already made on the cluster. */
-  public void propose(List<? extends ManifestChange> changes, String title, Actor by)
-      throws InterruptedException {
-    Proposals service = service();
-    service.send(service.draft(changes, title, by));
   }
 
   Proposals service() {

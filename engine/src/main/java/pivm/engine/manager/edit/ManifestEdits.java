@@ -91,7 +91,7 @@ public final class ManifestEdits {
   }
 
   /** Returns the edits of the fields that have been reverted in the cluster. */
-  static List<ManifestChange> changes(PreparedPlan applied, @Nullable RunResult result) {
+  public static List<ManifestChange> changes(PreparedPlan applied, @Nullable RunResult result) {
     SortedSet<Integer> left = left(applied, result);
     List<EntryEdit> edits =
         applied.edits(result).stream()

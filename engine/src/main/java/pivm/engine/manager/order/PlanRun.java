@@ -13,16 +13,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.Finished;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.assistant.ApprovalNeed;
 import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.assistant.UserRights;
 import pivm.engine.manager.connection.OwnLogin;
-import pivm.engine.manager.keep.RollbackAdoption;
 import pivm.engine.manager.order.PlanRecord.Needs;
 import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.model.inventory.Inventory;
@@ -30,7 +29,6 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.observe.ObservationRequest;
-import pivm.engine.rails.Actor;
 import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
@@ -293,13 +291,13 @@ public final class PlanRun {
   }
 
   private RunWords apply(PlanRecord plan, OrderDraft draft, ManagerCaller caller)
-      throws IOException, InterruptedException {
+      throws InterruptedException {
     PreparedPlan prepared = draft.prepared();
     if (prepared == null) {
       return new RunWords(State.DONE, "", RunWords.ONLY_MANIFESTS, false);
     }
     Request request = prepared.request();
-    watched.restrictTo(draft, login);
+    watched.restrictTo(draft, plan, login);
     try (ClusterManager own = ClusterManager.open(draft.workspace(), caller)) {
       Instant began = now();
       ApplyOutcome outcome = own.apply(request, List.of(), watched);
@@ -310,16 +308,16 @@ public final class PlanRun {
             "The run continues after PIVM's node has restarted.",
             false);
       }
-      if (request instanceof Request.Act act) {
-        declare(act, outcome, own);
-      } else if (request instanceof Request.Restore restore) {
-        declareRestored(ActionFollowUp.of(own, restore, outcome), own);
-      }
-      adoptRollback(plan, outcome, own, caller);
+      ApplyOutcome.requireWritten(outcome.finished());
       int done = plan.progress().done();
       RunWords words =
           RunWords.of(
                   draft.order(), outcome, watched, own.declared(), plan.comparedAfter(done) > done)
+              .with(
+                  outcome.finished().stream()
+                      .filter(one -> !(one instanceof Finished.Written))
+                      .map(one -> PrintableText.line(one.sentence()))
+                      .toList())
               .leavingOut(draft.leftOut())
               .lacking(UnmetChanges.rawLines(outcome.prepared(), own));
       for (int earlier = 0; earlier < done && words.state() == State.DONE; earlier++) {
@@ -330,49 +328,6 @@ public final class PlanRun {
       return request instanceof Request.Rehearse rehearsal
           ? words.withRehearsals(rehearsal, own.context().store(), began)
           : words.with(UpdateWords.of(outcome, own, began));
-    }
-  }
-
-  /**
-   * Updates the entries of guests that were started, stopped, moved or destroyed, so that the next
-   * apply doesn't undo the change. If git has the entries, the guests are held instead.
-   */
-  private static void declare(Request.Act act, ApplyOutcome outcome, ClusterManager manager)
-      throws IOException {
-    ActionFollowUp followUp = ActionFollowUp.of(manager, act, outcome);
-    Actor actor = manager.context().actor();
-    if (manager.source() == null || !followUp.destroyed().isEmpty()) {
-      followUp.write(manager);
-    } else if (actor instanceof Actor.Human || act.action().power() == null) {
-      followUp.hold(manager, actor);
-    }
-  }
-
-  /** Only a person writes Proxmox's values to entries: here, the one who approved the rollback. */
-  private static void adoptRollback(
-      PlanRecord plan, ApplyOutcome outcome, ClusterManager own, ManagerCaller caller)
-      throws InterruptedException {
-    if (plan.approved()
-        && !(caller.actor() instanceof Actor.Human)
-        && !RollbackAdoption.guests(outcome).isEmpty()) {
-      var person =
-          new ManagerCaller(
-              new Actor.Human(plan.approver()), caller.version(), caller.confirmation());
-      try (ClusterManager theirs = ClusterManager.open(own.workspace(), person.inTurn())) {
-        new RollbackAdoption(theirs).after(outcome);
-      }
-    }
-  }
-
-  private static void declareRestored(ActionFollowUp restored, ClusterManager manager)
-      throws IOException {
-    if (restored.fields().isEmpty()) {
-      return;
-    }
-    if (manager.source() == null) {
-      restored.write(manager);
-    } else {
-      restored.hold(manager, manager.context().actor());
     }
   }
 }

@@ -1,13 +1,14 @@
 package pivm.engine.manager.order;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.Finished;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.Plan;
@@ -66,7 +67,6 @@ public interface ResumeClient {
   /** Returns the manifests with which a request goes on if the cluster follows git. */
   Workspace inGit(Request request) throws IOException, InterruptedException;
 
-  /** Proposes an action's result in git. */
-  void propose(ClusterManager manager, ActionFollowUp followUp)
-      throws IOException, InterruptedException;
+  /** Says what became of the manifests. */
+  void show(List<Finished> finished);
 }

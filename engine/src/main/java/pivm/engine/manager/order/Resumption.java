@@ -8,14 +8,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ActionHolds;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.Finished;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.RollbackHolds;
 import pivm.engine.manager.books.GitSource;
@@ -228,14 +227,13 @@ public final class Resumption {
         exit = waits ? ExitCode.DONE : applied.exit();
         outcome = applied.outcome();
       }
-      if (rest instanceof Request.Undo undo && exit == ExitCode.DONE && own.source() != null) {
-        client.warn(notProposed(undo));
+      List<Finished> finished = List.of();
+      if (outcome != null && outcome.accepted()) {
+        finished = outcome.finished();
+      } else if (begun.request() instanceof Request.Act act) {
+        finished = own.finishKilled(begun, act);
+        client.show(finished);
       }
-      boolean edited =
-          begun.request() instanceof Request.Act act
-              && (own.source() == null
-                  ? updateEntries(own, act, outcome)
-                  : exit == ExitCode.DONE && propose(own, begun, act));
       // The rest may have started them, or have failed to.
       stopped.retainAll(requests().owedStarts());
       if (outcome != null) {
@@ -265,7 +263,7 @@ public final class Resumption {
           requests().endWork(outcome.prepared().planned().plan().id());
         }
       }
-      if (rest != null || sets != null || edited || !owed.starts().isEmpty()) {
+      if (rest != null || sets != null || !finished.isEmpty() || !owed.starts().isEmpty()) {
         tried.add(begun.plan());
         ended = waits ? ExitCode.of(List.of(exit, ExitCode.PARTLY_DONE)) : exit;
       }
@@ -302,42 +300,6 @@ public final class Resumption {
             || Workspace.MANIFESTS.stream().anyMatch(here.options()::containsKey)
         ? here
         : here.at(Path.of(folder.directory()), folder.options());
-  }
-
-  /**
-   * Does what the interrupted command would have done after its run.
-   *
-   * @param outcome null if the run had nothing left to do
-   * @return true if a manifest was edited
-   */
-  private boolean updateEntries(
-      ClusterManager own, Request.Act begun, @Nullable ApplyOutcome outcome) throws IOException {
-
-    List<String> told = new ArrayList<>(ActionFollowUp.ofInterrupted(own, begun).write(own));
-    if (outcome != null
-        && outcome.run() != null
-        && outcome.prepared().request() instanceof Request.Act rest) {
-
-      told.addAll(ActionFollowUp.of(own, rest, outcome).write(own));
-    }
-    told.forEach(client::inform);
-    return !told.isEmpty();
-  }
-
-  /** Proposes an action's result in git; returns false if git doesn't declare anything else. */
-  private boolean propose(ClusterManager own, OpenRequest begun, Request.Act act)
-      throws IOException, InterruptedException {
-    var followUp =
-        ActionFollowUp.ofInterrupted(own, new Request.Act(begun.targets(), act.action()));
-    client.propose(own, followUp);
-    return !followUp.fields().isEmpty();
-  }
-
-  /** An undo that has nothing left to change still proposes its edits. */
-  public static String notProposed(Request.Undo undo) {
-    return "Nothing is proposed in git yet. To finish the undo: pivm undo "
-        + undo.run()
-        + undo.guests().stream().map(vmid -> " " + vmid).collect(Collectors.joining());
   }
 
   /** The git agent finishes its commits itself, and nobody else may apply manifests meanwhile. */

@@ -14,6 +14,7 @@ import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.PrintableText;
@@ -28,6 +29,7 @@ final class WatchedRun implements ApplyClient {
   private final RunObserver observer;
   private @Nullable OrderDraft checked;
   private @Nullable OwnLogin login;
+  private Actor.@Nullable Human person;
   private volatile String waitsFor = "";
   private final Set<String> inProgress = ConcurrentHashMap.newKeySet();
   private volatile String run = "";
@@ -45,7 +47,8 @@ final class WatchedRun implements ApplyClient {
   /**
    * @param approver null if the approver isn't present
    */
-  void restrictTo(OrderDraft draft, @Nullable OwnLogin approver) {
+  void restrictTo(OrderDraft draft, PlanRecord plan, @Nullable OwnLogin approver) {
+    person = plan.approved() ? new Actor.Human(plan.approver()) : null;
     checked = draft;
     login = approver;
   }
@@ -53,6 +56,11 @@ final class WatchedRun implements ApplyClient {
   @Override
   public @Nullable OwnLogin login(LoginNeed need) {
     return login;
+  }
+
+  @Override
+  public Actor.@Nullable Human approver() {
+    return person;
   }
 
   PlanRuns.Status status() {

@@ -1,5 +1,6 @@
 package pivm.server.manager.plan;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -17,7 +18,6 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
-import pivm.engine.rails.Hold;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Verdict;
 import pivm.engine.request.Request;
@@ -28,7 +28,6 @@ import pivm.server.manager.UserLookup;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.CommitIndex;
 import pivm.server.manager.run.PastRuns;
-import pivm.server.manager.run.PowerHold;
 import pivm.server.manager.run.RunStarter;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.LoggedInUser;
@@ -155,7 +154,7 @@ public final class PlanApi implements PlanService {
             visitor,
             request(request, choice, view.next()),
             choice,
-            holds(visitor, request, chosen),
+            until(request, chosen),
             again -> against(visitor, again)),
         chosen,
         view.dates());
@@ -198,7 +197,7 @@ public final class PlanApi implements PlanService {
                   visitor,
                   edit.view().prepared().request(),
                   choice,
-                  List.of(),
+                  null,
                   again -> against(visitor, again)),
               write,
               plan,
@@ -470,23 +469,10 @@ public final class PlanApi implements PlanService {
     }
   }
 
-  private List<PowerHold> holds(LoggedInUser visitor, PageRequest request, PlanningResult chosen) {
-    String done =
-        switch (request.action()) {
-          case START -> "started by ";
-          case POWER_OFF -> "powered off by ";
-          default -> "shut down by ";
-        };
-    return PageRequests.against(request, chosen.desired()).stream()
-        .map(entry ->
-            new Hold(
-                entry.vmid(),
-                time.now(),
-                Hold.Cause.SWITCHED,
-                done + visitor.user(),
-                Hold.entry(entry),
-                PageRequests.until(request.detail(), time.now())))
-        .map(hold -> PowerHold.of(hold, chosen.plan()))
-        .toList();
+  /** The page only switches the power for a time, which it asks for if entries say otherwise. */
+  private Instant until(PageRequest request, PlanningResult chosen) {
+    return PageRequests.against(request, chosen.desired()).isEmpty()
+        ? time.now()
+        : PageRequests.until(request.detail(), time.now());
   }
 }

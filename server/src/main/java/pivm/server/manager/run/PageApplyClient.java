@@ -1,10 +1,10 @@
 package pivm.server.manager.run;
 
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,6 @@ import pivm.engine.report.DateText;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
-import pivm.engine.run.progress.RunResult;
 import pivm.server.manager.plan.NextChanges;
 import pivm.server.manager.plan.PlanSelection;
 
@@ -30,7 +29,6 @@ import pivm.server.manager.plan.PlanSelection;
  *     to apply the selection, or empty if they still are
  * @param cancelled ends the wait for the turn
  * @param turn called when the run has its turn
- * @param afterwards receives the run's result before another one may start
  */
 record PageApplyClient(
     PlanSelection choice,
@@ -39,7 +37,7 @@ record PageApplyClient(
     StopSignal cancelled,
     Runnable turn,
     Runnable accepted,
-    Consumer<RunResult> afterwards,
+    @Nullable Instant switchesPowerUntil,
     Supplier<OwnLogin> session)
     implements ApplyClient {
 
@@ -102,7 +100,6 @@ record PageApplyClient(
   public ProgressListener follow(StopSignal stop) {
     cancelled.forwardTo(stop);
     return new ProgressListener() {
-      private @Nullable RunResult result;
 
       @Override
       public void on(RunEvent event) {
@@ -111,17 +108,10 @@ record PageApplyClient(
           tracker.follows(stop);
         }
         tracker.on(event);
-        if (event instanceof RunEvent.RunEnded end) {
-          result = end.result();
-        }
       }
 
       @Override
-      public void close() {
-        if (result != null) {
-          afterwards.accept(result);
-        }
-      }
+      public void close() {}
     };
   }
 }

@@ -1,43 +1,32 @@
 package pivm.server.manager.run;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ActionFollowUp;
-import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.HeldUntilMerged;
-import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.Finished;
 import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRun;
 import pivm.engine.manager.order.RunObserver;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.model.manifest.edit.EntryEdit;
-import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.rails.Actor;
-import pivm.engine.rails.Hold;
 import pivm.engine.report.DateText;
 import pivm.engine.request.Request;
 import pivm.engine.run.follow.StopSignal;
-import pivm.engine.run.progress.RunResult;
 import pivm.engine.store.Store;
 import pivm.gitops.agent.AgentState;
 import pivm.proxmox.ProxmoxException;
@@ -80,14 +69,14 @@ public final class RunStarter {
   /**
    * A run to be started.
    *
-   * @param holds keep the change from being reset to git
+   * @param until see {@link ApplyClient#switchesPowerUntil}
    * @param against see {@link PageApplyClient#against}
    */
   public record RunOrder(
       LoggedInUser visitor,
       Request request,
       PlanSelection choice,
-      List<PowerHold> holds,
+      @Nullable Instant until,
       Function<PlanningResult, String> against) {}
 
   /** What was cancelled can be ordered again at once. */
@@ -142,8 +131,7 @@ public final class RunStarter {
           // No timer may see the edit before it is checked again.
           try (var _ =
                   manager.awaitTurn(
-                      "an edit by " + runOrder.visitor().user(),
-                      client(runOrder, own, () -> {}, _ -> {}));
+                      "an edit by " + runOrder.visitor().user(), client(runOrder, own, () -> {}));
               ClusterManager inTurn = manager.inTurn()) {
             hasTurn(own);
             runEdit(runOrder, own, edit.read(inTurn), inTurn);
@@ -167,8 +155,7 @@ public final class RunStarter {
     }
   }
 
-  private PageApplyClient client(
-      RunOrder runOrder, WaitingRun own, Runnable accepted, Consumer<RunResult> afterwards) {
+  private PageApplyClient client(RunOrder runOrder, WaitingRun own, Runnable accepted) {
     return new PageApplyClient(
         runOrder.choice(),
         tracker,
@@ -176,7 +163,7 @@ public final class RunStarter {
         own.cancelled(),
         () -> hasTurn(own),
         accepted,
-        afterwards,
+        runOrder.until(),
         () -> visitors.ownLogin(runOrder.visitor()));
   }
 
@@ -347,44 +334,12 @@ public final class RunStarter {
    */
   private void run(RunOrder runOrder, WaitingRun own, ClusterManager manager, Runnable accepted)
       throws InterruptedException {
-    var person = new Actor.Human(runOrder.visitor().user());
-    Consumer<RunResult> afterwards =
-        run ->
-            runOrder.holds().stream()
-                .filter(one -> one.isDue(run))
-                .forEach(one -> manager.books().hold(one.hold()));
-
-    ApplyOutcome outcome =
-        manager.apply(runOrder.request(), List.of(), client(runOrder, own, accepted, afterwards));
-    if (runOrder.request() instanceof Request.Undo && proposals.followed()) {
-      proposeUndone(manager, person, outcome);
-    } else if (runOrder.request() instanceof Request.Act act && act.action().power() == null) {
-      // The page switches the power for a limited time only.
-      follow(manager, person, ActionFollowUp.of(manager, act, outcome));
-    } else if (runOrder.request() instanceof Request.Restore restore) {
-      follow(manager, person, ActionFollowUp.of(manager, restore, outcome));
-    }
-  }
-
-  /** Updates the entries, so that the next apply doesn't revert an action. */
-  private void follow(ClusterManager manager, Actor person, ActionFollowUp followUp)
-      throws InterruptedException {
-    if (followUp.fields().isEmpty()) {
-      return;
-    }
-    try {
-      if (proposals.followed()) {
-        proposals.propose(followUp.changes(), followUp.hold(manager, person).title(), person);
-        tracker.remark(
-            "A proposal was opened to write the change to git. The guest is held until the proposal is merged.");
-      } else {
-        followUp.write(manager);
-      }
-    } catch (PivmException | IOException | UncheckedIOException refused) {
-      followUp.hold(manager, person);
-      tracker.remark(
-          "The guest is held, because its entry could not be updated: " + refused.getMessage());
-    }
+    manager
+        .apply(runOrder.request(), List.of(), client(runOrder, own, accepted))
+        .finished()
+        .stream()
+        .filter(one -> !(one instanceof Finished.Written))
+        .forEach(one -> tracker.remark(one.sentence()));
   }
 
   private void run(String user, Job job) {
@@ -399,46 +354,6 @@ public final class RunStarter {
       tracker.over();
       by = "";
       cache.forget(tracker.guests());
-    }
-  }
-
-  /** Git still declares the values that were undone, so the next commit would reapply them. */
-  private void proposeUndone(ClusterManager manager, Actor person, ApplyOutcome outcome)
-      throws InterruptedException {
-    List<EntryEdit> edits =
-        outcome.run() == null ? List.of() : outcome.prepared().edits(outcome.run());
-    SortedSet<Integer> guests =
-        outcome.wellDone(new TreeSet<>(edits.stream().map(EntryEdit::vmid).toList()));
-    // A guest that only changes its HA rule or its jobs has no step of its own.
-    Set<Integer> stepped = PreparedPlan.guests(outcome.prepared().planned());
-    edits.stream()
-        .filter(edit -> PreparedPlan.followsObject(edit) && !stepped.contains(edit.vmid()))
-        .forEach(edit -> guests.add(edit.vmid()));
-    if (outcome.run() != null) {
-      guests.addAll(outcome.prepared().guestsOfObjectEdits(outcome.run()));
-    }
-    var held = HeldUntilMerged.hold(manager, person, Hold.Cause.CHANGED, "undone", guests);
-    List<ManifestChange> changes =
-        new ArrayList<>(
-            outcome.run() == null ? List.of() : outcome.prepared().objectEdits(outcome.run()));
-    boolean holds = !held.entries().isEmpty();
-    if (holds) {
-      changes.add(
-          new ManifestChange.EditEntries(
-              edits.stream().filter(edit -> guests.contains(edit.vmid())).toList()));
-    } else if (changes.isEmpty()) {
-      return;
-    }
-    try {
-      proposals.propose(changes, holds ? held.title() : "Undo a run", person);
-      tracker.remark(
-          "A proposal was opened to restore the old values in git."
-              + (holds ? " The guests are held until the proposal is merged." : ""));
-    } catch (PivmException refused) {
-      tracker.remark(
-          (holds ? "The guests are held, but the" : "The")
-              + " old values could not be proposed in git: "
-              + String.join(" ", refused.lines()));
     }
   }
 
