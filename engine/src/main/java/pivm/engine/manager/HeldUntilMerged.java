@@ -20,7 +20,7 @@ public record HeldUntilMerged(List<DesiredGuest> entries, String done) {
 
   /** Puts the given guests on hold if they are declared. */
   public static HeldUntilMerged hold(
-      ClusterManager manager, Actor by, Hold.Cause cause, String done, SortedSet<Integer> guests) {
+      ClusterSession manager, Actor by, Hold.Cause cause, String done, SortedSet<Integer> guests) {
     // An empty selection would mean all guests.
     List<DesiredGuest> entries =
         guests.isEmpty() ? List.of() : manager.declared().guests().only(guests).guests();

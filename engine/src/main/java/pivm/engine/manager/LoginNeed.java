@@ -21,13 +21,13 @@ import pivm.engine.rails.review.ReviewedPlan;
  *
  * @param manager acts for the approver
  */
-public record LoginNeed(ClusterManager manager, List<PlanningResult> plans) {
+public record LoginNeed(ClusterSession manager, List<PlanningResult> plans) {
 
   /** What to do without root's login. */
   public static final String AS_ROOT =
       "Run the command in a terminal, where it asks for root's password, or set up ssh: pivm setup --ssh root@NODE";
 
-  public static LoginNeed of(ClusterManager manager, List<PreparedPlan> plans) {
+  public static LoginNeed of(ClusterSession manager, List<PreparedPlan> plans) {
     return new LoginNeed(manager, plans.stream().map(PreparedPlan::planned).toList());
   }
 

@@ -53,7 +53,7 @@ import pivm.proxmox.config.GuestConfig;
  * wait with those. A start or reboot applies them, with their snapshot and their way back. Any plan
  * that starts a container without them {@linkplain WaitingLines says so}.
  */
-public record WaitingEdits(ClusterManager manager) {
+public record WaitingEdits(ClusterSession manager) {
 
   /**
    * Returns the request that carries out an action: itself, unless it can apply waiting edits. It

@@ -156,7 +156,7 @@ public final class GitProposals implements Proposals {
   }
 
   @Override
-  public <T> T read(Query<T> question) throws InterruptedException {
+  public <T> T read(Reading<T> question) throws InterruptedException {
     return use(preview -> {
       Commit head = preview.newest();
       try (ClusterManager manager = ClusterManager.open(preview.workspace(head), caller(head))) {

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import pivm.engine.kinds.collection.CollectionField;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -39,7 +39,7 @@ record NewHardware(
    *
    * @throws AccessRefused if an answer is wrong, or the guest has no room
    */
-  static String field(ClusterManager manager, EntryEditRequest request) {
+  static String field(ClusterSession manager, EntryEditRequest request) {
     int vmid = request.vmid();
     DesiredGuest entry = manager.declared().guests().guest(vmid);
     if (entry == null) {

@@ -148,7 +148,7 @@ public record PendingEdits(
       var folder =
           new NewestManifests() {
             @Override
-            public <T> T read(Query<T> query) throws InterruptedException {
+            public <T> T read(Reading<T> query) throws InterruptedException {
               return query.apply(manager);
             }
           };

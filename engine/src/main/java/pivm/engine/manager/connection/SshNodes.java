@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.order.Task;
 import pivm.engine.model.access.AccessState;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.model.settings.SshKeys;

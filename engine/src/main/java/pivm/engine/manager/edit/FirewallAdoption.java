@@ -16,7 +16,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.firewall.FirewallFacts;
 import pivm.engine.kinds.firewall.FirewallImport;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallParts;
@@ -38,7 +38,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 
 /** Completes edits of the firewall with what the cluster has. */
-public record FirewallAdoption(ClusterManager manager) {
+public record FirewallAdoption(ClusterSession manager) {
   /** The words that name a list of rules. */
   public static final String LISTS = "cluster, node:NAME, vnet:NAME, group:NAME or a guest";
 

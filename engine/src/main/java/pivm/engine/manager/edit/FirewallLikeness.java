@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.firewall.FirewallImport;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.firewall.FirewallScope;
@@ -29,7 +29,7 @@ public final class FirewallLikeness {
    *
    * @throws PivmException if the firewall can't be read or copied
    */
-  public static SequencedMap<String, String> of(ClusterManager manager, DesiredGuest model) {
+  public static SequencedMap<String, String> of(ClusterSession manager, DesiredGuest model) {
     FirewallImport present = new FirewallAdoption(manager).read(FirewallScope.guest(model.vmid()));
     DeclaredFirewall declared = model.firewall();
     FirewallConfig config =
@@ -58,7 +58,7 @@ public final class FirewallLikeness {
   }
 
   /** Returns what a new entry inherits anyway, and therefore doesn't have to repeat. */
-  private static DeclaredFirewall fromDefaults(ClusterManager manager, DesiredGuest model) {
+  private static DeclaredFirewall fromDefaults(ClusterSession manager, DesiredGuest model) {
     try {
       var trial = new ManifestTexts(manager.workspace());
       trial.apply(new ManifestChange.RemoveGuests(model.vmid()));

@@ -22,7 +22,7 @@ import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.ha.AffinityMembers;
 import pivm.engine.kinds.datacenter.ha.HaRows;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -58,7 +58,7 @@ public record ObjectAdoption(
    *
    * @throws pivm.engine.PivmException if a manifest has errors
    */
-  public static ObjectAdoption of(ClusterManager manager, Collection<ClusterCollection> rows) {
+  public static ObjectAdoption of(ClusterSession manager, Collection<ClusterCollection> rows) {
     return of(
         manager,
         manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>())),
@@ -73,7 +73,7 @@ public record ObjectAdoption(
    * @param withAbsent true to import the objects too whose entries remove them
    */
   public static ObjectAdoption of(
-      ClusterManager manager,
+      ClusterSession manager,
       Inventory inventory,
       Collection<ClusterCollection> rows,
       Collection<ClusterCollection> updated,
@@ -199,7 +199,7 @@ public record ObjectAdoption(
    * in the repository. An entry keeps a value that is still right.
    */
   private static @Nullable SecretReference encrypted(
-      ClusterManager manager, ClusterCollection row, ObjectSecret secret, String value) {
+      ClusterSession manager, ClusterCollection row, ObjectSecret secret, String value) {
     ClusterKey key = ClusterKey.read(manager.context().store());
     if (key == null) {
       return null;

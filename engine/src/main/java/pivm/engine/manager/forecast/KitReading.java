@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kit.KitRecord;
 import pivm.engine.kit.KitSummary;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -36,7 +36,7 @@ final class KitReading {
   private final @Nullable KitRecord last;
   private final boolean onNode;
 
-  KitReading(ClusterManager manager, Inventory seen) {
+  KitReading(ClusterSession manager, Inventory seen) {
     this.context = manager.context();
     this.seen = seen;
     this.last = KitRecord.read(manager.context().store());

@@ -16,7 +16,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.system.SystemRows;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.query.BackupCoverage;
@@ -47,7 +47,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.GuestConfig;
 
 /** Makes the {@link RebuildForecast} for all front ends, with read calls only. */
-public record RebuildForecasts(ClusterManager manager, Depth depth) {
+public record RebuildForecasts(ClusterSession manager, Depth depth) {
   static final Duration PATIENCE = Duration.ofSeconds(3);
   private static final Duration SERVERS_LAST = Duration.ofHours(1);
 

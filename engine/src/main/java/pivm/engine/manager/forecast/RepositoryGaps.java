@@ -15,7 +15,7 @@ import pivm.engine.kinds.collection.NodeSystems;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.mapping.MappingRows;
 import pivm.engine.kinds.datacenter.system.SystemRows;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.edit.FirewallAdoption;
 import pivm.engine.manager.edit.ObjectAdoption;
 import pivm.engine.model.inventory.Inventory;
@@ -30,7 +30,7 @@ import pivm.engine.report.NameList;
 import pivm.proxmox.command.NodeShell;
 
 /** Finds what the cluster has, but the manifests don't declare. */
-record RepositoryGaps(ClusterManager manager, Inventory seen) {
+record RepositoryGaps(ClusterSession manager, Inventory seen) {
   private static final int MOST_NAMES = 8;
 
   List<Remark> read(List<UnreadPart> unread) {

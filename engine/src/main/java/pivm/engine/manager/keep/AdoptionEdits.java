@@ -21,7 +21,7 @@ import pivm.engine.kinds.collection.Membership;
 import pivm.engine.kinds.collection.Ownership;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.keep.ProxmoxChange;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.kind.Adoption;
 import pivm.engine.manager.kind.KindContract;
 import pivm.engine.manager.kind.ObjectName;
@@ -37,7 +37,7 @@ import pivm.engine.model.plan.FieldSelection;
 import pivm.proxmox.config.WordList;
 
 /** Translates changes in Proxmox into edits that leave every other difference as it is. */
-public record AdoptionEdits(ClusterManager manager, Inventory seen) {
+public record AdoptionEdits(ClusterSession manager, Inventory seen) {
 
   List<ManifestChange> of(List<ProxmoxChange> changes, List<Difference> all) {
     List<ManifestChange> edits =

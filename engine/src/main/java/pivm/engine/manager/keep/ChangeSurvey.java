@@ -32,7 +32,7 @@ import pivm.engine.kinds.keep.KeepRules;
 import pivm.engine.kinds.keep.ProxmoxChange;
 import pivm.engine.kinds.keep.ProxmoxChange.Treatment;
 import pivm.engine.kinds.keep.SensitiveChanges;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.kind.KindContract;
@@ -81,7 +81,7 @@ public final class ChangeSurvey {
   /** On a larger cluster, a plan doesn't read every guest again to look for new raw lines. */
   private static final int MOST_READ_AGAIN = 100;
 
-  private final ClusterManager manager;
+  private final ClusterSession manager;
   private final Request.Reconcile request;
   private final PlanningResult planned;
   private final boolean again;
@@ -96,7 +96,7 @@ public final class ChangeSurvey {
   private @Nullable Timeline recent;
 
   private ChangeSurvey(
-      ClusterManager manager, Request.Reconcile request, PlanningResult planned, boolean again) {
+      ClusterSession manager, Request.Reconcile request, PlanningResult planned, boolean again) {
     this.manager = manager;
     this.request = request;
     this.planned = planned;
@@ -110,7 +110,7 @@ public final class ChangeSurvey {
   }
 
   /** False if the manifests are for another cluster, or only change through proposals. */
-  public static boolean isPossible(ClusterManager manager) {
+  public static boolean isPossible(ClusterSession manager) {
     return manager.workspace().settings().text(GitKeys.URL) == null
         && manager.connection().hasApi()
         && GitSource.of(manager.context().store()) == null
@@ -121,14 +121,14 @@ public final class ChangeSurvey {
    * @param again true to include the new objects that were offered before
    */
   public static Result of(
-      ClusterManager manager, Request.Reconcile request, PlanningResult planned, boolean again) {
+      ClusterSession manager, Request.Reconcile request, PlanningResult planned, boolean again) {
     return new ChangeSurvey(manager, request, planned, again).result();
   }
 
   /**
    * Notes the objects of undeclared kinds at a folder's first import, so that later ones are new.
    */
-  public static void noteExisting(ClusterManager manager, Inventory seen) {
+  public static void noteExisting(ClusterSession manager, Inventory seen) {
     var offers = new OfferLog(manager);
     Set<String> noted = offers.read().known().keySet();
     Map<String, List<String>> ids = new HashMap<>();
@@ -153,7 +153,7 @@ public final class ChangeSurvey {
   }
 
   /** A plan only finds the new objects of a collection that has entries. */
-  private static List<ResourceKind<?>> watched(ClusterManager manager) {
+  private static List<ResourceKind<?>> watched(ClusterSession manager) {
     List<ResourceKind<?>> kinds = new ArrayList<>();
     ClusterCollections.featured().forEach(row -> kinds.add(ResourceKinds.of(row)));
     if (!manager.declared().ifValid(ResourceKinds.NETWORK).isEmpty()) {
@@ -481,7 +481,7 @@ public final class ChangeSurvey {
     return listings.computeIfAbsent(kind, _ -> read(manager, kind, inventory));
   }
 
-  private static ObjectListing read(ClusterManager manager, ResourceKind<?> kind, Inventory seen) {
+  private static ObjectListing read(ClusterSession manager, ResourceKind<?> kind, Inventory seen) {
     try {
       return KindContract.of(kind).list(manager, seen);
     } catch (ProxmoxException | PivmException refused) {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.keep.ProxmoxChange;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Subject;
@@ -74,10 +74,10 @@ public final class OfferLog {
 
   record Adopted(String field, Instant at) {}
 
-  private final ClusterManager manager;
+  private final ClusterSession manager;
   private final Document document;
 
-  public OfferLog(ClusterManager manager) {
+  public OfferLog(ClusterSession manager) {
     this.manager = manager;
     Workspace workspace = manager.workspace();
     FolderTexts folder = FolderTexts.of(workspace);
@@ -109,7 +109,7 @@ public final class OfferLog {
   }
 
   /** Notes the declared guests, so that one whose entry is removed doesn't count as new. */
-  public static void noteDeclared(ClusterManager manager) {
+  public static void noteDeclared(ClusterSession manager) {
     if (FolderKeys.keeps(manager.workspace().settings())
         && FolderTexts.of(manager.workspace()) != null) {
       new OfferLog(manager)

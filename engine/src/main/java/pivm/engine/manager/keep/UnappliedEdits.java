@@ -16,7 +16,7 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.kinds.keep.ProxmoxChange;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.kind.Adoption;
 import pivm.engine.manager.kind.KindContract;
 import pivm.engine.manager.kind.ObjectName;
@@ -40,14 +40,14 @@ import pivm.engine.request.Request;
 import pivm.engine.workspace.ManifestVersions;
 
 /** The edits of a folder that no import may overwrite, because they are yet to be applied. */
-public record UnappliedEdits(ClusterManager manager, List<Difference> differences) {
+public record UnappliedEdits(ClusterSession manager, List<Difference> differences) {
 
   /**
    * Compares some kinds and guests with their entries. On a cluster that follows git, a proposal
    * that would revert a commit is refused instead.
    */
   public static UnappliedEdits of(
-      ClusterManager manager,
+      ClusterSession manager,
       Collection<? extends ResourceKind<?>> kinds,
       Collection<Integer> guests) {
     Request.Reconcile request =
@@ -66,7 +66,7 @@ public record UnappliedEdits(ClusterManager manager, List<Difference> difference
 
   /** Returns null if none of them has an entry. */
   private static Request.@Nullable Reconcile request(
-      ClusterManager manager,
+      ClusterSession manager,
       Collection<? extends ResourceKind<?>> kinds,
       Collection<Integer> guests) {
     var declared = new TreeSet<>(guests);
@@ -87,7 +87,7 @@ public record UnappliedEdits(ClusterManager manager, List<Difference> difference
         : new Request.Reconcile(compared, all ? new TreeSet<>() : declared).keeping(true);
   }
 
-  private static <T> boolean isEmpty(ClusterManager manager, ResourceKind<T> kind) {
+  private static <T> boolean isEmpty(ClusterSession manager, ResourceKind<T> kind) {
     return kind.format().isEmpty().test(manager.declared().ifValid(kind));
   }
 
@@ -215,7 +215,7 @@ public record UnappliedEdits(ClusterManager manager, List<Difference> difference
   }
 
   static RequestedFields fields(
-      ClusterManager manager,
+      ClusterSession manager,
       List<Difference> some,
       Function<Difference, FieldSelection> selection) {
     Map<ObjectKind, Map<String, FieldSelection>> kinds = new HashMap<>();
@@ -233,7 +233,7 @@ public record UnappliedEdits(ClusterManager manager, List<Difference> difference
   }
 
   /** Returns the object as its manifest names it; null if it is of no known kind. */
-  static @Nullable ObjectName name(ClusterManager manager, Difference difference) {
+  static @Nullable ObjectName name(ClusterSession manager, Difference difference) {
     Address address = difference.about().address();
     ResourceKind<?> kind = ResourceKinds.planned(address.kind());
     return kind == null

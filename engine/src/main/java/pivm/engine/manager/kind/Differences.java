@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKind;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Change;
@@ -38,12 +38,12 @@ public record Differences(List<Change> changes, List<UnreadPart> unread, Compari
         .toList();
   }
 
-  static Differences planned(ClusterManager manager, ResourceKind<?> kind)
+  static Differences planned(ClusterSession manager, ResourceKind<?> kind)
       throws InterruptedException {
     return declares(manager, kind) ? byPlan(manager, kind) : new Differences(List.of(), List.of());
   }
 
-  static Differences byPlan(ClusterManager manager, ResourceKind<?> kind)
+  static Differences byPlan(ClusterSession manager, ResourceKind<?> kind)
       throws InterruptedException {
     Plan plan = manager.plan(Request.Reconcile.of(kind).keeping(false)).planned().plan();
     return new Differences(
@@ -55,12 +55,12 @@ public record Differences(List<Change> changes, List<UnreadPart> unread, Compari
         plan.comparison());
   }
 
-  private static <T> boolean declares(ClusterManager manager, ResourceKind<T> kind) {
+  private static <T> boolean declares(ClusterSession manager, ResourceKind<T> kind) {
     return !kind.format().isEmpty().test(manager.declared().of(kind));
   }
 
   /** Compares one object. */
-  public static Differences of(ClusterManager manager, ObjectName name)
+  public static Differences of(ClusterSession manager, ObjectName name)
       throws InterruptedException {
     Differences all = name.contract().differences(manager);
     Function<Subject, String> id =

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.firewall.FirewallImport;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.edit.FirewallAdoption;
 import pivm.engine.manager.edit.ManifestDifference;
@@ -91,7 +91,7 @@ public final class FirewallContract implements KindContract {
   }
 
   @Override
-  public ObjectListing list(ClusterManager manager, Inventory inventory) {
+  public ObjectListing list(ClusterSession manager, Inventory inventory) {
     var listing = ObjectListing.empty();
     manager
         .declared()
@@ -122,7 +122,7 @@ public final class FirewallContract implements KindContract {
   }
 
   @Override
-  public Differences differences(ClusterManager manager) throws InterruptedException {
+  public Differences differences(ClusterSession manager) throws InterruptedException {
     return Differences.planned(manager, KIND);
   }
 
@@ -145,7 +145,7 @@ public final class FirewallContract implements KindContract {
   }
 
   @Override
-  public Adoption adopt(ClusterManager manager, Adoption.Scope scope) {
+  public Adoption adopt(ClusterSession manager, Adoption.Scope scope) {
     var guests = new TreeSet<Integer>();
     Consumer<String> note = text -> manager.workspace().remark("note: " + text);
     if (scope.id().isEmpty() && scope.depth() != Adoption.Depth.EXISTENCE) {

@@ -11,7 +11,7 @@ import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.kinds.guest.adopt.GuestAdoption;
 import pivm.engine.kinds.guest.adopt.GuestImport;
 import pivm.engine.kinds.guest.compare.GuestValues;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.edit.ManifestDifference;
 import pivm.engine.manager.order.Edit;
@@ -59,7 +59,7 @@ final class GuestsContract implements KindContract {
   }
 
   @Override
-  public ObjectListing list(ClusterManager manager, Inventory inventory) {
+  public ObjectListing list(ClusterSession manager, Inventory inventory) {
     var listing = ObjectListing.empty();
     inventory
         .guests()
@@ -87,7 +87,7 @@ final class GuestsContract implements KindContract {
   }
 
   @Override
-  public Differences differences(ClusterManager manager) throws InterruptedException {
+  public Differences differences(ClusterSession manager) throws InterruptedException {
     return Differences.planned(manager, ResourceKinds.GUESTS);
   }
 
@@ -107,7 +107,7 @@ final class GuestsContract implements KindContract {
   }
 
   @Override
-  public Adoption adopt(ClusterManager manager, Adoption.Scope scope) {
+  public Adoption adopt(ClusterSession manager, Adoption.Scope scope) {
     List<String> ids = WordList.split(scope.id());
     SortedSet<Integer> vmids = GuestChoice.plain(ids);
     return new Adoption(

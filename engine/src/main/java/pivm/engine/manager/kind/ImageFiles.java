@@ -17,7 +17,7 @@ import pivm.engine.kinds.image.ImagePlace;
 import pivm.engine.kinds.image.ImagePlaces;
 import pivm.engine.kinds.image.ImageRecord;
 import pivm.engine.kinds.image.ImageVersions;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
@@ -38,7 +38,7 @@ final class ImageFiles {
   private final List<ImageRecord> records;
   private final Map<ImagePlace, Optional<Set<String>>> volumes = new HashMap<>();
 
-  ImageFiles(ClusterManager manager, Inventory inventory) {
+  ImageFiles(ClusterSession manager, Inventory inventory) {
     this.proxmox = manager.connection().proxmox();
     this.inventory = inventory;
     this.declared = manager.declared().of(ResourceKinds.IMAGES);

@@ -19,7 +19,7 @@ import pivm.engine.kinds.image.CloudImages;
 import pivm.engine.kinds.image.ImagePlace;
 import pivm.engine.kinds.image.ImageVersions;
 import pivm.engine.kinds.image.WebAddresses;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.edit.ImageFinder;
 import pivm.engine.manager.edit.ManifestDifference;
@@ -78,7 +78,7 @@ final class ImagesContract implements KindContract {
   }
 
   @Override
-  public ObjectListing list(ClusterManager manager, Inventory inventory) {
+  public ObjectListing list(ClusterSession manager, Inventory inventory) {
     var listing = ObjectListing.empty();
     var files = new ImageFiles(manager, inventory);
     for (DesiredImage image : files.declared.images()) {
@@ -117,7 +117,7 @@ final class ImagesContract implements KindContract {
   }
 
   @Override
-  public Differences differences(ClusterManager manager) {
+  public Differences differences(ClusterSession manager) {
     if (manager.declared().of(KIND).images().isEmpty()) {
       return new Differences(List.of(), List.of());
     }
@@ -166,7 +166,7 @@ final class ImagesContract implements KindContract {
   }
 
   @Override
-  public Adoption adopt(ClusterManager manager, Adoption.Scope scope) {
+  public Adoption adopt(ClusterSession manager, Adoption.Scope scope) {
     var files = new ImageFiles(manager, scope.inventory());
     if (scope.depth() == Adoption.Depth.EXISTENCE) {
       return asPresent(files, scope);

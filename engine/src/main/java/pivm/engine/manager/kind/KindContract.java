@@ -4,7 +4,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.datacenter.ClusterCollections;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.edit.ManifestDifference;
 import pivm.engine.manager.order.Edit;
@@ -55,13 +55,13 @@ public sealed interface KindContract
   Stream<Reference> references(DeclaredResources declared);
 
   /** Reads the objects and their values. */
-  ObjectListing list(ClusterManager manager, Inventory inventory);
+  ObjectListing list(ClusterSession manager, Inventory inventory);
 
   /** Returns the id of an object that a plan or a journal names. */
   String id(Address address, DeclaredResources declared);
 
   /** Compares the objects with their entries, without asking anything but the cluster. */
-  Differences differences(ClusterManager manager) throws InterruptedException;
+  Differences differences(ClusterSession manager) throws InterruptedException;
 
   /** True if a user may change an entry, which PIVM later applies with its own rights. */
   boolean mayDeclare(AccessRights rights, Edit edit);
@@ -70,5 +70,5 @@ public sealed interface KindContract
   ManifestChange write(Edit edit, DeclaredResources declared);
 
   /** Returns the edits after which the manifest declares objects as they are. */
-  Adoption adopt(ClusterManager manager, Adoption.Scope scope);
+  Adoption adopt(ClusterSession manager, Adoption.Scope scope);
 }

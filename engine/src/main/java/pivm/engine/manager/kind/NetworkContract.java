@@ -13,7 +13,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.network.NetworkImport;
 import pivm.engine.kinds.network.NetworkInterface;
 import pivm.engine.kinds.network.RequestedNetwork;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.edit.ManifestDifference;
 import pivm.engine.manager.order.Edit;
@@ -67,7 +67,7 @@ final class NetworkContract implements KindContract {
   }
 
   @Override
-  public ObjectListing list(ClusterManager manager, Inventory inventory) {
+  public ObjectListing list(ClusterSession manager, Inventory inventory) {
     var listing = ObjectListing.empty();
     NetworkListing networks = NetworkListing.read(manager, inventory);
     networks
@@ -92,7 +92,7 @@ final class NetworkContract implements KindContract {
   }
 
   @Override
-  public Differences differences(ClusterManager manager) throws InterruptedException {
+  public Differences differences(ClusterSession manager) throws InterruptedException {
     return Differences.planned(manager, KIND);
   }
 
@@ -118,7 +118,7 @@ final class NetworkContract implements KindContract {
   }
 
   @Override
-  public Adoption adopt(ClusterManager manager, Adoption.Scope scope) {
+  public Adoption adopt(ClusterSession manager, Adoption.Scope scope) {
     EditCompletion.requireListPerNode(manager.declared(), scope.inventory().nodes().keySet());
     NetworkListing listing = NetworkListing.read(manager, scope.inventory());
     List<UnreadPart> leftOut = new ArrayList<>();

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.Order;
 import pivm.engine.manager.query.ObjectListing;
@@ -58,7 +58,7 @@ public record ObjectName(ResourceKind<?> kind, String id) {
    *
    * @throws pivm.engine.PivmException if it neither exists nor has an entry
    */
-  public ObjectName in(ObjectListing listing, ClusterManager manager) {
+  public ObjectName in(ObjectListing listing, ClusterSession manager) {
     if (id.isEmpty()) {
       return this;
     }

@@ -21,7 +21,7 @@ import pivm.engine.kinds.collection.MemberEdits;
 import pivm.engine.kinds.collection.RequestedObjects;
 import pivm.engine.kinds.datacenter.access.PermissionLinks;
 import pivm.engine.kinds.datacenter.pool.PoolRows;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.edit.ManifestDifference;
 import pivm.engine.manager.edit.ObjectAdoption;
@@ -86,7 +86,7 @@ record RowContract(ClusterCollection row) implements KindContract {
   }
 
   @Override
-  public ObjectListing list(ClusterManager manager, Inventory inventory) {
+  public ObjectListing list(ClusterSession manager, Inventory inventory) {
     CollectionListing read = CollectionListing.read(manager, inventory, row);
     var listing =
         new ObjectListing(
@@ -118,7 +118,7 @@ record RowContract(ClusterCollection row) implements KindContract {
   }
 
   @Override
-  public Differences differences(ClusterManager manager) throws InterruptedException {
+  public Differences differences(ClusterSession manager) throws InterruptedException {
     return row.guestEnd().isPlannedWith(manager.declared().guests())
         ? Differences.byPlan(manager, kind())
         : Differences.planned(manager, kind());
@@ -141,7 +141,7 @@ record RowContract(ClusterCollection row) implements KindContract {
   }
 
   @Override
-  public Adoption adopt(ClusterManager manager, Adoption.Scope scope) {
+  public Adoption adopt(ClusterSession manager, Adoption.Scope scope) {
     var system = new SystemAdoption(manager, row, scope);
     Adoption skipped = row.shape().needsShell() ? system.skipped() : null;
     if (skipped != null) {
@@ -183,7 +183,7 @@ record RowContract(ClusterCollection row) implements KindContract {
   }
 
   /** A membership counts as an object here, since a guest's entry may declare it. */
-  private List<ManifestChange> existence(ClusterManager manager, Adoption.Scope scope) {
+  private List<ManifestChange> existence(ClusterSession manager, Adoption.Scope scope) {
     ObjectListing listing = list(manager, scope.inventory());
     List<ManifestChange> changes = new ArrayList<>();
     Set<String> resolved =

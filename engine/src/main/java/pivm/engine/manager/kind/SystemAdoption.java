@@ -12,7 +12,7 @@ import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.datacenter.system.SystemImport;
 import pivm.engine.kinds.datacenter.system.SystemRows;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.edit.ObjectAdoption;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.CountedNouns;
@@ -20,7 +20,7 @@ import pivm.engine.rails.rule.RightsRail;
 import pivm.proxmox.json.Json;
 
 /** What importing a list of the nodes' system adds to the import of any collection. */
-record SystemAdoption(ClusterManager manager, ClusterCollection row, Adoption.Scope scope) {
+record SystemAdoption(ClusterSession manager, ClusterCollection row, Adoption.Scope scope) {
 
   /**
    * Plans with such entries need a shell, so only an import that names them writes them. Returns

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.edit.ManifestDifference;
 import pivm.engine.manager.order.Edit;
@@ -62,7 +62,7 @@ record UpdatesContract(boolean nodes) implements KindContract {
   }
 
   @Override
-  public ObjectListing list(ClusterManager manager, Inventory inventory) {
+  public ObjectListing list(ClusterSession manager, Inventory inventory) {
     throw onlySettings();
   }
 
@@ -72,7 +72,7 @@ record UpdatesContract(boolean nodes) implements KindContract {
   }
 
   @Override
-  public Differences differences(ClusterManager manager) {
+  public Differences differences(ClusterSession manager) {
     throw onlySettings();
   }
 
@@ -94,7 +94,7 @@ record UpdatesContract(boolean nodes) implements KindContract {
   }
 
   @Override
-  public Adoption adopt(ClusterManager manager, Adoption.Scope scope) {
+  public Adoption adopt(ClusterSession manager, Adoption.Scope scope) {
     throw onlySettings();
   }
 

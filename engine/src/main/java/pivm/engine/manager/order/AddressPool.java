@@ -18,7 +18,7 @@ import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.datacenter.sdn.SdnRows;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.AddressRange;
@@ -47,7 +47,7 @@ record AddressPool(AddressRange range, int prefix, String gateway, List<AddressR
    * @throws PivmException if there are neither
    */
   static List<AddressPool> of(
-      ClusterManager manager, ManifestTexts texts, Inventory seen, NetworkCard card) {
+      ClusterSession manager, ManifestTexts texts, Inventory seen, NetworkCard card) {
     String network = card.bridge() + (card.vlan() == null ? "" : "." + card.vlan());
     List<AddressPool> pools =
         configured(manager.workspace().settings().text(SettingKeys.ADDRESS_RANGES), network);

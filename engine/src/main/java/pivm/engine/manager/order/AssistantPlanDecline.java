@@ -1,7 +1,7 @@
 package pivm.engine.manager.order;
 
 import pivm.engine.PivmException;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -23,7 +23,7 @@ public final class AssistantPlanDecline {
    *
    * @throws IllegalArgumentException if the plan isn't approved and the actor is not a person
    */
-  public static Outcome decline(ClusterManager manager, PlanRecord plan, Actor actor)
+  public static Outcome decline(ClusterSession manager, PlanRecord plan, Actor actor)
       throws InterruptedException {
     var records = new PlanRecords(manager.context().store());
     boolean ended =
@@ -40,7 +40,7 @@ public final class AssistantPlanDecline {
   }
 
   /** Otherwise a timer could make the same changes, or the assistant could make them in parts. */
-  private static void declineChanges(ClusterManager manager, PlanRecord plan)
+  private static void declineChanges(ClusterSession manager, PlanRecord plan)
       throws InterruptedException {
     try (PlanDraft draft = PlanDraft.toApprove(manager, plan)) {
       for (PreparedPlan prepared : draft.prepared()) {

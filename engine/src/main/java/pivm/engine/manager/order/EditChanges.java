@@ -8,7 +8,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestChoice;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.keep.UnappliedEdits;
 import pivm.engine.manager.kind.Adoption;
 import pivm.engine.manager.kind.ObjectName;
@@ -25,7 +25,7 @@ public final class EditChanges {
    *
    * @throws PivmException if a manifest can't declare one
    */
-  public static List<ManifestChange> of(List<Edit> edits, ClusterManager manager) {
+  public static List<ManifestChange> of(List<Edit> edits, ClusterSession manager) {
     List<ManifestChange> changes = new ArrayList<>();
     for (Edit asked : edits) {
       Edit edit =
@@ -41,7 +41,7 @@ public final class EditChanges {
     return changes;
   }
 
-  private static List<? extends ManifestChange> asItIs(ObjectName object, ClusterManager manager) {
+  private static List<? extends ManifestChange> asItIs(ObjectName object, ClusterSession manager) {
     Inventory seen =
         manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
     Adoption found =

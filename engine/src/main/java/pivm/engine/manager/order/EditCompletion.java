@@ -21,7 +21,7 @@ import pivm.engine.kinds.collection.ListEdit;
 import pivm.engine.kinds.collection.ObjectScope;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.backup.BackupJobMembers;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.edit.ManifestTexts;
@@ -45,7 +45,7 @@ import pivm.proxmox.json.Json;
  *
  * @param earlier the edits that come before it in the same plan
  */
-public record EditCompletion(ClusterManager manager, List<Edit> earlier) {
+public record EditCompletion(ClusterSession manager, List<Edit> earlier) {
 
   /**
    * Returns the complete edit.

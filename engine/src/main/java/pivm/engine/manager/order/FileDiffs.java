@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DeclaredContent;
 import pivm.engine.kinds.datacenter.system.SystemRows;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.RawLines;
@@ -40,7 +40,7 @@ import pivm.proxmox.config.RedactedValue;
  *
  * @param reader who gets to see the lines; the plan may be somebody else's
  */
-public record FileDiffs(ClusterManager manager, PlanningResult planned, Actor reader) {
+public record FileDiffs(ClusterSession manager, PlanningResult planned, Actor reader) {
 
   private static final String WITHHELD =
       " (in full, because only a person may see the node's text)";

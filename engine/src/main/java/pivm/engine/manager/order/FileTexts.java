@@ -14,7 +14,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DeclaredContent;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.system.SystemRows;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -49,7 +49,7 @@ public final class FileTexts {
   /**
    * @param earlier the orders that run first in the same plan
    */
-  public FileTexts(ClusterManager manager, List<Order> earlier) {
+  public FileTexts(ClusterSession manager, List<Order> earlier) {
     this.declared = manager.declared();
     this.workspace = manager.workspace();
     earlier.forEach(order -> order.files().forEach(file -> taken.add(file.path())));

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.Inventory;
@@ -49,7 +49,7 @@ public final class FreeAddresses {
   /** An address that was handed out for a card, such as {@code 101/net0}. */
   record Reservation(String card, Instant until) {}
 
-  private final ClusterManager manager;
+  private final ClusterSession manager;
   private final Inventory seen;
   private final ManifestTexts texts;
   private final DesiredState declared;
@@ -58,7 +58,7 @@ public final class FreeAddresses {
   /**
    * @param changes the edits, which may also put the guests on another network
    */
-  public FreeAddresses(ClusterManager manager, List<ManifestChange> changes, Duration reserved)
+  public FreeAddresses(ClusterSession manager, List<ManifestChange> changes, Duration reserved)
       throws IOException {
     this.manager = manager;
     this.reserved = reserved;
@@ -107,7 +107,7 @@ public final class FreeAddresses {
   }
 
   /** Chooses the addresses in an assistant's edits. */
-  public static List<Edit> inEdits(ClusterManager manager, List<Edit> edits) {
+  public static List<Edit> inEdits(ClusterSession manager, List<Edit> edits) {
     if (edits.stream().noneMatch(FreeAddresses::asks)) {
       return edits;
     }

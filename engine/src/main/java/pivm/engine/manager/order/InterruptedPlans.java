@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ApplyOutcome;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
@@ -22,7 +22,7 @@ import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 
 /** Determines the result of stored plans whose process ended before it could store one. */
-public record InterruptedPlans(ClusterManager manager) {
+public record InterruptedPlans(ClusterSession manager) {
   /** The time since which each plan has been marked as running although no run was in progress. */
   private static final String IDLE = "scheduled-idle";
 
@@ -33,7 +33,7 @@ public record InterruptedPlans(ClusterManager manager) {
   private static final String AT_BOOT = "timer:pivm-continue.service";
 
   /** True if a run has ended because it is rebooting the node that PIVM runs on. */
-  static boolean rebootsThisNode(ApplyOutcome outcome, ClusterManager manager) {
+  static boolean rebootsThisNode(ApplyOutcome outcome, ClusterSession manager) {
     RunResult result = outcome.run();
     var own = manager.connection().node();
     return result != null

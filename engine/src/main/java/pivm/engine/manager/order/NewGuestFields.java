@@ -17,7 +17,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.compare.NewGuestSettings;
 import pivm.engine.kinds.guest.create.TemplateNames;
 import pivm.engine.kinds.guest.create.WizardFields;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.model.boot.KnownNetworks;
 import pivm.engine.model.inventory.Inventory;
@@ -74,7 +74,7 @@ public final class NewGuestFields {
   }
 
   /** Completes those of an assistant's edits that create guests. */
-  public static List<Edit> inEdits(ClusterManager manager, List<Edit> edits) {
+  public static List<Edit> inEdits(ClusterSession manager, List<Edit> edits) {
     return edits.stream()
         .map(edit ->
             edit.createsGuest()
@@ -122,7 +122,7 @@ public final class NewGuestFields {
   }
 
   /** Returns the change with the fields that the cluster and the other entries suggest. */
-  public ManifestChange.AddGuest from(ClusterManager manager) {
+  public ManifestChange.AddGuest from(ClusterSession manager) {
     DesiredGuest guest = entry;
     if (guest == null || !areMissing()) {
       return added;
@@ -187,7 +187,7 @@ public final class NewGuestFields {
     return known;
   }
 
-  private Optional<String> ofPool(ClusterManager manager, Inventory seen, NetworkCard card) {
+  private Optional<String> ofPool(ClusterSession manager, Inventory seen, NetworkCard card) {
     try {
       return KnownNetworks.address(card)
           .flatMap(address ->

@@ -1,17 +1,17 @@
 package pivm.engine.manager.order;
 
 import java.util.List;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.model.manifest.edit.ManifestChange;
 
 /** The manifests that an edit starts from: a folder's, or those of a branch's newest commit. */
 public interface NewestManifests {
   /** Reads something with a manager that has these manifests. */
-  interface Query<T> {
-    T apply(ClusterManager manager) throws InterruptedException;
+  interface Reading<T> {
+    T apply(ClusterSession manager) throws InterruptedException;
   }
 
-  <T> T read(Query<T> query) throws InterruptedException;
+  <T> T read(Reading<T> query) throws InterruptedException;
 
   /** Passes an edit through {@link EditCompletion}. */
   default Edit complete(Edit asked) throws InterruptedException {

@@ -14,7 +14,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.system.SystemRows;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.query.ObjectListing;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
@@ -143,7 +143,7 @@ public record OpenSecret(Edit edit, String field) {
    * Names the fields that decide who gets the secret; empty if only the object's id does. The plan
    * doesn't show those that stay as they are.
    */
-  String destination(ClusterManager manager) {
+  String destination(ClusterSession manager) {
     ClusterCollection row = row();
     List<Map<String, String>> objects = new ArrayList<>();
     ObjectListing.read(manager, ResourceKinds.of(row))

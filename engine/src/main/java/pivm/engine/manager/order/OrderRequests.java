@@ -13,7 +13,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.kinds.network.NetworkOptions;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.request.ActionRequests;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
@@ -41,7 +41,7 @@ public final class OrderRequests {
    *
    * @throws PivmException if the order makes no sense
    */
-  static @Nullable Request of(Order order, ClusterManager manager) {
+  static @Nullable Request of(Order order, ClusterSession manager) {
     if (order.request() != null) {
       return order.request();
     }
@@ -89,7 +89,7 @@ public final class OrderRequests {
         : Request.Reconcile.unattended(resources, guests, workspace.settings());
   }
 
-  private static Request task(Task task, ClusterManager manager) {
+  private static Request task(Task task, ClusterSession manager) {
     Action action = task.action();
     List<String> targets = task.targets();
     if (action == Action.UPDATE) {
@@ -144,7 +144,7 @@ public final class OrderRequests {
    * Resolves the targets of a task on guests. If a target such as {@code all} is also a guest's
    * name, it refers to that guest.
    */
-  private static SortedSet<Integer> guests(List<String> targets, ClusterManager manager) {
+  private static SortedSet<Integer> guests(List<String> targets, ClusterSession manager) {
     try {
       return manager.guests(targets);
     } catch (PivmException unknown) {
@@ -172,7 +172,7 @@ public final class OrderRequests {
     }
   }
 
-  private static Request update(List<String> targets, ClusterManager manager) {
+  private static Request update(List<String> targets, ClusterSession manager) {
     if (targets.equals(List.of(CONTAINERS))) {
       return new Request.UpdateContainers(new TreeSet<>());
     }
@@ -213,7 +213,7 @@ public final class OrderRequests {
    * Returns the running VMs that aren't excluded from updates; empty if the manifest explicitly
    * selects the VMs to update.
    */
-  private static SortedSet<Integer> allVms(Inventory seen, ClusterManager manager) {
+  private static SortedSet<Integer> allVms(Inventory seen, ClusterSession manager) {
     ContainerUpdates settings = manager.declared().of(ResourceKinds.CONTAINER_UPDATES);
     return seen.guests().values().stream()
         .filter(

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanApprovals;
 import pivm.engine.manager.PreparedPlan;
@@ -68,7 +68,7 @@ public final class PlanDraft implements AutoCloseable {
    *
    * @throws PivmException if it can't be declared or planned
    */
-  public static PlanDraft of(ClusterManager manager, PlanRecord plan) throws InterruptedException {
+  public static PlanDraft of(ClusterSession manager, PlanRecord plan) throws InterruptedException {
     return of(manager, plan, null, Map.of());
   }
 
@@ -77,7 +77,7 @@ public final class PlanDraft implements AutoCloseable {
    * @param typed the encrypted values of the plan's open secrets
    */
   static PlanDraft of(
-      ClusterManager manager,
+      ClusterSession manager,
       PlanRecord plan,
       @Nullable OwnLogin login,
       Map<ObjectSecret, SecretReference> typed)
@@ -96,7 +96,7 @@ public final class PlanDraft implements AutoCloseable {
   }
 
   /** Plans all remaining orders of a stored plan, so that a person can review them. */
-  public static PlanDraft toApprove(ClusterManager manager, PlanRecord plan)
+  public static PlanDraft toApprove(ClusterSession manager, PlanRecord plan)
       throws InterruptedException {
     return of(manager, plan, plan.orders().size(), List.of(), Map.of());
   }
@@ -109,7 +109,7 @@ public final class PlanDraft implements AutoCloseable {
    * @throws PivmException if the plan is no longer the one that this draft has shown
    */
   public PlanDraft withSecrets(
-      ClusterManager manager, PlanRecord plan, Map<ObjectSecret, SecretReference> typed)
+      ClusterSession manager, PlanRecord plan, Map<ObjectSecret, SecretReference> typed)
       throws InterruptedException {
     PlanDraft filled = of(manager, plan, plan.orders().size(), List.of(), typed);
     boolean same = false;
@@ -140,7 +140,7 @@ public final class PlanDraft implements AutoCloseable {
   }
 
   private static PlanDraft of(
-      ClusterManager manager,
+      ClusterSession manager,
       PlanRecord plan,
       int end,
       List<Answer> answers,

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.DeclaredContent;
 import pivm.engine.kinds.datacenter.system.SystemRows;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.RollbackHolds;
@@ -97,7 +97,7 @@ public final class PlanNotes {
    * @param before the manifests without the plan's edits
    */
   public static List<String> replacedTexts(
-      Plan plan, DeclaredResources before, ClusterManager manager) {
+      Plan plan, DeclaredResources before, ClusterSession manager) {
     var folder = before.systems(manager.context().shell());
     return plan.changes().stream()
         .filter(change ->

@@ -13,7 +13,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.system.SystemRows;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.edit.ManifestTexts;
@@ -62,7 +62,7 @@ public record UnmetChanges(Order order, PlanningResult compared) {
   }
 
   /** Compares the fields that an order's edits name with the cluster, as it is now. */
-  public static List<String> now(Order order, ClusterManager manager) throws InterruptedException {
+  public static List<String> now(Order order, ClusterSession manager) throws InterruptedException {
     try {
       if (!isDeclared(order, manager)) {
         return List.of(MARK + "a later commit has changed it again.");
@@ -89,7 +89,7 @@ public record UnmetChanges(Order order, PlanningResult compared) {
   }
 
   /** True if writing the order's values again would leave the manifests as they are. */
-  private static boolean isDeclared(Order order, ClusterManager manager) {
+  private static boolean isDeclared(Order order, ClusterSession manager) {
     List<Edit> again = new ArrayList<>();
     for (Edit edit : order.edits()) {
       if (edit.createsGuest()) {
@@ -157,7 +157,7 @@ public record UnmetChanges(Order order, PlanningResult compared) {
   }
 
   /** Names the containers that an action starts without their declared raw lines. */
-  static List<String> rawLines(PreparedPlan action, ClusterManager manager) {
+  static List<String> rawLines(PreparedPlan action, ClusterSession manager) {
     PlanningResult planned = action.planned();
     return action.request() instanceof Request.Act
         ? new WaitingLines(planned.desired(), planned.inventory(), manager.context().proxmox())

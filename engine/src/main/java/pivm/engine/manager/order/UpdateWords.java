@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import pivm.engine.manager.ApplyOutcome;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.CountedNouns;
@@ -26,7 +26,7 @@ final class UpdateWords {
    *
    * @param since when the run began
    */
-  static List<String> of(ApplyOutcome outcome, ClusterManager manager, Instant since) {
+  static List<String> of(ApplyOutcome outcome, ClusterSession manager, Instant since) {
     var planned = new TreeSet<String>();
     for (Step step : outcome.prepared().planned().plan().steps()) {
       if (step.operation() instanceof PatchOperation) {

@@ -2,7 +2,7 @@ package pivm.engine.manager.query;
 
 import java.time.Instant;
 import java.util.List;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.dependency.Dependencies;
@@ -39,7 +39,7 @@ public final class BackupCoverage {
   /**
    * Like {@link #read}, for frequent questions: a recent listing of a backup server is used again.
    */
-  public static BackupStatus recent(ClusterManager manager, Inventory seen) {
+  public static BackupStatus recent(ClusterSession manager, Inventory seen) {
     return read(
         manager.connection(),
         manager.context().store(),
@@ -53,7 +53,7 @@ public final class BackupCoverage {
    *
    * @param reuse true to use a recent listing of a backup server again
    */
-  public static List<BackupPlace> places(ClusterManager manager, Inventory seen, boolean reuse) {
+  public static List<BackupPlace> places(ClusterSession manager, Inventory seen, boolean reuse) {
     return new BackupReader(manager.connection().proxmox())
         .byPlace(
             seen,
@@ -90,7 +90,7 @@ public final class BackupCoverage {
             .of(seen.guests().keySet(), seen, connection.observer(), proxmox));
   }
 
-  public static BackupStatus read(ClusterManager manager, Inventory seen) {
+  public static BackupStatus read(ClusterSession manager, Inventory seen) {
     return read(
         manager.connection(), manager.context().store(), seen, manager.context().time().now());
   }

@@ -13,7 +13,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.datacenter.system.SystemRows;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.observed.ClusterChanges;
 import pivm.engine.model.inventory.ClusterHealth;
@@ -45,7 +45,7 @@ import pivm.proxmox.json.Json;
 /**
  * Questions about the cluster. Commands, the web page and assistants' tools show the same answers.
  */
-public record ClusterQueries(ClusterManager manager) {
+public record ClusterQueries(ClusterSession manager) {
 
   /**
    * Lists the volumes on a storage.

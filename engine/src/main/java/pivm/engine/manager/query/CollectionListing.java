@@ -7,7 +7,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.EntryAliases;
 import pivm.engine.kinds.collection.FoundObjects;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.observed.Readings;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.workers.collection.CollectionReading;
@@ -25,7 +25,7 @@ public record CollectionListing(DesiredObjects declared, FoundObjects found) {
   }
 
   public static CollectionListing read(
-      ClusterManager manager, Inventory inventory, ClusterCollection row) {
+      ClusterSession manager, Inventory inventory, ClusterCollection row) {
     EntryAliases aliases = aliases(manager, inventory, row);
     DesiredObjects declared = aliases.resolved().onNodes(row, inventory.nodes().keySet());
     FoundObjects found =
@@ -41,7 +41,7 @@ public record CollectionListing(DesiredObjects declared, FoundObjects found) {
   }
 
   public static EntryAliases aliases(
-      ClusterManager manager, Inventory inventory, ClusterCollection row) {
+      ClusterSession manager, Inventory inventory, ClusterCollection row) {
     return new EntryAliases(
         row,
         manager.declared().of(ResourceKinds.of(row)),

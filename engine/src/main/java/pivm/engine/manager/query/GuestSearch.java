@@ -4,7 +4,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkQuery;
@@ -20,7 +20,7 @@ import pivm.proxmox.Proxmox;
  * Searches the guests of a cluster, to produce the guest lists for the command line and for
  * assistants.
  */
-public record GuestSearch(ClusterManager manager) {
+public record GuestSearch(ClusterSession manager) {
   /**
    * The guests that were found.
    *

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.settings.StandingAdvice;
@@ -31,7 +31,7 @@ public final class HealthNotices {
   /**
    * @param pages the address of the cluster's pages; empty if none are served
    */
-  public static void send(ClusterManager manager, Inventory seen, NoticeSender sender, String pages)
+  public static void send(ClusterSession manager, Inventory seen, NoticeSender sender, String pages)
       throws InterruptedException {
     List<Notice> notices = new ArrayList<>();
     if (sender.sends(Notice.Event.FAILED)) {

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.network.NodeNetwork;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredInterface;
@@ -28,7 +28,7 @@ public record NetworkListing(
     SortedMap<String, List<DesiredInterface>> declared,
     List<UnreadPart> unread) {
 
-  public static NetworkListing read(ClusterManager manager, Inventory seen) {
+  public static NetworkListing read(ClusterSession manager, Inventory seen) {
     var listing = new NetworkListing(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
     seen.nodes().keySet().forEach(node -> listing.add(manager, seen, node));
     // pve-manager, PVE/API2/Network.pm
@@ -41,7 +41,7 @@ public record NetworkListing(
     return listing;
   }
 
-  private void add(ClusterManager manager, Inventory seen, String node) {
+  private void add(ClusterSession manager, Inventory seen, String node) {
     DesiredNetwork.OfNode entry =
         manager.declared().of(ResourceKinds.NETWORK).of(node, new TreeSet<>(seen.nodes().keySet()));
     declared.put(node, entry == null ? List.of() : entry.interfaces());

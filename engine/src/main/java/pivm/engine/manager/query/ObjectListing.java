@@ -12,7 +12,7 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.kind.KindContract;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.RandomId;
@@ -37,7 +37,7 @@ public record ObjectListing(
     return new ObjectListing(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
   }
 
-  public static ObjectListing read(ClusterManager manager, ResourceKind<?> kind) {
+  public static ObjectListing read(ClusterSession manager, ResourceKind<?> kind) {
     return KindContract.of(kind)
         .list(
             manager,
@@ -67,7 +67,7 @@ public record ObjectListing(
   }
 
   /** Returns the id under which a typed one is listed; the typed one if it isn't. */
-  public String listed(ClusterManager manager, ResourceKind<?> kind, String typed) {
+  public String listed(ClusterSession manager, ResourceKind<?> kind, String typed) {
     ClusterCollection row = ClusterCollections.find(kind.word());
     if (row == null || row.compositeId() == null) {
       List<String> meant =

@@ -18,7 +18,7 @@ import pivm.engine.kinds.datacenter.acme.AcmeRows;
 import pivm.engine.kinds.datacenter.ha.HaRows;
 import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.kinds.datacenter.system.SystemShape;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.ReplicationJob;
@@ -32,7 +32,7 @@ import pivm.proxmox.config.WordList;
 import pivm.proxmox.json.Json;
 
 /** Reads how objects are doing, which lists show beside their settings. */
-public record ObjectStates(ClusterManager manager, DateText dates) {
+public record ObjectStates(ClusterSession manager, DateText dates) {
   /** Its name among an object's fields. */
   public static final String FIELD = "status";
 

@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.PromiseResult;
@@ -24,7 +24,7 @@ import pivm.proxmox.json.Json;
 
 /** Whether the cluster keeps the manifests' promises now, whoever has changed it. */
 public record PromiseReport(List<PromiseResult> results) {
-  public static PromiseReport read(ClusterManager manager, Inventory seen) {
+  public static PromiseReport read(ClusterSession manager, Inventory seen) {
     return read(manager.workspace(), manager.connection(), seen, manager.context().time().now());
   }
 

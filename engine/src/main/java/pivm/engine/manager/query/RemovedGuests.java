@@ -18,7 +18,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.kinds.guest.restore.FoundBackup;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ClusterSession;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.GuestSelector;
@@ -33,7 +33,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /** Finds a guest that no longer exists by the name in its backups. */
-public record RemovedGuests(ClusterManager manager) {
+public record RemovedGuests(ClusterSession manager) {
 
   /**
    * Returns the request that restores a guest, whether it exists or not.

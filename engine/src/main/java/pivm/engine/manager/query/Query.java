@@ -1,0 +1,11 @@
+package pivm.engine.manager.query;
+
+import pivm.engine.manager.ClusterSession;
+
+/**
+ * A question about a cluster. Its answer is a record whose values are already interpreted, and
+ * which holds only what the viewer may see. Front ends choose the words and the layout.
+ */
+public interface Query<R> {
+  R answer(ClusterSession cluster, Visibility viewer) throws InterruptedException;
+}
