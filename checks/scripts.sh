@@ -3,7 +3,7 @@
 set -eu
 cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.."
 
-parts=engine/src/main/resources/pivm/engine/workers/script
+parts=engine/src/main/resources/pivm/engine/run/workers/script
 whole=()
 posix=("$parts/seal.sh")
 while IFS= read -r file; do

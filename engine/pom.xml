@@ -148,9 +148,9 @@
               <targetTests>
                 <param>pivm.engine.rails.*</param>
                 <param>pivm.engine.kinds.guest.*</param>
-                <param>pivm.engine.manager.pipeline.*</param>
+                <param>pivm.engine.plan.pipeline.*</param>
                 <param>pivm.engine.observe.preflight.*</param>
-                <param>pivm.engine.workers.firstboot.*</param>
+                <param>pivm.engine.run.workers.firstboot.*</param>
                 <param>pivm.engine.report.*</param>
               </targetTests>
               <!-- Of each class as many, spread over it: all of them take hours. -->

@@ -2,7 +2,7 @@ package pivm.assistant;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.order.FileTexts;
+import pivm.engine.orders.edit.FileTexts;
 import pivm.proxmox.json.Json;
 
 /** Validates arguments against the schemas of the tools. Unknown arguments are refused. */

@@ -1,8 +1,8 @@
 package pivm.assistant;
 
-import pivm.engine.manager.assistant.UserRights;
-import pivm.engine.manager.order.OpenSecret;
-import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.orders.UserRights;
+import pivm.engine.orders.edit.OpenSecret;
+import pivm.engine.plan.stored.PlanRecord;
 
 /**
  * The user on whose behalf a tool is called.

@@ -13,10 +13,10 @@ import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
-import pivm.engine.manager.assistant.Capabilities;
 import pivm.engine.model.manifest.schema.FieldShape;
 import pivm.engine.model.manifest.schema.SchemaField;
 import pivm.engine.model.manifest.schema.SchemaFields;
+import pivm.engine.orders.assistant.Capabilities;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.GuestKeys;
 

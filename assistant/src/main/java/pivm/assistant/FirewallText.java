@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import pivm.engine.PivmException;
-import pivm.engine.manager.edit.FirewallAdoption;
+import pivm.engine.answers.kind.FirewallAdoption;
 import pivm.engine.model.firewall.FirewallFile;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.plan.CountedNouns;

@@ -8,7 +8,7 @@ import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import pivm.engine.manager.query.GuestSearch;
+import pivm.engine.answers.GuestSearch;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkQuery;

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Set;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.assistant.UserRights;
-import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.connect.ClusterConnection;
 import pivm.engine.observe.trouble.NodeLog;
+import pivm.engine.orders.UserRights;
 
 /** Reads a node's log for {@code read_untrusted}, whose id is {@code NODE FILTER=VALUE…}. */
 record NodeLogText(ToolContext context, UserRights user) {

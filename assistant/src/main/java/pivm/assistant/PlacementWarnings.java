@@ -3,13 +3,13 @@ package pivm.assistant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.load.NodeLoad;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.LoadReader;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.report.LoadText;
 
 /**

@@ -5,15 +5,15 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.assistant.ApprovalNeed;
-import pivm.engine.manager.assistant.UserRights;
-import pivm.engine.manager.order.PlanDraft;
-import pivm.engine.manager.order.PlanRecord;
-import pivm.engine.manager.order.PlanRecord.Needs;
-import pivm.engine.manager.order.PlanRecord.State;
-import pivm.engine.manager.order.PlanRecords;
-import pivm.engine.manager.order.PlanRuns;
+import pivm.engine.orders.PlanDraft;
+import pivm.engine.orders.PlanRuns;
+import pivm.engine.orders.UserRights;
+import pivm.engine.orders.assistant.ApprovalNeed;
+import pivm.engine.plan.ManagerCaller;
+import pivm.engine.plan.stored.PlanRecord;
+import pivm.engine.plan.stored.PlanRecord.Needs;
+import pivm.engine.plan.stored.PlanRecord.State;
+import pivm.engine.plan.stored.PlanRecords;
 import pivm.proxmox.TimeSource;
 
 /** Implements {@code apply_plan}, the only tool that changes a cluster. */

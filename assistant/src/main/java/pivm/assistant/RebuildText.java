@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.forecast.RebuildForecasts;
-import pivm.engine.manager.query.Visibility;
+import pivm.engine.answers.forecast.RebuildForecasts;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.report.RebuildReport;
 
 /** Tells an assistant what would come back if the cluster or a node were lost for good. */

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
-import pivm.engine.manager.query.ClusterQueries;
+import pivm.engine.answers.ClusterQueries;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StoragePlace;

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
-import pivm.engine.manager.query.ClusterQueries;
+import pivm.engine.answers.ClusterQueries;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.NameList;
 import pivm.engine.report.UpdateStatus.LastUpdate;

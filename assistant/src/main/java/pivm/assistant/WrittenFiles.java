@@ -1,8 +1,8 @@
 package pivm.assistant;
 
 import java.util.List;
-import pivm.engine.manager.order.Order;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.plan.stored.Order;
 
 /** Describes the files that a plan writes to the manifest folder. */
 final class WrittenFiles {

@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.manager.assistant.AssistantPolicy;
-import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.orders.assistant.AssistantPolicy;
+import pivm.engine.plan.stored.PlanRecords;
 
 /** One server answers assistants for several clusters, each with tokens of its own. */
 class AssistantsOfSeveralClustersTest {

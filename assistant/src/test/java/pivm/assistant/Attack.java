@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.assistant.TestWords.Word;
-import pivm.engine.manager.assistant.AssistantPolicy.Mode;
-import pivm.engine.manager.books.ClusterBooks;
+import pivm.engine.orders.assistant.AssistantPolicy.Mode;
+import pivm.engine.plan.books.ClusterBooks;
 
 /**
  * A case, line by line: {@code mode operate}; {@code call TOOL JSON}, where {@code $plan} is the

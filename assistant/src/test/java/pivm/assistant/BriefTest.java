@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.manager.assistant.AssistantLimits;
-import pivm.engine.manager.assistant.AssistantPolicy;
-import pivm.engine.manager.assistant.AssistantPolicy.Mode;
-import pivm.engine.manager.books.ClusterBooks;
-import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.orders.assistant.AssistantLimits;
+import pivm.engine.orders.assistant.AssistantPolicy;
+import pivm.engine.orders.assistant.AssistantPolicy.Mode;
+import pivm.engine.plan.books.ClusterBooks;
+import pivm.engine.plan.stored.PlanRecords;
 
 /** What users ask for most, in as few calls as stated, judged by the cluster itself. */
 @Tag("long")

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.orders.assistant.AssistantPolicy;
 
 class DiskOptionsTest {
   @Test

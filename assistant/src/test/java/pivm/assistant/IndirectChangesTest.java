@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.config.Kind;
 

@@ -9,9 +9,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.manager.assistant.AssistantPolicy;
-import pivm.engine.manager.assistant.UserRights;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.orders.UserRights;
+import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 

@@ -10,11 +10,11 @@ import java.time.ZoneId;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.ManagerCaller;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.ManagerCaller;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
-import pivm.engine.workers.network.NetworkConfirmation;
+import pivm.engine.run.workers.network.NetworkConfirmation;
 import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.config.LxcLines;
 

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 
 class RollbackToolTest {
   @Test

@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.assistant.TestWords.Word;
-import pivm.engine.manager.assistant.AssistantPolicy.Mode;
-import pivm.engine.manager.books.ClusterBooks;
+import pivm.engine.orders.assistant.AssistantPolicy.Mode;
+import pivm.engine.plan.books.ClusterBooks;
 import pivm.simulator.state.Guest;
 
 /**

@@ -3,7 +3,7 @@ package pivm.assistant;
 import java.nio.file.Path;
 import java.util.Map;
 import pivm.assistant.mcp.StdioServer;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.manifests.Workspace;
 
 /** A process that a client starts, as {@code pivm mcp} is. */
 final class Served {

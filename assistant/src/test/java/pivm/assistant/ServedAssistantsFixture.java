@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.assistant.mcp.StdioServer;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.manifests.Workspace;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.api.call.SimResponse;

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.manager.assistant.AssistantPolicy.Mode;
+import pivm.engine.orders.assistant.AssistantPolicy.Mode;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 

@@ -11,8 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.assistant.mcp.StdioServer;
-import pivm.engine.manager.assistant.AssistantPolicy.Mode;
-import pivm.engine.workspace.PageAddress;
+import pivm.engine.manifests.PageAddress;
+import pivm.engine.orders.assistant.AssistantPolicy.Mode;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 

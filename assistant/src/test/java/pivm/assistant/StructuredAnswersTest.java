@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.assistant.mcp.StdioServer;
-import pivm.engine.manager.assistant.AssistantPolicy.Mode;
+import pivm.engine.orders.assistant.AssistantPolicy.Mode;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 

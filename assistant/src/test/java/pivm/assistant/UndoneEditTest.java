@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.manager.assistant.AssistantPolicy.Mode;
+import pivm.engine.orders.assistant.AssistantPolicy.Mode;
 
 class UndoneEditTest {
   @TempDir Path folder;

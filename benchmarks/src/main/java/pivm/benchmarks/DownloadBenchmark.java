@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import pivm.engine.kinds.image.Compression;
-import pivm.engine.workers.image.FetchedFile;
-import pivm.engine.workers.image.ImageCache;
-import pivm.engine.workers.image.ImageFetcher;
-import pivm.engine.workers.image.TransferProgress;
-import pivm.engine.workers.image.WebClient;
-import pivm.engine.workers.image.WebException;
+import pivm.engine.run.workers.image.FetchedFile;
+import pivm.engine.run.workers.image.ImageCache;
+import pivm.engine.run.workers.image.ImageFetcher;
+import pivm.engine.run.workers.image.TransferProgress;
+import pivm.engine.run.workers.image.WebClient;
+import pivm.engine.run.workers.image.WebException;
 import pivm.proxmox.TimeSource;
 
 /**

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.access.AccessObjects;
 import pivm.engine.model.access.AccessQuestion;
 import pivm.engine.model.access.AccessState;
@@ -27,7 +28,6 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.GrantCommands;
 import pivm.engine.report.AccessAnswer;
-import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.Proxmox;
 
 /** Measures questions and plans about connections and access, and how their cost grows. */

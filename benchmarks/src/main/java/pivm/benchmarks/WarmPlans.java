@@ -3,12 +3,12 @@ package pivm.benchmarks;
 import java.nio.file.Path;
 import java.util.Map;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.ManagerCaller;
+import pivm.engine.manifests.Workspace;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.ManagerCaller;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
-import pivm.engine.workers.network.NetworkConfirmation;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.run.workers.network.NetworkConfirmation;
 
 /** Measures plans in a running process, without the start-up time of Java. */
 final class WarmPlans {

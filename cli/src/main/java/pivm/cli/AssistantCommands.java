@@ -10,10 +10,10 @@ import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.assistant.AssistantGate;
-import pivm.engine.manager.assistant.ShellEdits;
-import pivm.engine.manager.books.ClusterBooks;
-import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.orders.ShellEdits;
+import pivm.engine.orders.assistant.AssistantGate;
+import pivm.engine.plan.books.ClusterBooks;
+import pivm.engine.plan.edit.ManifestTexts;
 import pivm.engine.rails.Actor;
 import pivm.engine.store.Store;
 

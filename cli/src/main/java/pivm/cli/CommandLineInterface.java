@@ -18,9 +18,9 @@ import pivm.cli.terminal.DryRunEnded;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manifests.Workspace;
+import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.rails.Actor;
-import pivm.engine.workspace.Workspace;
 
 /**
  * The entry point for commands: finds the command, parses its options, runs it and reports errors.

@@ -14,14 +14,14 @@ import pivm.cli.objects.ObjectEditCommand;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEntry;
 import pivm.cli.terminal.CommandOptions;
+import pivm.engine.connect.NewerKeys;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.datacenter.ClusterCollections;
-import pivm.engine.manager.connection.NewerKeys;
+import pivm.engine.manifests.GuestManifests;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.EntryFields;
-import pivm.engine.workspace.GuestManifests;
 
 /**
  * Suggests declared guests and field names for shell completion. The suggestions come from the

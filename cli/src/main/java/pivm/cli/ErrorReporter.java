@@ -13,11 +13,11 @@ import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.ProxmoxFailure;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.ScreenStyle;
 import pivm.engine.report.WrappedText;
 import pivm.engine.store.FileFailure;
-import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.ProxmoxException;
 
 /** Prints errors for the user. Shows a stack trace only with {@code --debug}. */

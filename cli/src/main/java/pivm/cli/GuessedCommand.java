@@ -14,8 +14,8 @@ import pivm.cli.guests.GuestAddCommand;
 import pivm.cli.terminal.CommandEntry;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.assistant.Capabilities;
 import pivm.engine.model.manifest.schema.NearestName;
+import pivm.engine.orders.assistant.Capabilities;
 import pivm.proxmox.command.NodeCommand;
 
 /** Finds the command that someone means who has typed other words. */

@@ -12,10 +12,10 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.orders.ClusterManager;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 

@@ -3,7 +3,7 @@ package pivm.cli;
 import java.util.List;
 import pivm.cli.plan.InterruptHandler;
 import pivm.cli.terminal.CommandEnvironment;
-import pivm.engine.manager.connection.SshNodes;
+import pivm.engine.connect.SshNodes;
 import pivm.proxmox.https.TlsConnector;
 
 /** The program's main class. */

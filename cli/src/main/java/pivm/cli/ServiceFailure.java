@@ -3,9 +3,9 @@ package pivm.cli;
 import java.io.UncheckedIOException;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.PivmException;
-import pivm.engine.manager.connection.ClusterName;
-import pivm.engine.notice.Notice;
-import pivm.engine.notice.ServiceJournal;
+import pivm.engine.connect.ClusterName;
+import pivm.engine.run.notice.Notice;
+import pivm.engine.run.notice.ServiceJournal;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.ServiceSandbox;
 

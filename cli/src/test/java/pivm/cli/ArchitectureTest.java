@@ -111,8 +111,10 @@ class ArchitectureTest {
         .resideInAnyPackage(
             "pivm.server.manager..",
             "pivm.gitops..",
-            "pivm.engine.manager..",
-            "pivm.engine.manager.connection..",
+            "pivm.engine.orders..",
+            "pivm.engine.answers..",
+            "pivm.engine.plan..",
+            "pivm.engine.connect..",
             "pivm.engine.run..",
             "pivm.engine.store..",
             "pivm.proxmox.https..",
@@ -133,18 +135,16 @@ class ArchitectureTest {
             "report",
             "store",
             "migration",
-            "secret",
+            "manifests",
             "http",
-            "workspace",
             "observe",
             "run",
-            "progress",
-            "notice",
-            "workers",
+            "connect",
             "procedures",
-            "install",
-            "kit",
-            "manager");
+            "plan",
+            "answers",
+            "orders",
+            "rebuild");
     Set<String> upwards = new TreeSet<>();
     for (JavaClass one : ALL) {
       String from = enginePackage(one);
@@ -250,19 +250,6 @@ class ArchitectureTest {
         .check(ALL);
   }
 
-  @Test
-  void onlyTheManagerUsesTheProcedures() {
-    noClasses()
-        .that()
-        .resideInAPackage("pivm.engine..")
-        .and()
-        .resideOutsideOfPackages("pivm.engine.procedures..", "pivm.engine.manager..")
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage("pivm.engine.procedures..")
-        .check(ALL);
-  }
-
   /** Workers pass their calls about guests to {@code WorkContext.run}. */
   @Test
   void onlyOneClassSendsCallsThatChangeGuests() {
@@ -280,9 +267,9 @@ class ArchitectureTest {
                     call.getTargetOwner().getSimpleName().equals("ApiCall")
                         && Set.of("post", "put", "delete").contains(call.getName()),
                 "pivm.engine.procedures.",
-                "pivm.engine.workers.oci",
-                "pivm.engine.workers.script",
-                "pivm.engine.workers.firstboot"))
+                "pivm.engine.run.workers.oci",
+                "pivm.engine.run.workers.script",
+                "pivm.engine.run.workers.firstboot"))
         .containsExactlyInAnyOrder(
             // These start replication jobs, and delete archives.
             "ImageContainer",

@@ -15,10 +15,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
+import pivm.engine.manifests.LoginFiles;
+import pivm.engine.manifests.LoginTrust;
+import pivm.engine.manifests.SavedLogin;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.workspace.LoginFiles;
-import pivm.engine.workspace.LoginTrust;
-import pivm.engine.workspace.SavedLogin;
 
 class ServicesLoginTest {
   @TempDir Path home;

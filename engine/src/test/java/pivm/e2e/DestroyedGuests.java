@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;

@@ -6,10 +6,10 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Step;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.proxmox.ApiCall;
 
 /** Creates guests on a cluster and removes them after the test. */

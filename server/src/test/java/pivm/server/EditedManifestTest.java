@@ -8,12 +8,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.Step;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.ManagerCaller;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Actor;
-import pivm.engine.workers.network.NetworkConfirmation;
+import pivm.engine.run.workers.network.NetworkConfirmation;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.plan.PlanSelection;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.manager.assistant.Capabilities;
+import pivm.engine.orders.assistant.Capabilities;
 import pivm.simulator.api.call.SimRequest;
 
 /** The page offers what {@code commands.txt} says it does. */

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.access.PermissionRows;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.LocalRegistry;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.Access;

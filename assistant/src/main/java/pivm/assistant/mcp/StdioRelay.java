@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.http.OutgoingHttp;
-import pivm.engine.manager.assistant.ClientTokens;
+import pivm.engine.orders.assistant.ClientTokens;
 import pivm.proxmox.https.CertificateFingerprint;
 import pivm.proxmox.https.TlsConnector;
 

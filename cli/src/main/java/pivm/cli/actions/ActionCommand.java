@@ -17,10 +17,10 @@ import pivm.cli.terminal.CommandEntry;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.network.NetworkOptions;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.ActionRequests;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.ActionRequests;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.request.Request;
 

@@ -12,9 +12,9 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.network.NetworkOptions;
-import pivm.engine.manager.request.ActionRequests;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.GuestDisk;
+import pivm.engine.plan.ActionRequests;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.request.Request;
 

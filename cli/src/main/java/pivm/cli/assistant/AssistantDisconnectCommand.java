@@ -6,7 +6,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.assistant.ClientTokens;
+import pivm.engine.orders.assistant.ClientTokens;
 
 /**
  * {@code pivm assistant disconnect}: revokes a client's token. The caller doesn't have to be a

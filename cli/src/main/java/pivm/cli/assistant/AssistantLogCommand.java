@@ -6,7 +6,7 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.assistant.CallLog;
+import pivm.engine.orders.assistant.CallLog;
 import pivm.engine.report.TextTable;
 
 /**

@@ -10,12 +10,12 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.assistant.AssistantGate;
-import pivm.engine.manager.assistant.AssistantLimits;
-import pivm.engine.manager.assistant.AssistantPolicy;
-import pivm.engine.manager.assistant.AssistantPolicy.Mode;
-import pivm.engine.manager.books.ClusterBooks;
-import pivm.engine.manager.books.Reach;
+import pivm.engine.orders.assistant.AssistantGate;
+import pivm.engine.orders.assistant.AssistantLimits;
+import pivm.engine.orders.assistant.AssistantPolicy;
+import pivm.engine.orders.assistant.AssistantPolicy.Mode;
+import pivm.engine.plan.books.ClusterBooks;
+import pivm.engine.plan.books.Reach;
 import pivm.engine.store.Store;
 import pivm.proxmox.TimeSource;
 

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import pivm.cli.terminal.CommandCall;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 
 /**
  * A policy file for Gemini CLI. It forbids Gemini CLI's shell tool to run commands that would

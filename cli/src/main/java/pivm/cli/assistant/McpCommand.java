@@ -6,7 +6,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.StreamServer;
+import pivm.engine.connect.StreamServer;
 
 /**
  * {@code pivm mcp}: an MCP server on standard input and output, which AI clients start themselves.

@@ -7,11 +7,11 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.order.PlanRecord;
-import pivm.engine.manager.order.RunObserver;
-import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.RunObserver;
+import pivm.engine.orders.ScheduledPlans;
+import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.run.follow.StopSignal;
 import pivm.proxmox.TimeSource;
 

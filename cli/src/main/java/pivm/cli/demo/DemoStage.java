@@ -21,9 +21,9 @@ import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.connect.ClusterConnection;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.report.ScreenStyle;
-import pivm.engine.workspace.Workspace;
 import pivm.proxmox.command.NodeCommand;
 import pivm.simulator.Simulation;
 

@@ -6,20 +6,20 @@ import java.util.Objects;
 import java.util.TreeSet;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.PivmException;
+import pivm.engine.connect.ClusterConnection;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.PlanApprovals;
-import pivm.engine.manager.connection.ClusterConnection;
-import pivm.engine.manager.order.Order;
-import pivm.engine.manager.order.PlanDraft;
-import pivm.engine.manager.order.PlanRecord;
-import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.plan.RunOptions;
+import pivm.engine.orders.PlanDraft;
+import pivm.engine.plan.ManagerCaller;
+import pivm.engine.plan.PlanApprovals;
+import pivm.engine.plan.stored.Order;
+import pivm.engine.plan.stored.PlanRecord;
+import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.request.Request;
-import pivm.engine.workers.network.NetworkConfirmation;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.run.workers.network.NetworkConfirmation;
 
 /**
  * The run that greets the user: a colleague restarts the web servers one by one, and each has to be

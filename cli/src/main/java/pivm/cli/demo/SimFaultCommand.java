@@ -14,7 +14,7 @@ import pivm.cli.terminal.CommandOutput;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.connect.ClusterConnection;
 import pivm.proxmox.https.Credentials;
 import pivm.proxmox.https.Endpoint;
 import pivm.proxmox.https.HttpsSettings;

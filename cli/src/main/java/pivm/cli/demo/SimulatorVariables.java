@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.connection.SimulatedNodes;
+import pivm.engine.connect.SimulatedNodes;
 import pivm.proxmox.command.NodeCommand;
 import pivm.simulator.Simulation;
 

@@ -9,17 +9,17 @@ import java.util.TreeSet;
 import pivm.cli.install.Machine;
 import pivm.cli.install.ReplacedTimers;
 import pivm.cli.terminal.CommandCall;
-import pivm.engine.install.FilePart;
-import pivm.engine.install.InstallLayout;
-import pivm.engine.install.InstallPart;
-import pivm.engine.install.PartInstaller;
-import pivm.engine.install.PartRemover;
-import pivm.engine.install.SetupRecord;
-import pivm.engine.install.TimerPart;
-import pivm.engine.install.UnitFiles;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.UnitKeys;
-import pivm.engine.secret.ThisUser;
+import pivm.engine.procedures.install.FilePart;
+import pivm.engine.procedures.install.InstallLayout;
+import pivm.engine.procedures.install.InstallPart;
+import pivm.engine.procedures.install.PartInstaller;
+import pivm.engine.procedures.install.PartRemover;
+import pivm.engine.procedures.install.SetupRecord;
+import pivm.engine.procedures.install.TimerPart;
+import pivm.engine.procedures.install.UnitFiles;
+import pivm.engine.store.secret.ThisUser;
 
 /** Manages the git agent's systemd service. */
 final class AgentService {

@@ -9,11 +9,11 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.kind.ObjectName;
-import pivm.engine.manager.order.Edit;
-import pivm.engine.manager.order.EditCompletion;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.answers.kind.ObjectName;
+import pivm.engine.manifests.Workspace;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.edit.EditCompletion;
+import pivm.engine.plan.stored.Edit;
 import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.TimeSource;
 

@@ -13,9 +13,9 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.plan.edit.ManifestTexts;
 import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.TimeSource;
 

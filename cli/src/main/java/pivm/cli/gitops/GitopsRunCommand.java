@@ -14,7 +14,7 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.gitops.agent.GitAgents;

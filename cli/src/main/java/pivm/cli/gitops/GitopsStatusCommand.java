@@ -9,7 +9,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.books.GitSource;
+import pivm.engine.plan.books.GitSource;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;

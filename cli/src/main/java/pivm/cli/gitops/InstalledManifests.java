@@ -17,7 +17,7 @@ import pivm.cli.manifests.ManifestTree;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.workspace.StateFolder;
+import pivm.engine.manifests.StateFolder;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.agent.RepositorySettings;
 import pivm.gitops.cluster.ManagedCluster;

@@ -1,9 +1,9 @@
 package pivm.cli.gitops;
 
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.connection.ClusterName;
-import pivm.engine.notice.Notice;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.connect.ClusterName;
+import pivm.engine.manifests.Workspace;
+import pivm.engine.run.notice.Notice;
 import pivm.gitops.agent.SyncStatus;
 import pivm.gitops.cluster.ManagedClusters;
 import pivm.proxmox.TimeSource;

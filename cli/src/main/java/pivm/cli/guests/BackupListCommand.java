@@ -14,8 +14,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.DisplayUnits;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.query.StoredFiles;
+import pivm.engine.answers.StoredFiles;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
@@ -23,6 +22,7 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.TextTable;
 
 /** {@code pivm backup list}: lists each backup, also those of guests that no longer exist. */

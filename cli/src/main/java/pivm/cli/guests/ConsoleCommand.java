@@ -7,10 +7,10 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.connection.ConfiguredEndpoints;
-import pivm.engine.manager.connection.NodeAccess;
+import pivm.engine.connect.ConfiguredEndpoints;
+import pivm.engine.connect.NodeAccess;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.orders.ClusterManager;
 import pivm.proxmox.GuestType;
 
 /**

@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.OwnSshKey;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.boot.SystemImage;
 import pivm.engine.model.manifest.edit.NewGuestDefaults;
 import pivm.engine.text.UserText;
-import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.GuestType;
 
 /**

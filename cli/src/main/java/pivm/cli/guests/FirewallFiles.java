@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import pivm.cli.terminal.CommandCall;
+import pivm.engine.answers.kind.Adoption;
+import pivm.engine.answers.kind.FirewallAdoption;
+import pivm.engine.answers.kind.FirewallContract;
 import pivm.engine.kinds.firewall.FirewallImport;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.edit.FirewallAdoption;
-import pivm.engine.manager.kind.Adoption;
-import pivm.engine.manager.kind.FirewallContract;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallFile;
 import pivm.engine.model.firewall.FirewallRule;
@@ -19,7 +19,7 @@ import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.MaintainedSet;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.GuestSelector;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.orders.ClusterManager;
 
 /** Reads the {@code .fw} files that {@code pivm import} names. */
 final class FirewallFiles {

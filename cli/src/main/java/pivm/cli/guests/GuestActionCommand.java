@@ -10,8 +10,8 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.action.Action;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.request.Request;
 
 /**

@@ -21,18 +21,18 @@ import pivm.engine.kinds.datacenter.backup.BackupJobMembers;
 import pivm.engine.kinds.datacenter.ha.AffinityMembers;
 import pivm.engine.kinds.datacenter.ha.HaRows;
 import pivm.engine.kinds.guest.GuestChoice;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.order.Edit;
-import pivm.engine.manager.order.FreeAddresses;
+import pivm.engine.manifests.AllManifests;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.SafeFile;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.edit.RepeatedFields;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.schema.FieldNames;
-import pivm.engine.workspace.AllManifests;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.edit.FreeAddresses;
+import pivm.engine.plan.stored.Edit;
 import pivm.gitops.proposal.GitProposals;
 
 /**

@@ -6,7 +6,7 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.request.Request;
 
 /** {@code pivm guest backup}: backs up guests now. */

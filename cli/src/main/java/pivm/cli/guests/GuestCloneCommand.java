@@ -11,9 +11,9 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkCard;
+import pivm.engine.orders.ClusterManager;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.Subnet;
 

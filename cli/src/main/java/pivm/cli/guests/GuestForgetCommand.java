@@ -18,9 +18,9 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.MemberEdits;
 import pivm.engine.kinds.datacenter.ClusterCollections;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.keep.OfferLog;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.keep.OfferLog;
 import pivm.proxmox.ProxmoxException;
 
 /** {@code pivm guest forget}: removes guests' entries, and leaves the guests as they are. */

@@ -8,13 +8,13 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.pipeline.EntryIdentities;
-import pivm.engine.manager.query.NamedGuest;
 import pivm.engine.model.identity.Fate;
 import pivm.engine.model.identity.GuestMatch;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.edit.NamedGuest;
+import pivm.engine.plan.pipeline.EntryIdentities;
 import pivm.engine.rails.Actor;
 
 /** {@code pivm guest identify}: records whether a guest is the one that its entry had. */

@@ -14,9 +14,7 @@ import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.edit.ManifestTexts;
-import pivm.engine.manager.pipeline.EntryIdentities;
+import pivm.engine.manifests.GuestManifests;
 import pivm.engine.model.identity.Fate;
 import pivm.engine.model.identity.GuestMatch;
 import pivm.engine.model.identity.SameGuest;
@@ -25,8 +23,10 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.edit.ManifestTexts;
+import pivm.engine.plan.pipeline.EntryIdentities;
 import pivm.engine.request.Request;
-import pivm.engine.workspace.GuestManifests;
 import pivm.gitops.proposal.GitProposals;
 
 /** {@code pivm guest remove}: destroys a guest after a pre-flight check, and removes its entry. */

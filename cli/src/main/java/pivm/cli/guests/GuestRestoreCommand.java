@@ -10,10 +10,10 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.RemovedGuests;
 import pivm.engine.kinds.guest.restore.BackupDate;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.query.RemovedGuests;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.request.Request;
 
 /** {@code pivm guest restore}: restores a guest from a backup. */

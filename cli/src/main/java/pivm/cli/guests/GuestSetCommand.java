@@ -14,11 +14,11 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manifests.GuestManifests;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.request.Request;
-import pivm.engine.workspace.GuestManifests;
 import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.GuestType;
 

@@ -9,8 +9,8 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.request.Request;
 
 /** {@code pivm guest setup}: runs the first-boot set-up defined in a guest's entry. */

@@ -12,16 +12,14 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.connect.NewerKeys;
 import pivm.engine.kinds.guest.adopt.EntryUpdate;
 import pivm.engine.kinds.guest.adopt.GuestAdoption;
 import pivm.engine.kinds.guest.adopt.GuestImport;
 import pivm.engine.kinds.keep.KeepRules;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.connection.NewerKeys;
-import pivm.engine.manager.edit.ManifestTexts;
-import pivm.engine.manager.keep.AdoptionEdits;
-import pivm.engine.manager.pipeline.EntryIdentities;
-import pivm.engine.manager.query.NamedGuest;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.ManifestEditLock;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.identity.Fate;
 import pivm.engine.model.identity.GuestMatch;
 import pivm.engine.model.identity.SameGuest;
@@ -33,10 +31,12 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.edit.ImportedFields;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.keep.AdoptionEdits;
+import pivm.engine.plan.edit.ManifestTexts;
+import pivm.engine.plan.edit.NamedGuest;
+import pivm.engine.plan.pipeline.EntryIdentities;
 import pivm.engine.report.SameReasons;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.ManifestEditLock;
-import pivm.engine.workspace.SafeFile;
 
 /** The part of {@code pivm import} for guests. */
 final class GuestsImport {

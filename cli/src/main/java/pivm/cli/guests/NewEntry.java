@@ -3,10 +3,10 @@ package pivm.cli.guests;
 import java.util.List;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.order.NewGuestFields;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.edit.NewGuestFields;
 import pivm.proxmox.ProxmoxException;
 
 /** Completes the entries that commands add. */

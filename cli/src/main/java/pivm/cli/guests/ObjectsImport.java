@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.SortedSet;
 import pivm.cli.plan.SelectedResources;
 import pivm.cli.terminal.CommandCall;
+import pivm.engine.answers.kind.Adoption;
+import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.edit.ManifestTexts;
-import pivm.engine.manager.keep.ChangeSurvey;
-import pivm.engine.manager.keep.UnappliedEdits;
-import pivm.engine.manager.kind.Adoption;
-import pivm.engine.manager.kind.ObjectName;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.keep.ChangeSurvey;
+import pivm.engine.orders.keep.UnappliedEdits;
+import pivm.engine.plan.edit.ManifestTexts;
 import pivm.engine.report.PrintableText;
 
 /**

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.SortedSet;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.connection.NewerKeys;
+import pivm.engine.connect.NewerKeys;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.CurrentValues;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.orders.ClusterManager;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.GuestConfig;
 

@@ -9,7 +9,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.request.Request;
 
 /** {@code pivm snapshot}. */

@@ -12,12 +12,12 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.ClusterCopies;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.query.ClusterCopies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.request.Request;
 
 /** {@code pivm snapshot expire}: deletes old safety copies. */

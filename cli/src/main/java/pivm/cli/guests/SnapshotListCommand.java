@@ -11,8 +11,6 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.query.NamedGuest;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
@@ -20,6 +18,8 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.edit.NamedGuest;
 import pivm.engine.report.TextTable;
 
 /** {@code pivm snapshot list}. */

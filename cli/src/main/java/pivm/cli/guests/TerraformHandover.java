@@ -14,13 +14,13 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.adopt.TerraformState;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.request.Request;
-import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.json.Json;
 

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CommandCall;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.SafeFile;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.rails.Actor;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
-import pivm.engine.workspace.Workspace;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.GuestKeys;
 

@@ -9,22 +9,22 @@ import pivm.cli.plan.EditOffer;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CommandCall;
+import pivm.engine.answers.kind.FirewallAdoption;
+import pivm.engine.connect.ClusterConnection;
 import pivm.engine.kinds.guest.adopt.GuestAdoption;
 import pivm.engine.kinds.keep.KeepRules;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.connection.ClusterConnection;
-import pivm.engine.manager.edit.FirewallAdoption;
-import pivm.engine.manager.edit.ManifestTexts;
-import pivm.engine.manager.order.FreeAddresses;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.ManifestEditLock;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Notes;
 import pivm.engine.model.manifest.edit.ImportedFields;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.edit.FreeAddresses;
+import pivm.engine.plan.edit.ManifestTexts;
 import pivm.engine.rails.Actor;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.ManifestEditLock;
 
 /**
  * Imports a guest that a person names in an edit, as an edit of a storage or job does. The import

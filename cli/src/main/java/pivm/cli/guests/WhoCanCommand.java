@@ -6,10 +6,10 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.query.ClusterQueries;
+import pivm.engine.answers.ClusterQueries;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.AccessAnswer;
 import pivm.engine.report.PrintableText;
 

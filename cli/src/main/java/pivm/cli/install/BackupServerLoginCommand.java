@@ -15,7 +15,7 @@ import pivm.cli.terminal.Prompt;
 import pivm.cli.terminal.SecretOption;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.connect.ClusterConnection;
 import pivm.engine.model.backupserver.Datastore;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;

@@ -9,7 +9,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEntry;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.connect.ClusterConnection;
 import pivm.engine.model.backupserver.Datastore;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.observe.ObservationRequest;

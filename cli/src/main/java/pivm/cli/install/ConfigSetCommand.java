@@ -14,6 +14,7 @@ import pivm.cli.terminal.CommandEntry;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.edit.SectionEditor;
 import pivm.engine.model.manifest.schema.NearestName;
@@ -22,7 +23,6 @@ import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingSource;
 import pivm.engine.model.settings.SettingType;
 import pivm.engine.model.settings.VariablesFile;
-import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm config set}: edits {@code variables.json}, and keeps its comments. */

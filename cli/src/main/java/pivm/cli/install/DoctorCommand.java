@@ -14,19 +14,19 @@ import pivm.cli.terminal.DisplayUnits;
 import pivm.cli.terminal.ProxmoxFailure;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.connection.AllStoreFiles;
-import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.connect.AllStoreFiles;
+import pivm.engine.connect.ClusterConnection;
+import pivm.engine.manifests.StateFolder;
+import pivm.engine.manifests.Stores;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.notice.NoticeSender;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.run.history.History;
+import pivm.engine.run.notice.NoticeSender;
 import pivm.engine.store.Store;
 import pivm.engine.store.StoreUnavailable;
 import pivm.engine.store.postgres.Database;
-import pivm.engine.workspace.StateFolder;
-import pivm.engine.workspace.Stores;
-import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ProxmoxException;
 
 /** {@code pivm doctor}: checks that everything needed for plans, runs and timers is in place. */

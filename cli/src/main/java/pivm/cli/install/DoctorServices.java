@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.PivmException;
-import pivm.engine.install.UnitSandbox;
+import pivm.engine.procedures.install.UnitSandbox;
 import pivm.proxmox.command.CommandRunner;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;

@@ -4,7 +4,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.connect.ClusterConnection;
 import pivm.engine.model.inventory.HostingFacts;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.VersionReading;

@@ -6,15 +6,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import pivm.cli.terminal.CommandCall;
-import pivm.engine.install.InstallLayout;
-import pivm.engine.install.InstalledTimers;
-import pivm.engine.install.ScheduledJob;
-import pivm.engine.install.Systemd;
-import pivm.engine.install.TimerPart;
-import pivm.engine.install.UnitFiles;
-import pivm.engine.install.UnitSandbox;
-import pivm.engine.secret.ThisUser;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.manifests.Workspace;
+import pivm.engine.procedures.install.InstallLayout;
+import pivm.engine.procedures.install.InstalledTimers;
+import pivm.engine.procedures.install.ScheduledJob;
+import pivm.engine.procedures.install.Systemd;
+import pivm.engine.procedures.install.TimerPart;
+import pivm.engine.procedures.install.UnitFiles;
+import pivm.engine.procedures.install.UnitSandbox;
+import pivm.engine.store.secret.ThisUser;
 import pivm.proxmox.command.CommandRunner;
 
 /**

@@ -7,10 +7,10 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.install.UnitSandbox;
-import pivm.engine.manager.connection.ClusterName;
-import pivm.engine.notice.Notice;
-import pivm.engine.notice.NoticeSender;
+import pivm.engine.connect.ClusterName;
+import pivm.engine.procedures.install.UnitSandbox;
+import pivm.engine.run.notice.Notice;
+import pivm.engine.run.notice.NoticeSender;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.CommandRunner;
 

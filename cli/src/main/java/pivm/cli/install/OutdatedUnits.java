@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.Set;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.PivmException;
-import pivm.engine.install.InstallLayout;
-import pivm.engine.install.InstallPart;
-import pivm.engine.install.InstalledTimers;
-import pivm.engine.install.JobSchedules;
-import pivm.engine.install.ScheduledJob;
-import pivm.engine.install.TimerPart;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingSource;
 import pivm.engine.model.settings.UnitKeys;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.procedures.install.InstallLayout;
+import pivm.engine.procedures.install.InstallPart;
+import pivm.engine.procedures.install.InstalledTimers;
+import pivm.engine.procedures.install.JobSchedules;
+import pivm.engine.procedures.install.ScheduledJob;
+import pivm.engine.procedures.install.TimerPart;
 
 /**
  * Compares what only {@code pivm setup} puts into effect with this machine's units. It compares

@@ -4,7 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import pivm.cli.terminal.CommandCall;
-import pivm.engine.install.InstallLayout;
+import pivm.engine.procedures.install.InstallLayout;
 
 /** Keeps the web page off the port of a Proxmox Backup Server on the same machine. */
 public final class PagePort {

@@ -4,13 +4,13 @@ import java.nio.file.Files;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
-import pivm.engine.install.InstallLayout;
-import pivm.engine.install.PartInstaller.Action;
-import pivm.engine.install.PartInstaller.Intent;
-import pivm.engine.install.TimerPart;
-import pivm.engine.install.UnitFiles;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.model.settings.UnitKeys;
+import pivm.engine.procedures.install.InstallLayout;
+import pivm.engine.procedures.install.PartInstaller.Action;
+import pivm.engine.procedures.install.PartInstaller.Intent;
+import pivm.engine.procedures.install.TimerPart;
+import pivm.engine.procedures.install.UnitFiles;
 import pivm.engine.store.FileStore;
 import pivm.proxmox.json.Json;
 

@@ -11,13 +11,13 @@ import pivm.cli.terminal.CommandEntry;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.connection.AllStoreFiles;
+import pivm.engine.connect.AllStoreFiles;
+import pivm.engine.manifests.Stores;
 import pivm.engine.report.TextTable;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.engine.store.postgres.Database;
 import pivm.engine.store.postgres.StoreCopy;
-import pivm.engine.workspace.Stores;
 import pivm.gitops.agent.AgentFiles;
 import pivm.proxmox.json.Json;
 

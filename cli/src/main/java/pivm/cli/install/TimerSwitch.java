@@ -5,11 +5,11 @@ import java.util.Collection;
 import java.util.List;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CommandCall;
-import pivm.engine.install.InstallLayout;
-import pivm.engine.install.InstalledTimers;
-import pivm.engine.install.PartInstaller;
-import pivm.engine.install.ScheduledJob;
-import pivm.engine.install.TimerPart;
+import pivm.engine.procedures.install.InstallLayout;
+import pivm.engine.procedures.install.InstalledTimers;
+import pivm.engine.procedures.install.PartInstaller;
+import pivm.engine.procedures.install.ScheduledJob;
+import pivm.engine.procedures.install.TimerPart;
 
 /** Enables individual timers of an installation, with the schedules in its manifests. */
 public final class TimerSwitch {

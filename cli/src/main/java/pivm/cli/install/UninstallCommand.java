@@ -13,19 +13,19 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.install.InstallLayout;
-import pivm.engine.install.InstallParts;
-import pivm.engine.install.PartRemover;
-import pivm.engine.install.SetupRecord;
-import pivm.engine.install.TimerPart;
-import pivm.engine.manager.books.AppliedRecord;
-import pivm.engine.manager.books.StartRecord;
-import pivm.engine.manager.connection.NodeAccess;
+import pivm.engine.connect.NodeAccess;
+import pivm.engine.manifests.Folders;
 import pivm.engine.model.inventory.Cluster;
+import pivm.engine.plan.books.AppliedRecord;
+import pivm.engine.plan.books.StartRecord;
+import pivm.engine.procedures.install.InstallLayout;
+import pivm.engine.procedures.install.InstallParts;
+import pivm.engine.procedures.install.PartRemover;
+import pivm.engine.procedures.install.SetupRecord;
+import pivm.engine.procedures.install.TimerPart;
 import pivm.engine.report.TextTable;
 import pivm.engine.store.FileStores;
 import pivm.engine.store.Store;
-import pivm.engine.workspace.Folders;
 
 /**
  * {@code pivm uninstall}: removes everything that {@code pivm setup} created, according to the

@@ -7,18 +7,18 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import pivm.cli.terminal.CommandCall;
-import pivm.engine.install.InstalledTimers;
-import pivm.engine.install.JobSchedules;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingSource;
 import pivm.engine.model.settings.Settings;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.procedures.install.InstalledTimers;
+import pivm.engine.procedures.install.JobSchedules;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.NameList;
 import pivm.engine.store.Document;
-import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
 /**

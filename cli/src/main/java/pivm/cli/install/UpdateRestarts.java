@@ -3,16 +3,16 @@ package pivm.cli.install;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.install.InstalledTimers;
-import pivm.engine.install.ScheduledJob;
+import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manager.DeclaredResources;
-import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.UnitKeys;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.plan.edit.ManifestTexts;
+import pivm.engine.procedures.install.InstalledTimers;
+import pivm.engine.procedures.install.ScheduledJob;
 
 /** Tells what the update timers restart, and when, and lets a person allow that. */
 record UpdateRestarts(Workspace manifests, List<ScheduledJob> jobs) {

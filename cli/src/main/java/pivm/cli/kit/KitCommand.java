@@ -8,10 +8,10 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.kit.KitDestination;
-import pivm.engine.kit.KitRecord;
-import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.procedures.kit.KitDestination;
+import pivm.engine.procedures.kit.KitRecord;
 import pivm.engine.store.RecordCodec;
 import pivm.gitops.cluster.ManagedCluster;
 

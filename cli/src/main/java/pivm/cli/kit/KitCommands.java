@@ -9,9 +9,9 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEntry;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.kit.KitDestination;
-import pivm.engine.kit.KitRecord;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.manifests.Workspace;
+import pivm.engine.procedures.kit.KitDestination;
+import pivm.engine.procedures.kit.KitRecord;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
 

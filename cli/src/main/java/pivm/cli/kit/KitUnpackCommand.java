@@ -9,8 +9,8 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.kit.KitLocation;
-import pivm.engine.kit.KitRestore;
+import pivm.engine.procedures.kit.KitLocation;
+import pivm.engine.procedures.kit.KitRestore;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm kit unpack}: gets the repository out of a kit. */

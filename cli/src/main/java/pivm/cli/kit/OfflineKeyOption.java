@@ -10,10 +10,10 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.kit.OfflineKey;
-import pivm.engine.secret.AgeKey;
+import pivm.engine.manifests.SafeFile;
+import pivm.engine.procedures.kit.OfflineKey;
+import pivm.engine.store.secret.AgeKey;
 import pivm.engine.text.UserText;
-import pivm.engine.workspace.SafeFile;
 
 /** The option {@code --key}: the offline key from a file, standard input or a prompt. */
 public final class OfflineKeyOption {

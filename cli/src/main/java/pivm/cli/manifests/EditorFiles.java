@@ -13,9 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.manifest.schema.GuestSchema;
 import pivm.engine.text.ManifestFormatter;
-import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.Json;
 
 /** The files of a manifest folder that only editors read: the schemas, and VS Code's settings. */

@@ -8,11 +8,11 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.manifests.ManifestEditLock;
+import pivm.engine.manifests.ManifestFile;
+import pivm.engine.manifests.ManifestSize;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.text.ManifestFormatter;
-import pivm.engine.workspace.ManifestEditLock;
-import pivm.engine.workspace.ManifestFile;
-import pivm.engine.workspace.ManifestSize;
-import pivm.engine.workspace.SafeFile;
 
 /** {@code pivm fmt}. */
 public final class FmtCommand implements Command {

@@ -12,10 +12,10 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.workspace.Checkout;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.manifests.Checkout;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.SafeFile;
+import pivm.engine.manifests.Workspace;
 
 /** {@code pivm init}: creates a manifest folder. */
 public final class InitCommand implements Command {

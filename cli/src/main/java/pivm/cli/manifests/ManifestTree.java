@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.edit.SectionEditor;
 import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.VariablesFile;
 import pivm.engine.text.ManifestFormatter;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 

@@ -12,14 +12,14 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
+import pivm.engine.connect.NewerKeys;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.create.TemplateNames;
-import pivm.engine.manager.connection.NewerKeys;
+import pivm.engine.manifests.AllManifests;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.SameReasons;
 import pivm.engine.text.SpelledNumbers;
-import pivm.engine.workspace.AllManifests;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm validate}: checks manifests without a connection to Proxmox. */

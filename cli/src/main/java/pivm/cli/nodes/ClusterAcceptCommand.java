@@ -6,9 +6,9 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.identity.IdentityCheck;
-import pivm.engine.manager.identity.IdentityFile;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.identity.IdentityCheck;
+import pivm.engine.plan.identity.IdentityFile;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.proxmox.json.Json;
 

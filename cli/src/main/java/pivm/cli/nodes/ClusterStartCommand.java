@@ -9,7 +9,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.request.Request;
 import pivm.engine.store.postgres.PowerStore;
 import pivm.proxmox.ProxmoxException;

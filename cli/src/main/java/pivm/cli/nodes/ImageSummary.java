@@ -5,13 +5,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manifests.ManifestFile;
 import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
+import pivm.engine.run.workers.image.LastSourceCheck;
 import pivm.engine.store.Store;
 import pivm.engine.text.SpelledTime;
-import pivm.engine.workers.image.LastSourceCheck;
-import pivm.engine.workspace.ManifestFile;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 

@@ -13,11 +13,11 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.DisplayUnits;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.StoredFiles;
 import pivm.engine.kinds.image.ImageState;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.query.StoredFiles;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
 

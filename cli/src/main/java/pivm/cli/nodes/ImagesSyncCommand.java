@@ -9,10 +9,10 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.request.Request;
-import pivm.engine.workers.image.ImageCache;
+import pivm.engine.run.workers.image.ImageCache;
 
 /** {@code pivm images sync}: plans and applies images only. */
 public final class ImagesSyncCommand implements Command {

@@ -8,14 +8,14 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
-import pivm.engine.workers.network.NetworkPreview;
+import pivm.engine.run.workers.network.NetworkPreview;
 import pivm.proxmox.ProxmoxException;
 
 /** {@code pivm network apply}. */

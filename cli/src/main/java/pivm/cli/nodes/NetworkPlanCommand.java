@@ -11,11 +11,11 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.plan.Step;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.result.PlanningResult;
+import pivm.engine.plan.result.PreparedPlan;
 
 /**
  * {@code pivm network plan}: shows how the nodes' networks differ from the manifest, and checks the

@@ -10,10 +10,10 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.network.NetworkRollback;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.NetworkParts;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.NetworkParts;
 import pivm.engine.request.Request;
-import pivm.engine.workers.network.NodeRollback;
+import pivm.engine.run.workers.network.NodeRollback;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm network confirm} and {@code pivm network rollback}. */

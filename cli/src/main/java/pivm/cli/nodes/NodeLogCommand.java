@@ -7,7 +7,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.connect.ClusterConnection;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.trouble.NodeLog;

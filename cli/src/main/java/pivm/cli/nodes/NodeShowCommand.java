@@ -16,7 +16,7 @@ import pivm.cli.terminal.DisplayUnits;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.connect.ClusterConnection;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.StoragePlace;

@@ -5,9 +5,9 @@ import java.util.HashMap;
 import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.connection.ClusterConnection;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.connect.ClusterConnection;
+import pivm.engine.manifests.Workspace;
+import pivm.engine.orders.ClusterManager;
 
 /** Opens the manager for shutting down and starting the cluster. */
 public final class PowerManager {

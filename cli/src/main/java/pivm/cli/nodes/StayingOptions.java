@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.report.PrintableText;

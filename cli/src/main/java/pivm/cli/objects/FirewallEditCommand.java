@@ -11,17 +11,17 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.kind.FirewallAdoption;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.edit.FirewallAdoption;
-import pivm.engine.manager.order.Edit;
+import pivm.engine.manifests.GuestManifests;
 import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredFirewall;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.stored.Edit;
 import pivm.engine.report.PrintableText;
-import pivm.engine.workspace.GuestManifests;
 
 /**
  * {@code pivm firewall add}, {@code remove} and {@code set}.

@@ -9,8 +9,8 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.access.AccessRows;
-import pivm.engine.manager.order.Edit;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.plan.stored.Edit;
 
 /** Gives each kind of resource the usual verbs. */
 public final class ObjectCommands {

@@ -11,15 +11,15 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.order.Edit;
-import pivm.engine.manager.order.EditChanges;
-import pivm.engine.manager.order.EditCompletion;
-import pivm.engine.manager.order.EditNotes;
-import pivm.engine.manager.order.SecretEdits;
+import pivm.engine.manifests.GuestManifests;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.ObjectKind;
-import pivm.engine.workspace.GuestManifests;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.edit.EditChanges;
+import pivm.engine.orders.edit.EditCompletion;
+import pivm.engine.orders.edit.EditNotes;
+import pivm.engine.orders.edit.SecretEdits;
+import pivm.engine.plan.stored.Edit;
 import pivm.proxmox.GuestType;
 
 /** {@code pivm storage add}, {@code set} and {@code remove}, and the same for other kinds. */

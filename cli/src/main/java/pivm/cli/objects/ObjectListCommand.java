@@ -9,10 +9,10 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.ObjectStates;
+import pivm.engine.answers.kind.ObjectListing;
 import pivm.engine.kinds.ResourceKind;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.query.ObjectListing;
-import pivm.engine.manager.query.ObjectStates;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.TextTable;
 import pivm.engine.store.RecordCodec;
 

@@ -10,15 +10,15 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.ObjectStates;
+import pivm.engine.answers.kind.ObjectListing;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.SecretForm;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.storage.StorageRows;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.query.ObjectListing;
-import pivm.engine.manager.query.ObjectStates;
 import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.orders.ClusterManager;
 
 /** {@code pivm storage show}, and the same for other kinds. */
 record ObjectShowCommand(ResourceKind<?> kind, FollowedCluster followed) implements Command {

@@ -5,9 +5,9 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.WaitingEdits;
 import pivm.engine.model.action.Action;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.WaitingEdits;
 import pivm.engine.request.Request;
 
 /** Shows, schedules or runs an action's request. */

@@ -15,13 +15,13 @@ import pivm.cli.terminal.Schedulers;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.plan.Difference;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
-import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 

@@ -2,7 +2,7 @@ package pivm.cli.plan;
 
 import java.util.Optional;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.run.progress.RunResult;
 

@@ -6,16 +6,16 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.install.InstalledTimers;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.settings.UnitKeys;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.result.PreparedPlan;
+import pivm.engine.plan.stored.PlanRecords;
+import pivm.engine.procedures.install.InstalledTimers;
 import pivm.engine.report.TextTable;
 import pivm.engine.request.Request;
-import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.CommitWork;
 
 /** {@code pivm approvals}: lists what waits for a person's approval. */

@@ -19,16 +19,18 @@ import pivm.cli.terminal.Prompt;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.LoginNeed;
-import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.books.GitSource;
-import pivm.engine.manager.connection.OwnLogin;
-import pivm.engine.manager.order.FileDiffs;
-import pivm.engine.manager.order.PlanRecord;
-import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.connect.OwnLogin;
+import pivm.engine.manifests.Stores;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.plan.Step;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.apply.LoginNeed;
+import pivm.engine.orders.edit.FileDiffs;
+import pivm.engine.plan.ManagerCaller;
+import pivm.engine.plan.books.GitSource;
+import pivm.engine.plan.result.PreparedPlan;
+import pivm.engine.plan.stored.PlanRecord;
+import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
@@ -37,8 +39,6 @@ import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
 import pivm.engine.request.Request;
-import pivm.engine.workspace.Stores;
-import pivm.engine.workspace.Workspace;
 
 /** {@code pivm approve ID}: approves a plan that an assistant or a timer will apply. */
 public final class ApproveCommand implements Command {

@@ -13,16 +13,16 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.kind.ObjectName;
-import pivm.engine.manager.observed.Timeline;
-import pivm.engine.manager.observed.TimelineRow;
-import pivm.engine.manager.observed.TimelineUndos;
+import pivm.engine.answers.kind.ObjectName;
+import pivm.engine.answers.timeline.Timeline;
+import pivm.engine.answers.timeline.TimelineRow;
+import pivm.engine.answers.timeline.TimelineUndos;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
-import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
 /**

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manifests.Workspace;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.DeclaredIn;
-import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
 
 /** Gives commands access to the repository that a cluster follows. */

@@ -17,11 +17,11 @@ import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.plan.ChangeSummary;
-import pivm.engine.progress.CompletedWork;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PastChanges;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
+import pivm.engine.run.display.CompletedWork;
 import pivm.engine.run.history.History;
 import pivm.proxmox.json.Json;
 

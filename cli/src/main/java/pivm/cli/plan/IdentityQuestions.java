@@ -4,12 +4,12 @@ import java.util.Locale;
 import java.util.Objects;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.pipeline.EntryIdentities;
-import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.identity.Fate;
 import pivm.engine.model.identity.GuestMatch;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.pipeline.EntryIdentities;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 

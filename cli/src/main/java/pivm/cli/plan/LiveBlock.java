@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import pivm.cli.terminal.CleanStream;
 import pivm.cli.terminal.CommandEnvironment;
-import pivm.engine.progress.RunProgress;
-import pivm.engine.progress.RunProgress.Running;
-import pivm.engine.progress.RunProgress.Status;
 import pivm.engine.report.ScreenStyle;
 import pivm.engine.report.WrappedText;
+import pivm.engine.run.display.RunProgress;
+import pivm.engine.run.display.RunProgress.Running;
+import pivm.engine.run.display.RunProgress.Status;
 import pivm.engine.run.progress.RunEvent;
+import pivm.engine.run.workers.network.NetworkConfirmation;
 import pivm.engine.text.SpelledTime;
-import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.proxmox.TimeSource;
 
 /**

@@ -14,18 +14,18 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.books.GitSource;
-import pivm.engine.manager.order.FileDiffs;
-import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manifests.SafeFile;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.edit.FileDiffs;
+import pivm.engine.plan.books.GitSource;
+import pivm.engine.plan.result.PlanningResult;
+import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.report.SameReasons;
 import pivm.engine.report.ValueText;
 import pivm.engine.report.plan.PlanHtml;
 import pivm.engine.report.plan.PlanJson;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.request.Request;
-import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.JsonText;
 
 /** {@code pivm plan}. */

@@ -13,15 +13,15 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manager.ApplyOutcome;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.Finished;
-import pivm.engine.manager.order.InterruptedPlans;
-import pivm.engine.manager.order.ResumeClient;
-import pivm.engine.manager.order.Resumption;
-import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manifests.Workspace;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.InterruptedPlans;
+import pivm.engine.orders.ResumeClient;
+import pivm.engine.orders.Resumption;
+import pivm.engine.plan.result.ApplyOutcome;
+import pivm.engine.plan.result.Finished;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.request.Request;
-import pivm.engine.workspace.Workspace;
 
 /**
  * {@code pivm resume}: determines the results of an interrupted run, then finishes what that run

@@ -3,7 +3,7 @@ package pivm.cli.plan;
 import java.util.function.Consumer;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEnvironment;
-import pivm.engine.progress.RunProgress;
+import pivm.engine.run.display.RunProgress;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunEventForm;
 import pivm.engine.run.progress.RunEventListener;

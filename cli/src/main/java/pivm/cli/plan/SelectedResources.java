@@ -12,15 +12,15 @@ import pivm.cli.install.UnseenTimers;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.network.NetworkOptions;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.kind.ObjectName;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.request.Request;
 
 /** Selects the resources that a call compares or changes. */

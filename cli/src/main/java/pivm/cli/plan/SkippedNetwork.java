@@ -7,13 +7,13 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.rails.Actor;
 
 /**

@@ -1,7 +1,6 @@
 package pivm.cli.plan;
 
 import java.util.List;
-import pivm.engine.progress.RunSummary;
 import pivm.engine.report.LineWrapper;
 import pivm.engine.report.NameList;
 import pivm.engine.report.OutputMedium;
@@ -10,6 +9,7 @@ import pivm.engine.report.SameReasons;
 import pivm.engine.report.ScreenStyle;
 import pivm.engine.report.TextTable;
 import pivm.engine.report.WrappedText;
+import pivm.engine.run.display.RunSummary;
 
 /** Formats the result of a run for a terminal: first the summary, then a line for each remark. */
 final class SummaryText {

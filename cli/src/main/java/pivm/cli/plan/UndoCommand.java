@@ -4,8 +4,8 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ClusterManager;
 import pivm.engine.memory.observed.ObservedChange;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
 

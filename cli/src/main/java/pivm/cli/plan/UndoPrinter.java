@@ -6,12 +6,12 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 import pivm.cli.terminal.CommandCall;
-import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.settings.GitKeys;
+import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.report.PrintableText;
-import pivm.engine.workspace.Workspace;
 
 /**
  * Prints anything that an undo can't restore, followed by the manifests as they will be after the

@@ -7,7 +7,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEntry;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.orders.ClusterManager;
 
 /** {@code pivm rebuild}: brings back a lost cluster, or predicts how that would go. */
 public final class RebuildCommand implements Command {

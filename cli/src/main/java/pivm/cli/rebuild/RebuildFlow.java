@@ -13,20 +13,20 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.kit.Kit;
-import pivm.engine.kit.KitLocation;
-import pivm.engine.kit.KitRestore;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.connection.ClusterConnection;
-import pivm.engine.manager.rebuild.LostGuest;
-import pivm.engine.manager.rebuild.Rebuild;
-import pivm.engine.manager.rebuild.RebuildChoices;
-import pivm.engine.manager.rebuild.RebuildRecord;
-import pivm.engine.manager.rebuild.RebuildResult;
-import pivm.engine.manager.rebuild.RebuildStart;
+import pivm.engine.connect.ClusterConnection;
+import pivm.engine.manifests.Workspace;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.record.LostGuest;
+import pivm.engine.plan.record.RebuildChoices;
+import pivm.engine.plan.record.RebuildRecord;
+import pivm.engine.procedures.kit.Kit;
+import pivm.engine.procedures.kit.KitLocation;
+import pivm.engine.procedures.kit.KitRestore;
+import pivm.engine.rebuild.Rebuild;
+import pivm.engine.rebuild.RebuildResult;
+import pivm.engine.rebuild.RebuildStart;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
-import pivm.engine.workspace.Workspace;
 
 /** Shows a rebuild, has a person confirm it, and runs or continues it. */
 public record RebuildFlow(CommandCall call) {

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import pivm.cli.kit.OfflineKeyOption;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.ParsedArguments;
-import pivm.engine.manager.rebuild.RebuildChoices;
+import pivm.engine.plan.record.RebuildChoices;
 
 /** The options of a rebuild that isn't a dry run. */
 final class RebuildOptions {

@@ -9,17 +9,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.install.Machine;
 import pivm.cli.terminal.CommandCall;
-import pivm.engine.kit.Kit;
-import pivm.engine.kit.KitRestore;
-import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.connect.ClusterConnection;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.SafeFile;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.edit.SectionEditor;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingSource;
 import pivm.engine.model.settings.Settings;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.procedures.kit.Kit;
+import pivm.engine.procedures.kit.KitRestore;
 
 /** Finds the connection and the manifests of a rebuild. */
 record RebuildPlaces(CommandCall call) {

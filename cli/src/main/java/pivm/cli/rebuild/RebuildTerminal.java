@@ -12,17 +12,17 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
-import pivm.engine.install.InstallLayout;
-import pivm.engine.kit.Kit;
-import pivm.engine.kit.KitRestore;
-import pivm.engine.kit.KitSummary;
-import pivm.engine.manager.ApplyClient;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.connection.NodeAccess;
-import pivm.engine.manager.rebuild.RebuildClient;
-import pivm.engine.manager.rebuild.RebuildRecord;
+import pivm.engine.connect.NodeAccess;
+import pivm.engine.manifests.StateFolder;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.apply.ApplyClient;
+import pivm.engine.plan.record.RebuildRecord;
+import pivm.engine.procedures.install.InstallLayout;
+import pivm.engine.procedures.kit.Kit;
+import pivm.engine.procedures.kit.KitRestore;
+import pivm.engine.procedures.kit.KitSummary;
+import pivm.engine.rebuild.RebuildClient;
 import pivm.engine.request.Request;
-import pivm.engine.workspace.StateFolder;
 
 /** Follows a rebuild in the terminal, and sets PIVM up at its end. */
 record RebuildTerminal(CommandCall call, ClusterManager cluster, @Nullable Kit kit)

@@ -9,11 +9,11 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.secret.AgeKey;
-import pivm.engine.secret.ClusterKey;
+import pivm.engine.manifests.Workspace;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.store.Store;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.store.secret.AgeKey;
+import pivm.engine.store.secret.ClusterKey;
 
 /** {@code pivm secret init}: creates the key for a cluster's encrypted secrets. */
 public final class SecretInitCommand implements Command {

@@ -7,8 +7,8 @@ import java.util.List;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.workspace.SafeFile;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.manifests.SafeFile;
+import pivm.engine.manifests.Workspace;
 
 /**
  * The file that lists the public keys used to encrypt secrets. It is stored next to the manifests,

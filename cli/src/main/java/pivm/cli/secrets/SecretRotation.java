@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.secret.ClusterKey;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.store.secret.ClusterKey;
 
 /** Encrypts the secrets in all manifests again, and leaves the rest of their text unchanged. */
 final class SecretRotation {

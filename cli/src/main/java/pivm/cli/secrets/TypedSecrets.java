@@ -8,14 +8,14 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.order.OpenSecret;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.orders.edit.OpenSecret;
 import pivm.engine.report.PrintableText;
-import pivm.engine.secret.ClusterKey;
-import pivm.engine.secret.SealedSecret;
 import pivm.engine.store.Store;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.store.secret.ClusterKey;
+import pivm.engine.store.secret.SealedSecret;
 
 /** Asks for secrets at the terminal, without echo. */
 public final class TypedSecrets {

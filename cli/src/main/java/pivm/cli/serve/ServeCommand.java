@@ -15,7 +15,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.workspace.PageAddress;
+import pivm.engine.manifests.PageAddress;
 import pivm.gitops.fleet.Fleet;
 import pivm.gitops.fleet.HeapTrim;
 import pivm.proxmox.TimeSource;

@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
-import pivm.engine.secret.ThisUser;
+import pivm.engine.manifests.Folders;
+import pivm.engine.manifests.StateFolder;
 import pivm.engine.store.OwnerOnly;
-import pivm.engine.workspace.Folders;
-import pivm.engine.workspace.StateFolder;
+import pivm.engine.store.secret.ThisUser;
 
 /**
  * The folder that holds the sockets that connect the manager to the web process. It also holds

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.connection.NodeAccess;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.connect.NodeAccess;
+import pivm.engine.manifests.SafeFile;
 import pivm.server.web.PemKeys;
 
 /**

@@ -4,7 +4,7 @@ import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.manifests.Workspace;
 
 /**
  * Adds the cluster's name to the commands suggested in a text, so that those commands don't act on

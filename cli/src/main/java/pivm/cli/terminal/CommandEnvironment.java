@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.manifests.Workspace;
 
 /**
  * The environment of a command.

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.manifests.Workspace;
 
 /**
  * Declares a command's options in code. Picocli's annotations aren't used, because reading them

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ParseResult;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.settings.SettingType;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PrintableText;
-import pivm.engine.workspace.Workspace;
 import pivm.proxmox.command.NodeCommand;
 
 /** The arguments after the command's name. */

@@ -1,7 +1,7 @@
 package pivm.cli.terminal;
 
 import java.util.Map;
-import pivm.engine.workspace.ParentProcesses;
+import pivm.engine.manifests.ParentProcesses;
 
 /** Tells whether cron or a systemd timer has started a command that doesn't say who runs it. */
 public final class Schedulers {

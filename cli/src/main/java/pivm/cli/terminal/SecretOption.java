@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.model.manifest.SecretReference;
-import pivm.engine.secret.SecretSource;
-import pivm.engine.secret.SecretUnavailable;
+import pivm.engine.store.secret.SecretSource;
+import pivm.engine.store.secret.SecretUnavailable;
 
 /** An option that says where a secret is, because other users can see a command's arguments. */
 public final class SecretOption {

@@ -2,7 +2,7 @@ package pivm.cli.terminal;
 
 import org.jspecify.annotations.Nullable;
 import pivm.engine.rails.Actor;
-import pivm.engine.workers.network.NetworkConfirmation;
+import pivm.engine.run.workers.network.NetworkConfirmation;
 
 /** Lets the user at the terminal confirm or revert a network change by typing a word. */
 final class TypedWord implements NetworkConfirmation {

@@ -7,10 +7,10 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.query.ClusterQueries;
+import pivm.engine.answers.ClusterQueries;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.rails.Actor;
 import pivm.proxmox.ApiCall;
 

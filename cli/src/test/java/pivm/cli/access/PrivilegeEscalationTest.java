@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.testing.DirectApi;
-import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
 
 /** Neither the set-up nor PIVM's advice lets a token raise its own privileges. */

@@ -12,10 +12,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import pivm.cli.InProcess.Result;
 import pivm.cli.fixture.AssistantScene;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.books.ClusterBooks;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.plan.books.ClusterBooks;
 import pivm.engine.rails.Hold;
 import pivm.engine.store.FileStores;
-import pivm.engine.workspace.GuestManifests;
 
 /** An assistant's mode, limits and emergency stop hold for its shell as for its tools. */
 class AssistantGateTest extends AssistantScene {

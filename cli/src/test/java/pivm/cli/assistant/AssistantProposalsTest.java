@@ -17,7 +17,7 @@ import pivm.assistant.AssistantTools;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.GitFolder;
 import pivm.engine.ExitCode;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.manifests.Workspace;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;

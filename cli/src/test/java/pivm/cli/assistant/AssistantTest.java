@@ -15,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.Simulation;
 
 /** An assistant can write manifests, but can't extend its own permissions that way. */

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import pivm.cli.CommandCatalogue;
 import pivm.cli.terminal.CommandEntry;
 import pivm.engine.kinds.datacenter.ClusterCollections;
-import pivm.engine.manager.assistant.Capabilities;
 import pivm.engine.model.action.Action;
+import pivm.engine.orders.assistant.Capabilities;
 
 /** Each command is offered to assistants and on the page, or withheld with a reason. */
 class CapabilitiesTest {

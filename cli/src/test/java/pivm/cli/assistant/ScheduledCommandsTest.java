@@ -9,10 +9,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.order.PlanRecord;
-import pivm.engine.manager.order.ScheduledPlans;
-import pivm.engine.workspace.GuestManifests;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.ScheduledPlans;
+import pivm.engine.plan.stored.PlanRecord;
 import pivm.proxmox.json.JsonText;
 
 /** Commands with {@code --at}. */

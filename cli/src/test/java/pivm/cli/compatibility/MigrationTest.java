@@ -17,11 +17,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.EarlierRelease;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.connect.ClusterConnection;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.migration.MigratingStore;
 import pivm.engine.store.Store;
 import pivm.engine.store.StoreFormat;
-import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 

@@ -17,7 +17,7 @@ import pivm.cli.fixture.Launched;
 import pivm.cli.manifests.ManifestTree;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 
 /** Opens manifests in VS Code's JSON language service: {@code ./test.sh --editors}. */
 @EnabledIfSystemProperty(named = "pivm.editors", matches = ".+")

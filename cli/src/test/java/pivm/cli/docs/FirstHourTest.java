@@ -30,7 +30,7 @@ import pivm.cli.fixture.Typist;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.https.CertificateFingerprint;

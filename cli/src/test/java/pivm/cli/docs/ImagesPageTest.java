@@ -13,8 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.ConsolePage;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.Simulation;
 import pivm.simulator.mirror.Mirror;
 

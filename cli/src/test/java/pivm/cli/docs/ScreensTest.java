@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.cli.terminal.Terminal;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.store.FileStores;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
 

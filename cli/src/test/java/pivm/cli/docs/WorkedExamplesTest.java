@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.engine.ExitCode;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.config.Kind;

@@ -11,16 +11,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.FirewallDiff;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
-import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.ApiCall;
 import pivm.simulator.state.FirewallFiles;
 

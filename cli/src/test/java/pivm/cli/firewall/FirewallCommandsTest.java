@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 import pivm.proxmox.ApiCall;
 import pivm.simulator.state.FirewallFiles;
 

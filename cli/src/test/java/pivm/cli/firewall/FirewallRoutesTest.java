@@ -10,10 +10,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
-import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.ApiCall;
 import pivm.simulator.state.FirewallFiles;
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.fixture.CollectionsFixture;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.FirewallFiles;
 

@@ -11,7 +11,7 @@ import java.util.HashMap;
 import org.junit.jupiter.api.Test;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.CollectionsFixture;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.state.FirewallFiles;
 
 /** Connects through a relay that turns new connections away while a certain rule exists. */

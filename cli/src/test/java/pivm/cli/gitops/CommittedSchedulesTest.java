@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.FollowedScene;
 import pivm.engine.ExitCode;
-import pivm.engine.install.InstallLayout;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
+import pivm.engine.procedures.install.InstallLayout;
 
 class CommittedSchedulesTest extends FollowedScene {
   private static final String HOSTS = ResourceKinds.HOST_UPDATES.path();

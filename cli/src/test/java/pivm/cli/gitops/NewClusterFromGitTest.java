@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import pivm.cli.fixture.FollowedScene;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.identity.IdentityFile;
+import pivm.engine.plan.identity.IdentityFile;
 
 class NewClusterFromGitTest extends FollowedScene {
   @Test

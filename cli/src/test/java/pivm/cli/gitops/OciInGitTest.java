@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.cli.fixture.GitScene;
 import pivm.engine.ExitCode;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.manifests.Workspace;
 import pivm.gitops.agent.MergePreview;
 import pivm.simulator.LocalRegistry;
 

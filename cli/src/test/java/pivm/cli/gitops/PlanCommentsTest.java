@@ -24,7 +24,7 @@ import pivm.cli.fixture.GitFolder;
 import pivm.cli.fixture.GiteaStandIn;
 import pivm.cli.fixture.Numbers;
 import pivm.engine.ExitCode;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.manifests.Workspace;
 import pivm.gitops.proposal.GitProposals;
 import pivm.gitops.proposal.Proposals;
 import pivm.proxmox.TimeSource;

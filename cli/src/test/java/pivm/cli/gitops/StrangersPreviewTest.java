@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import pivm.cli.fixture.FollowedScene;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.plan.Plan;
-import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.MergePreview;
 
 /** The plan for a pull request whose author may not write to the repository. */

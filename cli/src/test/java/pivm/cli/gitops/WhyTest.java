@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import pivm.cli.fixture.FollowedScene;
 import pivm.cli.fixture.GitFolder;
 import pivm.engine.ExitCode;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.https.CertificateFingerprint;
 import pivm.proxmox.https.Credentials;

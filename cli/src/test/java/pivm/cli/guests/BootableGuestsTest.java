@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.ExitCode;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.inventory.TextDigest;
-import pivm.engine.workspace.SafeFile;
 import pivm.simulator.api.call.SimRequest;
 
 /** New entries get what their guests need to boot, and to let their owners in. */

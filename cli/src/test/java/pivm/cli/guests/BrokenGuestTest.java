@@ -22,9 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.rails.OwnSnapshot;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
 import pivm.simulator.api.call.SimResponse;
 

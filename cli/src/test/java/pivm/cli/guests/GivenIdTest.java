@@ -8,8 +8,8 @@ import java.time.Instant;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.manager.order.NextIdRange;
-import pivm.engine.manager.order.ReservedVmids;
+import pivm.engine.plan.stored.NextIdRange;
+import pivm.engine.plan.stored.ReservedVmids;
 import pivm.engine.store.FileStore;
 import pivm.proxmox.json.JsonText;
 

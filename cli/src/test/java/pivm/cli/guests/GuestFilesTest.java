@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.FileRole;
-import pivm.engine.workspace.SafeFile;
 
 /** Cloud-init files and hookscripts from the manifest folder. */
 @Order(1)

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.testing.ShortWaits;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
 
 /** Creates a guest from its name only, and logs in to it. */

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
 import pivm.cli.fixture.CollectionsFixture;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.config.Kind;
 
 /** {@code --ip next}. */

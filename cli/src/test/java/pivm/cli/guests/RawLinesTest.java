@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.config.LxcLines;
 import pivm.simulator.state.Guest;
 

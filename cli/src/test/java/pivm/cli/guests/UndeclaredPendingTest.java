@@ -12,8 +12,8 @@ import pivm.cli.InProcess;
 import pivm.cli.fixture.RestoreScene;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.Simulation;
 import pivm.simulator.shape.Shape;
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.fixture.Launched;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 
 /**
  * The system's JDK is upgraded after PIVM was built. A test program replaces Java and prints its

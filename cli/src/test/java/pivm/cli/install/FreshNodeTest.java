@@ -14,7 +14,7 @@ import pivm.cli.InProcess;
 import pivm.cli.fixture.Typist;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.Simulation;
 import pivm.simulator.fault.Fault;

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.install.InstallLayout;
-import pivm.engine.install.ScheduledJob;
-import pivm.engine.install.UnitFiles;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.model.settings.VariablesFile;
+import pivm.engine.procedures.install.InstallLayout;
+import pivm.engine.procedures.install.ScheduledJob;
+import pivm.engine.procedures.install.UnitFiles;
 
 /** The commands run by timers. */
 class JobsTest {

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.ManagerCaller;
+import pivm.engine.manifests.Workspace;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.ManagerCaller;
 import pivm.engine.rails.Actor;
-import pivm.engine.workers.network.NetworkConfirmation;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.run.workers.network.NetworkConfirmation;
 import pivm.proxmox.json.Json;
 
 class LoginRightsTest extends LoginFixture {

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
-import pivm.engine.install.InstallLayout;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.manifest.edit.SectionEditor;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.procedures.install.InstallLayout;
 import pivm.simulator.Simulation;
 
 class OutdatedUnitsTest {

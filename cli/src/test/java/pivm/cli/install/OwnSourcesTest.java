@@ -20,8 +20,8 @@ import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.Simulation;
 
 /** PIVM's source folder also contains manifests, and PIVM can be called from any other folder. */

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.Launched;
 import pivm.engine.ExitCode;
-import pivm.engine.install.InstallLayout;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.secret.ThisUser;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
+import pivm.engine.procedures.install.InstallLayout;
+import pivm.engine.store.secret.ThisUser;
 
 @Tag("user")
 class SetupScriptTest {

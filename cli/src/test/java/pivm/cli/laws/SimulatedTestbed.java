@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.InProcess;
-import pivm.engine.manager.connection.ConfiguredEndpoints;
+import pivm.engine.connect.ConfiguredEndpoints;
 import pivm.engine.testing.SimulatedProxmox;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.FileUpload;

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.SafeFile;
 
 /**
  * Ignores settings and manifests that another user has placed in an administrator's current folder.

@@ -21,9 +21,9 @@ import pivm.cli.InProcess;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.manifests.GuestManifests;
 import pivm.engine.model.manifest.schema.GuestSchema;
 import pivm.engine.model.manifest.schema.KnownKeys;
-import pivm.engine.workspace.GuestManifests;
 import pivm.simulator.Simulation;
 
 @Tag("user")

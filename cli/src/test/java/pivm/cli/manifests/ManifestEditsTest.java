@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.ManifestEditLock;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.read.ManifestReader;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.ManifestEditLock;
-import pivm.engine.workspace.SafeFile;
 
 /** Several users edit manifests at the same time. */
 @Tag("user")

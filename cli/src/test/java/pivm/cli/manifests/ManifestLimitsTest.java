@@ -16,8 +16,8 @@ import pivm.cli.InProcess;
 import pivm.cli.fixture.CollectionsFixture;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.manifest.edit.EntryFields;
-import pivm.engine.workspace.SafeFile;
 
 /** Manifests and circumstances at the edge of what PIVM handles. */
 class ManifestLimitsTest extends CollectionsFixture {

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.SafeFile;
 
 /** Commands for guests that share an entry, a profile or defaults. */
 final class SharedEntriesTest {

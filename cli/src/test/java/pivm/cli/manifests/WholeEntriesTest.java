@@ -14,8 +14,8 @@ import pivm.cli.InProcess;
 import pivm.cli.fixture.Typist;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.Simulation;
 
 /** Settings removed from an entry are removed from the guest; removing others requires approval. */

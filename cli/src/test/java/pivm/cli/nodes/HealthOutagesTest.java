@@ -12,7 +12,7 @@ import pivm.cli.InProcess;
 import pivm.cli.fixture.ConsolePage;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.fixture.GuestsFixture;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 
 /** Images that were built on the manager's own machine. */
 @Tag("user")

@@ -12,8 +12,8 @@ import pivm.cli.InProcess;
 import pivm.cli.fixture.CollectionsFixture;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.rails.Actor;
-import pivm.engine.workspace.SafeFile;
 import pivm.simulator.config.Kind;
 
 /** Where the networks of guests and nodes meet. */

@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import pivm.cli.fixture.CollectionsFixture;
-import pivm.engine.install.InstallLayout;
-import pivm.engine.install.InstalledTimers;
-import pivm.engine.install.JobSchedules;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manifests.SafeFile;
+import pivm.engine.manifests.Workspace;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.procedures.install.InstallLayout;
+import pivm.engine.procedures.install.InstalledTimers;
+import pivm.engine.procedures.install.JobSchedules;
 import pivm.engine.rails.Actor;
-import pivm.engine.workspace.SafeFile;
-import pivm.engine.workspace.Workspace;
 import pivm.simulator.api.call.SimResponse;
 
 /** The maintenance window is in the nodes' time zone, wherever PIVM runs. */

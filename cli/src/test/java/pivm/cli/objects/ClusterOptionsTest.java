@@ -16,9 +16,9 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.collection.SecretForm;
 import pivm.engine.kinds.datacenter.notification.NotificationRows;
 import pivm.engine.kinds.datacenter.options.OptionRows;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.manifests.SafeFile;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.rails.Actor;
-import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.CollectionsFixture;
 import pivm.engine.ExitCode;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.fault.Fault;
 import pivm.simulator.fault.Faults;

@@ -20,7 +20,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.Simulation;
 
 /** Reverts runs that changed storages, pools and backup jobs. */

@@ -19,8 +19,8 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionImport;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.manifest.edit.FirewallEditor;
-import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
 
 /** Commands treat the manifests of all kinds the same way. */

@@ -13,8 +13,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.CollectionsFixture;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.rails.Actor;
-import pivm.engine.workspace.SafeFile;
 import pivm.simulator.state.Frr;
 
 /** Changes that Proxmox accepts, and that can stop a whole cluster. */

@@ -28,7 +28,7 @@ import pivm.cli.plan.SharedMachine.Ended;
 import pivm.cli.plan.SharedMachine.Kill;
 import pivm.cli.plan.SharedMachine.Moment;
 import pivm.engine.ExitCode;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.api.call.SimResponse;
 

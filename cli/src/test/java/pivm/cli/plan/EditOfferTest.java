@@ -16,9 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
 import pivm.simulator.shape.Shape;
 

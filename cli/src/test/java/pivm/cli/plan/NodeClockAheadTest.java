@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import pivm.cli.fixture.CollectionsFixture;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.rails.Actor;
 
 /** The nodes' clocks are ahead of this machine's, so a run's tasks seem to come after its end. */

@@ -23,7 +23,7 @@ import pivm.cli.fixture.Typist;
 import pivm.cli.plan.SharedMachine.Ended;
 import pivm.cli.plan.SharedMachine.Kill;
 import pivm.cli.plan.SharedMachine.Moment;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.api.call.SimResponse;
 
 /** Single cases of what {@link TogetherTest} draws at random. */

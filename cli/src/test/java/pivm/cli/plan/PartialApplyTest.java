@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.Simulation;
 
 /** A problem with one guest blocks only that guest. */

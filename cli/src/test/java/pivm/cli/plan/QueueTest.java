@@ -20,12 +20,12 @@ import pivm.cli.fixture.GitFolder;
 import pivm.cli.fixture.Typist;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.memory.Run;
 import pivm.engine.run.history.History;
 import pivm.engine.store.FileStores;
 import pivm.engine.store.Store;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
 
 /** Runs wait for each other, and a person who looks at a plan holds up nobody. */

@@ -27,9 +27,9 @@ import pivm.cli.InProcess;
 import pivm.cli.fixture.Typist;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.inventory.Cluster;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
 import pivm.simulator.api.call.SimResponse;
 

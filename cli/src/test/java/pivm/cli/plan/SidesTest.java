@@ -17,7 +17,7 @@ import pivm.cli.fixture.EarlierRelease;
 import pivm.cli.fixture.GitFolder;
 import pivm.cli.fixture.GuestsFixture;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
 import pivm.simulator.api.call.SimRequest;

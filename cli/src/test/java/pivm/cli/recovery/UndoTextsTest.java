@@ -26,7 +26,7 @@ import pivm.cli.InProcess;
 import pivm.cli.fixture.CollectionsFixture;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.Simulation;
 
 /** An undo leaves the manifests' bytes as they were before the request. */

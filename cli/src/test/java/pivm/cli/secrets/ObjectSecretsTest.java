@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.CollectionsFixture;
 import pivm.engine.ExitCode;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.api.call.SimResponse;
 
 /** When the secrets of storages and other objects are sent, and where to. */

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.fixture.GuestsFixture;
 import pivm.engine.ExitCode;
-import pivm.engine.workspace.SafeFile;
+import pivm.engine.manifests.SafeFile;
 import pivm.simulator.LocalRegistry;
 
 /** A secret in a variable whose name doesn't suggest one. */

@@ -25,7 +25,6 @@ import pivm.engine.model.inventory.NodeTask;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.UnreadPart;
-import pivm.engine.observe.trouble.TaskLists;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.Upid;

@@ -18,7 +18,6 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.NetworkCard;
-import pivm.engine.observe.preflight.GuestRoles;
 import pivm.engine.rails.rebuild.Surroundings;
 import pivm.engine.rails.rebuild.Surroundings.Service;
 import pivm.proxmox.ApiCall;

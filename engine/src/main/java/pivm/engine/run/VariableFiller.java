@@ -11,7 +11,7 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
-import pivm.engine.secret.SecretUnavailable;
+import pivm.engine.store.secret.SecretUnavailable;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.config.Variables;

@@ -5,7 +5,7 @@ import java.lang.ref.WeakReference;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Set;
-import pivm.engine.manager.connection.ConfiguredEndpoints;
+import pivm.engine.connect.ConfiguredEndpoints;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.FileUpload;
 import pivm.proxmox.Proxmox;

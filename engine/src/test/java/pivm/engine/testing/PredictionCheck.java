@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.backup.GuestJobs;
 import pivm.engine.model.backup.Retention;
 import pivm.engine.model.inventory.BackupJob;
@@ -24,6 +23,7 @@ import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.prediction.PredictedState;
 import pivm.proxmox.config.GuestConfig;
 

@@ -9,15 +9,15 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.approval.AnswerStore;
-import pivm.engine.manager.approval.TakenApprovals;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.plan.books.AnswerStore;
+import pivm.engine.plan.books.TakenApprovals;
 import pivm.engine.rails.Answer;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
-import pivm.engine.workspace.Workspace;
 import pivm.gitops.git.Commit;
 import pivm.proxmox.json.Json;
 

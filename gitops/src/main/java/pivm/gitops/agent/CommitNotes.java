@@ -2,7 +2,7 @@ package pivm.gitops.agent;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.edit.UnplannedEdits;
+import pivm.engine.plan.edit.UnplannedEdits;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;

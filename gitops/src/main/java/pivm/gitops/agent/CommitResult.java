@@ -17,8 +17,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.RequestedObjects;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.guest.compare.GuestValues;
-import pivm.engine.manager.ApplyOutcome;
-import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -37,6 +36,8 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.Side;
 import pivm.engine.model.plan.Step;
+import pivm.engine.plan.result.ApplyOutcome;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
@@ -49,7 +50,6 @@ import pivm.engine.report.PendingRestart;
 import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
-import pivm.engine.workspace.Workspace;
 import pivm.gitops.git.Commit;
 
 /**

@@ -7,19 +7,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.connect.NewerKeys;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.EntryErrors;
-import pivm.engine.manager.connection.NewerKeys;
+import pivm.engine.manifests.AllManifests;
+import pivm.engine.manifests.ManifestFile;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.workspace.AllManifests;
-import pivm.engine.workspace.ManifestFile;
-import pivm.engine.workspace.Workspace;
 import pivm.gitops.git.Commit;
 
 /**

@@ -8,18 +8,18 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.compare.GuestValues;
-import pivm.engine.manager.ApplyOutcome;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.edit.ManifestDifference;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.edit.ManifestDifference;
+import pivm.engine.plan.result.ApplyOutcome;
+import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.rails.Hold;
 import pivm.engine.request.Request;
-import pivm.engine.workspace.Workspace;
 import pivm.gitops.git.Commit;
 
 /**

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.manifest.row.VmidRange;
 import pivm.engine.text.JsonTree;
 import pivm.engine.text.JsonTreeReader;
-import pivm.engine.workspace.SafeFile;
 
 /**
  * Counts the declared guests before their entries are expanded, since a short entry can declare

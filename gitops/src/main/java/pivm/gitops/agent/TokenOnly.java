@@ -3,9 +3,9 @@ package pivm.gitops.agent;
 import java.util.List;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
-import pivm.engine.workspace.Workspace;
 
 /**
  * Ensures that a repository's changes are applied through the API, using a token. If PIVM ran

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.store.OwnerOnly;
-import pivm.engine.workspace.Workspace;
 import pivm.proxmox.TimeSource;
 
 /**

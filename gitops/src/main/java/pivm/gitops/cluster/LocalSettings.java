@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.edit.SectionEditor;
@@ -19,11 +20,10 @@ import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.model.settings.VariablesFile;
-import pivm.engine.secret.SecretSource;
-import pivm.engine.secret.SecretUnavailable;
 import pivm.engine.store.OwnerOnly;
+import pivm.engine.store.secret.SecretSource;
+import pivm.engine.store.secret.SecretUnavailable;
 import pivm.engine.text.ManifestFormatter;
-import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.Json;
 
 /**

@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Objects;
-import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.connect.ClusterConnection;
+import pivm.engine.manifests.Stores;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.store.Store;
-import pivm.engine.workspace.Stores;
-import pivm.engine.workspace.Workspace;
 
 /**
  * A cluster that is managed from this machine.

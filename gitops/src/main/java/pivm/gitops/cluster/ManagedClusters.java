@@ -15,16 +15,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.manifests.PageAddress;
+import pivm.engine.manifests.SafeFile;
+import pivm.engine.manifests.StateFolder;
+import pivm.engine.manifests.Stores;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.model.settings.StoreKeys;
 import pivm.engine.model.settings.VariablesFile;
-import pivm.engine.workspace.PageAddress;
-import pivm.engine.workspace.SafeFile;
-import pivm.engine.workspace.StateFolder;
-import pivm.engine.workspace.Stores;
-import pivm.engine.workspace.Workspace;
 
 /**
  * The git-following clusters that this machine manages. Their settings are in PIVM's state folder,

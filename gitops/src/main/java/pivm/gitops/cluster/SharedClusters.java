@@ -14,12 +14,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.manifests.SafeFile;
+import pivm.engine.manifests.StateFolder;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
-import pivm.engine.workspace.SafeFile;
-import pivm.engine.workspace.StateFolder;
-import pivm.engine.workspace.Workspace;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 

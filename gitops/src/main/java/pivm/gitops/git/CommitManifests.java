@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.workspace.Folders;
-import pivm.engine.workspace.ManifestSize;
+import pivm.engine.manifests.Folders;
+import pivm.engine.manifests.ManifestSize;
 
 /**
  * Writes the manifests of a commit to a folder for PIVM to read. Settings are left out: a

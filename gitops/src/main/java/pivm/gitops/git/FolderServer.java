@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import pivm.engine.secret.ThisUser;
+import pivm.engine.store.secret.ThisUser;
 import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.command.ServiceSandbox;
 import pivm.proxmox.command.WriteAccess;

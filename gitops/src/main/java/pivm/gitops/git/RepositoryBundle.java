@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import pivm.engine.kit.KitDraft;
-import pivm.engine.kit.KitSummary;
+import pivm.engine.procedures.kit.KitDraft;
+import pivm.engine.procedures.kit.KitSummary;
 
 /** Adds a repository's history to a recovery kit. */
 public final class RepositoryBundle {

@@ -1,11 +1,11 @@
 package pivm.gitops.proposal;
 
 import java.util.List;
-import pivm.engine.manager.Finished;
-import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.ManifestRepository;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.orders.ManifestRepository;
+import pivm.engine.plan.ManagerCaller;
+import pivm.engine.plan.result.Finished;
 import pivm.proxmox.TimeSource;
 
 /** Lets the engine propose the edits that follow an action or an undo. */

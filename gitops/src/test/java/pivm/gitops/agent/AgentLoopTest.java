@@ -9,7 +9,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.manifests.Workspace;
 import pivm.proxmox.TimeSource;
 
 class AgentLoopTest {

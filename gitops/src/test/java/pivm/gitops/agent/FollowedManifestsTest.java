@@ -9,9 +9,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.PivmException;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.store.FileStore;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.Workspace;
 
 class FollowedManifestsTest {
   @TempDir Path folder;

@@ -1,6 +1,6 @@
 package pivm.server.manager;
 
-import pivm.engine.workspace.Workspace;
+import pivm.engine.manifests.Workspace;
 import pivm.server.service.AssistantService;
 
 /**

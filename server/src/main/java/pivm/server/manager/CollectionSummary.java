@@ -8,9 +8,9 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DesiredObjects;
-import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.orders.ClusterManager;
 import pivm.server.service.DatacenterView.ObjectState;
 import pivm.server.service.Overview.Fact;
 

@@ -3,7 +3,7 @@ package pivm.server.manager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import pivm.engine.manager.query.Visibility;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;

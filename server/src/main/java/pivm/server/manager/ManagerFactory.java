@@ -1,6 +1,6 @@
 package pivm.server.manager;
 
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.rails.Actor;
 
 /** Opens the cluster's manager for the acting user, with the current manifests. */

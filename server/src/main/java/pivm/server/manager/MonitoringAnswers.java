@@ -1,8 +1,8 @@
 package pivm.server.manager;
 
 import java.time.Duration;
-import pivm.engine.manager.connection.CountedProxmox;
-import pivm.engine.manager.query.ClusterMetrics;
+import pivm.engine.answers.ClusterMetrics;
+import pivm.engine.connect.CountedProxmox;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ClusterHealth;

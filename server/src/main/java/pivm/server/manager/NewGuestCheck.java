@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Size;
 import pivm.engine.model.manifest.edit.EntryFields;
 import pivm.engine.model.manifest.read.ManifestReader;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.report.PrintableText;
 import pivm.server.service.EntryEditRequest;
 

@@ -2,7 +2,7 @@ package pivm.server.manager;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.query.Visibility;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.NodeConditions.RunningTask;

@@ -2,8 +2,8 @@ package pivm.server.manager;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.forecast.RebuildForecasts;
-import pivm.engine.manager.query.Visibility;
+import pivm.engine.answers.forecast.RebuildForecasts;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.rails.rebuild.RebuildForecast;
 import pivm.engine.report.RebuildReport;

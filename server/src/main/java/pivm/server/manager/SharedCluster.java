@@ -1,11 +1,11 @@
 package pivm.server.manager;
 
 import java.util.List;
-import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.query.Visibility;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.workers.network.NetworkConfirmation;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.ManagerCaller;
+import pivm.engine.run.workers.network.NetworkConfirmation;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.fleet.Fleet;

@@ -2,10 +2,10 @@ package pivm.server.manager;
 
 import java.time.Instant;
 import java.util.Map;
-import pivm.engine.manager.books.GitSource;
-import pivm.engine.manager.query.Visibility;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.plan.books.GitSource;
 import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
 import pivm.engine.run.history.NodeOutages;

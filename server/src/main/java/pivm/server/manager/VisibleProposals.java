@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.query.Visibility;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Actor;

@@ -20,6 +20,7 @@ import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.observe.AddressReader;
+import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.GuestRole;
 import pivm.engine.rails.Preflight;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manifests.ParentProcesses;
 import pivm.engine.model.lockout.Approver;
-import pivm.engine.workspace.ParentProcesses;
 
 /** Finds the SSH connection through which PIVM was started. */
 public final class SshSession {

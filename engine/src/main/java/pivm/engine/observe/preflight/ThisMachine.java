@@ -30,6 +30,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.lockout.Approver;
 import pivm.engine.model.lockout.ConnectionUses;
+import pivm.engine.observe.GuestRoles;
 import pivm.proxmox.command.NodeShell;
 
 /**

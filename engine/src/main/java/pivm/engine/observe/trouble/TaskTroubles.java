@@ -19,6 +19,7 @@ import pivm.engine.model.trouble.FailedTasks;
 import pivm.engine.model.trouble.TaskResult;
 import pivm.engine.observe.NodeDefaultsReading;
 import pivm.engine.observe.ParallelReads;
+import pivm.engine.observe.TaskLists;
 import pivm.engine.store.CachedDocument;
 import pivm.engine.store.Store;
 

@@ -36,6 +36,7 @@ import pivm.engine.observe.Observer;
 import pivm.engine.observe.ParallelReads;
 import pivm.engine.observe.PathReading;
 import pivm.engine.observe.SlowGuestReader;
+import pivm.engine.observe.TaskLists;
 import pivm.engine.observe.backupserver.BackupServers;
 import pivm.engine.report.DateText;
 import pivm.engine.report.LoadText;

@@ -12,7 +12,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.preflight.AgentShell;
-import pivm.engine.workers.script.GuestScript;
+import pivm.engine.run.workers.script.GuestScript;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;

@@ -12,7 +12,7 @@ import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
-import pivm.engine.workers.script.GuestSession;
+import pivm.engine.run.workers.script.GuestSession;
 
 /** Restarts one guest. */
 final class PatchRestart {

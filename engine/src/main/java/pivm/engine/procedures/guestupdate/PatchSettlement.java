@@ -6,8 +6,8 @@ import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.WorkContext;
-import pivm.engine.workers.script.GuestSession;
-import pivm.engine.workers.script.ScriptAnswer;
+import pivm.engine.run.workers.script.GuestSession;
+import pivm.engine.run.workers.script.ScriptAnswer;
 import pivm.proxmox.Upid;
 
 /** Determines the result of an upgrade whose run was interrupted. */

@@ -10,8 +10,8 @@ import pivm.engine.model.plan.StepStatus;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
-import pivm.engine.workers.script.GuestSession;
-import pivm.engine.workers.script.ScriptAnswer;
+import pivm.engine.run.workers.script.GuestSession;
+import pivm.engine.run.workers.script.ScriptAnswer;
 
 /** Upgrades one guest. */
 final class PatchUpgrade {

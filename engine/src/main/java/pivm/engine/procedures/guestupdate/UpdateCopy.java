@@ -11,7 +11,7 @@ import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.run.progress.CreatedBackup;
 import pivm.engine.run.work.WorkContext;
-import pivm.engine.workers.script.GuestSession;
+import pivm.engine.run.workers.script.GuestSession;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 

@@ -32,8 +32,8 @@ import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
-import pivm.engine.workers.script.GuestScript;
-import pivm.engine.workers.script.ScriptAnswer;
+import pivm.engine.run.workers.script.GuestScript;
+import pivm.engine.run.workers.script.ScriptAnswer;
 
 /** Executes the steps of a host update. */
 final class HostWorker implements OperationWorker, NodeDrains.Ends {

@@ -14,8 +14,8 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
-import pivm.engine.workers.health.HealthCheck;
-import pivm.engine.workers.health.HealthDiagnosis;
+import pivm.engine.run.workers.health.HealthCheck;
+import pivm.engine.run.workers.health.HealthDiagnosis;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 

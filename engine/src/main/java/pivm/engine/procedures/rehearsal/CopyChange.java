@@ -14,7 +14,7 @@ import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
-import pivm.engine.workers.health.HealthDiagnosis;
+import pivm.engine.run.workers.health.HealthDiagnosis;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.command.WriteAccess;
 import pivm.proxmox.config.BooleanText;

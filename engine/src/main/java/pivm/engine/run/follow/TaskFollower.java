@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import pivm.engine.run.progress.LongCommands;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Permissions;
 import pivm.proxmox.Proxmox;

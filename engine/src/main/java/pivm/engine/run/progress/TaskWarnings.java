@@ -2,6 +2,7 @@ package pivm.engine.run.progress;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import pivm.engine.run.follow.LongCommands;
 
 /**
  * Finds warnings in the log of a task that succeeded. Proxmox's {@code log_warn} marks its lines

@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Verdict;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
@@ -235,12 +235,12 @@ class PatchingTest {
         world.prepare(
             "{\"include\": [201, \"ct20?\", \"tag:none\"], \"exclude\": [204, \"ct206\"]}");
     var planned =
-        new pivm.engine.manager.pipeline.Pipeline(world.context())
+        new pivm.engine.plan.pipeline.Pipeline(world.context())
             .planDirectly(
                 new pivm.engine.model.manifest.DesiredState(List.of()),
                 prepared.guests(),
                 prepared::plan,
-                pivm.engine.manager.pipeline.Pipeline.ReviewInput.none());
+                pivm.engine.plan.pipeline.Pipeline.ReviewInput.none());
     assertThat(steps(planned)).contains("201/upgrade", "202/upgrade").doesNotContain("204/upgrade");
     assertThat(prepared.left())
         .containsEntry(203, "it is stopped (stopped: skip)")
@@ -285,12 +285,12 @@ class PatchingTest {
     var around = world.context(NodeShell.none());
     var prepared = world.prepare("{}");
     var planned =
-        new pivm.engine.manager.pipeline.Pipeline(around)
+        new pivm.engine.plan.pipeline.Pipeline(around)
             .planDirectly(
                 new pivm.engine.model.manifest.DesiredState(List.of()),
                 prepared.guests(),
                 prepared::plan,
-                pivm.engine.manager.pipeline.Pipeline.ReviewInput.none());
+                pivm.engine.plan.pipeline.Pipeline.ReviewInput.none());
     assertThat(planned.reviewed().notPermitted()).isTrue();
   }
 

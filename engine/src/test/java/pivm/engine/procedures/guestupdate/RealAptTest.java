@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.procedures.guestupdate.PatchResult.Outcome;
-import pivm.engine.workers.script.GuestScript;
-import pivm.engine.workers.script.ScriptAnswer;
+import pivm.engine.run.workers.script.GuestScript;
+import pivm.engine.run.workers.script.ScriptAnswer;
 
 /** Tests the script with a real dpkg and apt. Requires root on Debian; skipped elsewhere. */
 @Tag("long")

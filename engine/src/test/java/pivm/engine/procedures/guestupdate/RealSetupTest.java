@@ -11,8 +11,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.workers.script.GuestScript;
-import pivm.engine.workers.script.ScriptAnswer;
+import pivm.engine.run.workers.script.GuestScript;
+import pivm.engine.run.workers.script.ScriptAnswer;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeShell;
 

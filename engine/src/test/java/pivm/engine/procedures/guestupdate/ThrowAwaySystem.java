@@ -18,8 +18,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import pivm.engine.workers.script.GuestScript;
-import pivm.engine.workers.script.ScriptAnswer;
+import pivm.engine.run.workers.script.GuestScript;
+import pivm.engine.run.workers.script.ScriptAnswer;
 import pivm.proxmox.command.NodeShell;
 
 /**

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.ZoneOffset;
 import org.junit.jupiter.api.Test;
-import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.report.DateText;
 import pivm.engine.report.OutputMedium;
 import pivm.engine.report.ScreenStyle;

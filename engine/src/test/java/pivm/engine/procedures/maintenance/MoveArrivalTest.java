@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.manager.pipeline.Pipeline;
+import pivm.engine.plan.pipeline.Pipeline;
 import pivm.engine.run.progress.StepResult;
 import pivm.simulator.config.Kind;
 

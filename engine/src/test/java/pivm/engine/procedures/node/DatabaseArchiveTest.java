@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.workers.script.GuestScript;
+import pivm.engine.run.workers.script.GuestScript;
 
 /** Runs the part of {@code host.sh} that copies the cluster's database. */
 @EnabledOnOs(OS.LINUX)

@@ -14,7 +14,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.secret.ThisUser;
+import pivm.engine.store.secret.ThisUser;
 
 /** A PostgreSQL server on loopback. It ends with this process, even if that is killed. */
 public final class TestServer implements AutoCloseable {

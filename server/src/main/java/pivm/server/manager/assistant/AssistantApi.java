@@ -8,7 +8,7 @@ import java.util.ServiceLoader;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
-import pivm.engine.workspace.Workspace;
+import pivm.engine.manifests.Workspace;
 import pivm.proxmox.ProxmoxException;
 import pivm.server.manager.AssistantProvider;
 import pivm.server.service.AccessRefused;

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
-import pivm.engine.manager.ClusterManager;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.DateText;
 import pivm.proxmox.ClusterStatus;

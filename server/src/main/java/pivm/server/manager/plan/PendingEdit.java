@@ -3,14 +3,14 @@ package pivm.server.manager.plan;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.order.RequestedChanges;
-import pivm.engine.manager.query.PermissionCheck;
-import pivm.engine.manager.query.Visibility;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
+import pivm.engine.orders.edit.RequestedChanges;
+import pivm.engine.plan.PermissionCheck;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.EntryEditRequest;
 

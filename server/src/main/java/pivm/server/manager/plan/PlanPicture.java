@@ -2,13 +2,13 @@ package pivm.server.manager.plan;
 
 import java.util.List;
 import java.util.stream.Stream;
-import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.query.Visibility;
-import pivm.engine.manager.query.VisibleNetwork;
+import pivm.engine.answers.VisibleNetwork;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.reach.ClusterNetwork;
 import pivm.engine.model.reach.ConnectionMap;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.consequence.Consequence;
 import pivm.engine.rails.prediction.PredictedState;
 import pivm.engine.report.ConnectionPicture;

@@ -2,8 +2,8 @@ package pivm.server.manager.run;
 
 import java.util.List;
 import java.util.UUID;
-import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.Step;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Question;
 import pivm.engine.report.DateText;
 import pivm.engine.report.plan.PlanGroup;

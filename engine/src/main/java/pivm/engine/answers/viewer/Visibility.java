@@ -1,0 +1,105 @@
+package pivm.engine.answers.viewer;
+
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.backup.BackupRows;
+import pivm.engine.kinds.datacenter.sdn.SdnRows;
+import pivm.engine.model.access.AccessGap;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.VolumeName;
+import pivm.engine.rails.Question;
+
+/**
+ * Decides what a reader may see of the things that PIVM read with its own account. Whatever has no
+ * address, such as a commit's title or a task's log, may be about any object, and is only shown to
+ * readers who may see everything.
+ */
+public record Visibility(AccessRights rights) {
+  private static final String GUEST = "VM.Audit";
+  private static final String NODE = "Sys.Audit";
+  private static final String STORAGE = "Datastore.Audit";
+
+  /** True for an account that is at least PVEAuditor on all guests, nodes and storages. */
+  public boolean seesEverything() {
+    return seesAllGuests()
+        && rights.hasBelow("/nodes", NODE)
+        && rights.hasBelow("/storage", STORAGE);
+  }
+
+  /** A rebuild's forecast names guests, storages, users and backups alike. */
+  public boolean seesRebuildForecast() {
+    return seesPermissions()
+        && (rights.hasBelow("/storage", "Datastore.Allocate")
+            || (rights.hasBelow("/storage", "Datastore.AllocateSpace")
+                && rights.hasBelow("/vms", "VM.Backup")));
+  }
+
+  /** True if Proxmox would show the reader everything that decides what others may do. */
+  public boolean seesPermissions() {
+    return seesEverything() && AccessGap.of(rights).isEmpty();
+  }
+
+  public boolean seesAllGuests() {
+    return rights.hasBelow("/vms", GUEST);
+  }
+
+  /**
+   * @param vmid 0 for something that isn't about a guest, and so has no address here
+   */
+  public boolean seesGuest(int vmid) {
+    return vmid == 0 ? seesEverything() : rights.has("/vms/" + vmid, GUEST);
+  }
+
+  public boolean sees(Address address) {
+    return switch (address.kind()) {
+      case Address.GUESTS, Address.REHEARSALS -> seesGuest(address.owner());
+      case Address.NODES, Address.NETWORK -> seesNode(address.node());
+      case Address.VOLUMES ->
+          address.id().isEmpty() ? seesEverything() : sees(new VolumeName(address.id(), ""));
+      case Address.IMAGES -> seesImage(address.id());
+      default -> {
+        ClusterCollection row = ClusterCollections.find(address.kind());
+        yield row == null ? seesEverything() : sees(row, address.id());
+      }
+    };
+  }
+
+  /** True if the reader may see the question's object, and every guest that it covers. */
+  public boolean sees(Question question) {
+    return (question.isAboutWholePlan() || sees(question.about().address()))
+        && question.guests().stream().allMatch(this::seesGuest);
+  }
+
+  /** True if Proxmox would list a guest's backup for the reader. */
+  public boolean seesBackup(int vmid, String volume) {
+    return seesGuest(vmid) && rights.listsBackup(vmid, volume);
+  }
+
+  public boolean sees(VolumeName volume) {
+    return volume.isBackup()
+        ? seesBackup(volume.owner(), volume.id())
+        : volume.owner() == 0 ? rights.listsStorage(volume.storage()) : seesGuest(volume.owner());
+  }
+
+  private boolean seesNode(String node) {
+    return node.isEmpty()
+        ? rights.hasBelow("/nodes", NODE)
+        : rights.has("/nodes/" + node, NODE) || rights.has("/nodes/" + node, "Sys.Modify");
+  }
+
+  /** A declared image has no volume yet, so it may end up on any storage. */
+  private boolean seesImage(String volume) {
+    int colon = volume.indexOf(':');
+    return colon < 0
+        ? rights.hasBelow("/storage", STORAGE)
+        : rights.listsStorage(volume.substring(0, colon));
+  }
+
+  /** A backup job lists its guests, and so do the plans for SDN. */
+  private boolean sees(ClusterCollection row, String id) {
+    return (id.isEmpty() ? row.toSee() : row.toSee(id)).holds(rights)
+        && (!(row.equals(BackupRows.BACKUP_JOBS) || row.family().equals(SdnRows.FAMILY))
+            || seesAllGuests());
+  }
+}

@@ -1,5 +1,0 @@
-/** The recovery kit: one encrypted file with what a rebuild needs besides the backups. */
-@NullMarked
-package pivm.engine.kit;
-
-import org.jspecify.annotations.NullMarked;

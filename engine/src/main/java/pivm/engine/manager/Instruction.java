@@ -1,8 +1,0 @@
-package pivm.engine.manager;
-
-import java.io.IOException;
-
-/** An order that needs no plan, since it only changes PIVM's own records or the manifests. */
-public interface Instruction<R> {
-  R carryOut(ClusterManager manager) throws IOException, InterruptedException;
-}

@@ -1,5 +1,0 @@
-/** Reads the facts for a rebuild's dry run. */
-@NullMarked
-package pivm.engine.manager.forecast;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Recognizes a cluster that has replaced the one that the manifests were written for. */
-@NullMarked
-package pivm.engine.manager.identity;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Stores and finds the records of requests. Their rules are in {@link pivm.engine.memory}. */
-@NullMarked
-package pivm.engine.manager.record;
-
-import org.jspecify.annotations.NullMarked;

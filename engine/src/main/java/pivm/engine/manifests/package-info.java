@@ -1,0 +1,5 @@
+/** The folders, files and settings that PIVM uses. */
+@NullMarked
+package pivm.engine.manifests;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Notifications by mail, webhook or ntfy. Each event is sent once. */
-@NullMarked
-package pivm.engine.notice;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,286 @@
+package pivm.engine.orders;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.PivmException;
+import pivm.engine.answers.Query;
+import pivm.engine.answers.viewer.Visibility;
+import pivm.engine.connect.ClusterConnection;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manifests.Workspace;
+import pivm.engine.memory.OpenRequest;
+import pivm.engine.memory.Owed;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.plan.Step;
+import pivm.engine.model.settings.GitKeys;
+import pivm.engine.orders.apply.ApplyClient;
+import pivm.engine.orders.apply.FolderCommits;
+import pivm.engine.orders.apply.LoginNeed;
+import pivm.engine.orders.apply.RequestApplier;
+import pivm.engine.orders.apply.RequestRecorder;
+import pivm.engine.orders.apply.Turn;
+import pivm.engine.orders.assistant.AssistantGate;
+import pivm.engine.orders.keep.OfferLog;
+import pivm.engine.plan.ClusterSession;
+import pivm.engine.plan.ManagerCaller;
+import pivm.engine.plan.books.AnswerStore;
+import pivm.engine.plan.books.GitSource;
+import pivm.engine.plan.result.ApplyOutcome;
+import pivm.engine.plan.result.Finished;
+import pivm.engine.rails.Actor;
+import pivm.engine.request.Request;
+import pivm.engine.run.workers.health.HealthDiagnosis;
+import pivm.engine.store.Store;
+
+/**
+ * The manager of one cluster, used by all interfaces. It plans a {@link Request}, reviews the plan,
+ * asks for approval, runs the plan and verifies the result. Closing it closes the connection.
+ */
+public final class ClusterManager extends ClusterSession {
+  private final FolderCommits commits;
+  private int outdatedEntries;
+  private @Nullable Owed resumed;
+
+  private ClusterManager(
+      Workspace workspace, ManagerCaller caller, ClusterConnection connection, boolean forPower) {
+    super(workspace, caller, connection, forPower);
+    this.commits =
+        new FolderCommits(
+            workspace,
+            caller.actor(),
+            (other, entries, request) -> parts().compared(other, entries, request),
+            base());
+  }
+
+  /**
+   * Prepares the connection; no request is sent yet.
+   *
+   * @throws PivmException if the settings do not define how to reach a cluster
+   */
+  public static ClusterManager open(Workspace workspace, ManagerCaller caller) {
+    return open(workspace, caller, caller.rebuilds(), false);
+  }
+
+  /**
+   * Opens a manager of the web page that a person serves on their own machine. The page's readings
+   * get that person's token too, since they must foretell what its runs will do.
+   */
+  public static ClusterManager openForOwnPage(Workspace workspace, ManagerCaller caller) {
+    return new ClusterManager(workspace, caller, ClusterConnection.open(workspace), false);
+  }
+
+  private static ClusterManager open(
+      Workspace given, ManagerCaller caller, boolean manyReads, boolean forPower) {
+    Workspace workspace = usable(given, caller);
+    return new ClusterManager(workspace, caller, connect(workspace, manyReads), forPower);
+  }
+
+  /** See {@link ClusterConnection#forManyReads}. */
+  public static ClusterManager openForManyReads(Workspace workspace, ManagerCaller caller) {
+    return open(workspace, caller, true, false);
+  }
+
+  /**
+   * Opens a manager that shuts down or starts the cluster even without the managers' database. An
+   * assistant still needs it, because its limits are stored there.
+   */
+  public static ClusterManager openForPower(Workspace workspace, ManagerCaller caller) {
+    return open(workspace, caller, caller.rebuilds(), !(caller.actor() instanceof Actor.Assistant));
+  }
+
+  @Override
+  public ClusterManager with(Workspace other) {
+    return open(other, caller());
+  }
+
+  /** Opens a manager for a caller who has {@linkplain #awaitTurn the turn} already. */
+  public ClusterManager inTurn() {
+    return open(workspace(), caller().inTurn());
+  }
+
+  /** Returns what commits the manifests, at the latest when this manager is closed. */
+  public FolderCommits commits() {
+    return commits;
+  }
+
+  /**
+   * Applies part or all of a request. A change is made if the client permits it, and if it is
+   * approved or needs no approval. The manifests then follow an action or an undo.
+   *
+   * @param ids the ids of the questions that this call answers
+   */
+  public ApplyOutcome apply(Request request, List<String> ids, ApplyClient client)
+      throws InterruptedException {
+    checkManifestsApply(request);
+    if (request instanceof Request.Reconcile apply
+        && apply.resources().contains(ResourceKinds.GUESTS)) {
+      OfferLog.noteDeclared(this);
+    }
+    RequestApplier applier = applier();
+    try (Turn turn = applier.turn(request, client)) {
+      ApplyOutcome outcome = run(applier, request, ids, client, turn);
+      int before = outdatedEntries;
+      try {
+        return outcome.accepted() ? outcome.with(finish(outcome, client)) : outcome;
+      } finally {
+        if (outdatedEntries > before) {
+          turn.atEnd(() -> {});
+        }
+      }
+    }
+  }
+
+  private ApplyOutcome run(
+      RequestApplier applier, Request request, List<String> ids, ApplyClient client, Turn turn)
+      throws InterruptedException {
+    changes().beforeRun(turn::hasStarted);
+    List<Step> unverified = List.of();
+    try {
+      ApplyOutcome outcome = applier.apply(request, ids, client, turn);
+      if (turn.hasStarted() && !request.isRepeatable()) {
+        unverified = outcome.prepared().planned().reviewed().runnable();
+      }
+      commits.end(outcome, declared());
+      return outcome;
+    } finally {
+      changes().afterRun(unverified);
+    }
+  }
+
+  /** A rebuild follows the manifests, and so does a resume that starts guests again. */
+  private List<Finished> finish(ApplyOutcome outcome, ApplyClient client)
+      throws InterruptedException {
+    Request request = outcome.prepared().request();
+    if (caller().rebuilds() || (resumed != null && !request.equals(resumed.rest()))) {
+      return List.of();
+    }
+    var finishing = new Finishing(this, caller());
+    return resumed != null && resumed.open().request() instanceof Request.Act act
+        ? finishing.afterKill(resumed.open(), act, outcome, client)
+        : finishing.after(outcome, client);
+  }
+
+  /** Lets the manifests follow an action that was killed, and has nothing left to run. */
+  public List<Finished> finishKilled(OpenRequest begun, Request.Act act)
+      throws InterruptedException {
+    return new Finishing(this, caller()).afterKill(begun, act);
+  }
+
+  /** Makes this manager's next runs part of an unfinished request; null for new requests. */
+  public void resume(@Nullable Owed request) {
+    resumed = request;
+  }
+
+  /** Keeps the guests of the last action on hold, because their entries couldn't be updated. */
+  void keepHolds() {
+    outdatedEntries++;
+  }
+
+  /** True if the entries of an action's guests couldn't be updated. */
+  public boolean hasOutdatedEntries() {
+    return outdatedEntries > 0;
+  }
+
+  boolean isAssistantsCommand() {
+    return caller().actor() instanceof Actor.Assistant && !caller().hasTurn();
+  }
+
+  /**
+   * Completes an interrupted run, and rolls back the guests that stopped working because of that
+   * run.
+   */
+  public void settle(ApplyClient client) throws InterruptedException {
+    applier().settle(client);
+  }
+
+  /** Runs the health checks of the declared guests. */
+  public SortedMap<Integer, HealthDiagnosis> health() throws InterruptedException {
+    return applier().rollback().now(declared().guests());
+  }
+
+  private RequestApplier applier() {
+    var gate = new AssistantGate(context(), workspace(), caller().hasTurn());
+    var own =
+        new AnswerStore(
+            context().store(),
+            Stream.concat(caller().approvals().stream(), gate.approvals().stream()).toList());
+    return new RequestApplier(
+        workspace(),
+        declared(),
+        parts(),
+        planner(),
+        this::plan,
+        own,
+        gate,
+        new RequestRecorder(context(), workspace(), resumed),
+        commits,
+        base(),
+        this::checkManifestsApply,
+        planned -> new LoginNeed(this, List.of(planned)),
+        caller().hasTurn());
+  }
+
+  /**
+   * Waits for the turn of a stored plan, whose orders are then applied {@link
+   * ManagerCaller#inTurn}.
+   *
+   * @param purpose shown to the runs that wait for this one
+   * @throws PivmException if the client stops waiting
+   */
+  public Store.Held awaitTurn(String purpose, ApplyClient client) throws InterruptedException {
+    return Turn.awaitIdleCluster(context(), client, purpose);
+  }
+
+  private void checkManifestsApply(Request request) {
+    if (caller().rebuilds()) {
+      return;
+    }
+    identityCheck().check(request, caller().actor());
+    if (request instanceof Request.Reconcile
+        && !(caller().actor() instanceof Actor.Commit)
+        && workspace().settings().text(GitKeys.URL) == null) {
+      GitSource source = books().source().read();
+      if (source != null && source.pauseAt(context().time().now()) == null) {
+        throw source.refusal();
+      }
+    }
+  }
+
+  /** Sets the repository that the cluster follows; null for none. */
+  public void follow(@Nullable GitSource source) {
+    books()
+        .source()
+        .change(source)
+        .ifPresent(why ->
+            workspace()
+                .remark(
+                    "warning: PIVM on other machines can't tell whether this cluster follows git, because "
+                        + why
+                        + ". Don't apply manifests from those machines."));
+  }
+
+  /** Answers a question with all that PIVM's own account may see. */
+  public <R> R ask(Query<R> query) throws InterruptedException {
+    return ask(query, new Visibility(AccessRights.all()));
+  }
+
+  /** Answers a question with what a viewer may see. */
+  public <R> R ask(Query<R> query, Visibility viewer) throws InterruptedException {
+    return query.answer(this, viewer);
+  }
+
+  /** Changes PIVM's own records or the manifests. */
+  public <R> R carryOut(Instruction<R> instruction) throws IOException, InterruptedException {
+    return instruction.carryOut(this);
+  }
+
+  @Override
+  protected void beforeClosing() {
+    Optional.ofNullable(commits.commit())
+        .ifPresent(id -> workspace().remark("Committed as " + id + "."));
+  }
+}

@@ -1,0 +1,71 @@
+package pivm.engine.orders;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.manifests.Workspace;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.orders.apply.ApplyClient;
+import pivm.engine.plan.result.ApplyOutcome;
+import pivm.engine.plan.result.Finished;
+import pivm.engine.plan.result.PlanningResult;
+import pivm.engine.request.Request;
+
+/**
+ * The front end of a {@link Resumption}: it shows plans and asks their questions, and knows the
+ * repository that a cluster follows.
+ */
+public interface ResumeClient {
+  /**
+   * @param outcome null if there was no plan
+   */
+  record Applied(ExitCode exit, @Nullable ApplyOutcome outcome) {
+    /** True if all that is left waits for a restart, which no resume would make. */
+    boolean onlyWaits() {
+      if (exit != ExitCode.PARTLY_DONE || outcome == null) {
+        return false;
+      }
+      Plan plan = outcome.prepared().planned().plan();
+      return plan.isEmpty()
+          && plan.coverage().completeForApply()
+          && !plan.changes().isEmpty()
+          && plan.changes().stream().allMatch(Change::waits);
+    }
+  }
+
+  /**
+   * Shows a request's plan, and applies it if the user agrees.
+   *
+   * @param check throws if the work is no longer wanted
+   */
+  Applied apply(ClusterManager manager, Request request, Consumer<@Nullable PlanningResult> check)
+      throws InterruptedException;
+
+  /** Returns a client that shows the wait for another run. */
+  ApplyClient watcher();
+
+  /** Calls {@link ClusterManager#settle}, and shows what it finds. */
+  void settle() throws InterruptedException;
+
+  /** Says that nothing is left, or that the last {@link #settle} couldn't tell. */
+  ExitCode nothingLeft();
+
+  /** True if a plan that isn't confirmed has been declined by a person. */
+  boolean asksPerson();
+
+  void inform(String sentence);
+
+  void warn(String sentence);
+
+  /** Opens a manager that has the entries of the applied commit. */
+  ClusterManager withAppliedCommit() throws InterruptedException;
+
+  /** Returns the manifests with which a request goes on if the cluster follows git. */
+  Workspace inGit(Request request) throws IOException, InterruptedException;
+
+  /** Says what became of the manifests. */
+  void show(List<Finished> finished);
+}

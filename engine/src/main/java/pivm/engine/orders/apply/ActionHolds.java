@@ -1,0 +1,141 @@
+package pivm.engine.orders.apply;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.edit.EntryEdit;
+import pivm.engine.orders.ActionFollowUp;
+import pivm.engine.orders.assistant.AssistantEdits;
+import pivm.engine.plan.books.ClusterBooks;
+import pivm.engine.plan.request.RequestWords;
+import pivm.engine.plan.result.PreparedPlan;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.Hold;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.request.Request;
+import pivm.engine.store.Store;
+
+/**
+ * Holds guests from the start of an action until their entries agree with it. If the process is
+ * killed or loses its connection in between, a timer would otherwise revert the action.
+ */
+public record ActionHolds(ClusterBooks books) {
+  /**
+   * Holds the guests whose entries will be outdated, unless they are held already, and returns
+   * them.
+   */
+  Set<Integer> begin(PreparedPlan approved) {
+    ReviewRequest review = approved.planned().request();
+    SortedMap<Integer, Hold> known = books.holds();
+    Set<Integer> edited =
+        approved.edits().stream().map(EntryEdit::vmid).collect(Collectors.toSet());
+    String reason =
+        RequestWords.kind(approved.request())
+            + " by "
+            + review.actor().label()
+            + " hasn't finished";
+    List<Hold> holds = new ArrayList<>();
+    for (int vmid : PreparedPlan.guests(approved.planned())) {
+      DesiredGuest entry = review.entry(vmid);
+      Hold before = known.get(vmid);
+      if (entry != null
+          && (before == null || !before.isActive(entry, review.now()))
+          && (approved.request() instanceof Request.Act act
+              ? act.vmids().contains(vmid) && ActionFollowUp.outdates(act.action(), entry)
+              : edited.contains(vmid))) {
+        holds.add(new Hold(vmid, review.now(), Hold.Cause.UNFINISHED, reason, Hold.entry(entry)));
+      }
+    }
+    if (!holds.isEmpty()) {
+      books.hold(holds);
+    }
+    return holds.stream().map(Hold::vmid).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Returns those of the guests whose entries are still as they were when an action began. */
+  public SortedSet<Integer> among(SortedSet<Integer> guests, DesiredState declared) {
+    var held = new TreeSet<Integer>();
+    for (Hold hold : books.holds().values()) {
+      DesiredGuest entry = declared.guest(hold.vmid());
+      if (isOwn(hold, guests) && entry != null && hold.isActive(entry, hold.since())) {
+        held.add(hold.vmid());
+      }
+    }
+    return held;
+  }
+
+  /**
+   * Ends the holds whose entries a person has edited, and shares the others. Those by people and
+   * for manual changes are released, since they would come back into force if an entry ever got its
+   * old values again.
+   */
+  void update(PreparedPlan approved, Store store) {
+    ReviewRequest review = approved.planned().request();
+    Set<Hold> ended = new HashSet<>();
+    if (approved.request() instanceof Request.Reconcile
+        && !(review.actor() instanceof Actor.Assistant)) {
+      Set<Integer> editedByAssistants =
+          new AssistantEdits(store).open(approved.planned().desired()).keySet();
+      ended.addAll(review.holds().values());
+      ended.removeIf(hold ->
+          editedByAssistants.contains(hold.vmid())
+              || review.entry(hold.vmid()) == null
+              || review.activeHold(hold.vmid()) != null);
+    }
+    Predicate<Hold> released =
+        hold ->
+            (ended.contains(hold) && (hold.isManualChange() || hold.cause() == Hold.Cause.HELD))
+                || isOrphan(hold, approved);
+    if (review.holds().values().stream().anyMatch(released)) {
+      books.releaseIf(released);
+    }
+    books.share(review, ended);
+  }
+
+  /** Only an apply that has read the guests' entries can tell. */
+  private static boolean isOrphan(Hold hold, PreparedPlan approved) {
+    ReviewRequest review = approved.planned().request();
+    DesiredGuest entry = review.entry(hold.vmid());
+    return approved.request() instanceof Request.Reconcile apply
+        && !apply.isSingleKind()
+        && !(review.actor() instanceof Actor.Assistant)
+        && hold.equals(review.holds().get(hold.vmid()))
+        && (review.hasLostItsGuest(hold) || (entry == null && hold.hasExpired(review.now())));
+  }
+
+  /**
+   * Also ends the holds after failed health checks and rollbacks, if a person has {@code reverted}
+   * their entries.
+   */
+  void releaseUndone(Set<Integer> guests, PreparedPlan undo, boolean reverted) {
+    Set<Integer> edited = undo.edits().stream().map(EntryEdit::vmid).collect(Collectors.toSet());
+    if (!guests.isEmpty()) {
+      books.releaseIf(hold ->
+          isOwn(hold, guests)
+              || (reverted
+                  && (hold.cause() == Hold.Cause.UNHEALTHY
+                      || hold.cause() == Hold.Cause.ROLLED_BACK)
+                  && hold.until() == null
+                  && !hold.isForAnyEntry()
+                  && edited.contains(hold.vmid())));
+    }
+  }
+
+  public void release(Set<Integer> guests) {
+    if (!guests.isEmpty()) {
+      books.releaseIf(hold -> isOwn(hold, guests));
+    }
+  }
+
+  private static boolean isOwn(Hold hold, Set<Integer> guests) {
+    return hold.awaitsResume() && guests.contains(hold.vmid());
+  }
+}

@@ -1,0 +1,75 @@
+package pivm.engine.orders.assistant;
+
+import java.util.Locale;
+import pivm.engine.store.RecordCodec;
+import pivm.engine.store.RecordCodec.Adapter;
+import pivm.engine.store.Store;
+import pivm.proxmox.json.Json;
+
+/**
+ * The permissions of AI assistants on a cluster. They are stored with the cluster's approvals,
+ * where an assistant's tools can't change them.
+ *
+ * @param stopped true if no plan of an assistant may start, as of the last reading of the cluster's
+ *     books
+ * @param hasRead true if an assistant has read untrusted text, which may contain instructions
+ */
+public record AssistantPolicy(Mode mode, boolean stopped, boolean hasRead, AssistantLimits limits) {
+  private static final String DOCUMENT = "assistant";
+  private static final AssistantPolicy USUAL =
+      new AssistantPolicy(Mode.PROPOSE, false, false, AssistantLimits.none());
+  private static final RecordCodec CODEC =
+      RecordCodec.COMMON.with(
+          new Adapter<>(Mode.class, mode -> Json.of(mode.word()), AssistantPolicy::mode),
+          new Adapter<>(
+              AssistantLimits.class,
+              AssistantLimits::form,
+              json -> AssistantLimits.of(json.asObject())));
+
+  /** The modes, ordered from the fewest permissions to the most. */
+  public enum Mode {
+    /** Reads only, without planning. */
+    OBSERVE,
+    /** Each plan needs a person's approval. */
+    PROPOSE,
+    /** Plans that need no approval are applied directly. */
+    OPERATE;
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  public static AssistantPolicy of(Store store) {
+    return CODEC.read(USUAL, store.read(DOCUMENT).asObject());
+  }
+
+  /** An unknown mode, written by a later version, is treated as the most restrictive mode. */
+  private static Mode mode(Json word) {
+    for (Mode one : Mode.values()) {
+      if (one.word().equals(word.asText())) {
+        return one;
+      }
+    }
+    return Mode.OBSERVE;
+  }
+
+  /** Sets the limits. */
+  public static void limit(Store store, AssistantLimits limits) {
+    change(store, "limits", limits.form());
+  }
+
+  /** Sets the mode and keeps the other settings. */
+  public static void allow(Store store, Mode mode) {
+    change(store, "mode", Json.of(mode.word()));
+  }
+
+  /** Records that an assistant has read untrusted text, or that a person has cleared that flag. */
+  public static void read(Store store, boolean hasRead) {
+    change(store, "hasRead", Json.of(hasRead));
+  }
+
+  private static void change(Store store, String name, Json value) {
+    store.change(DOCUMENT, before -> before.asObject().with(name, value));
+  }
+}

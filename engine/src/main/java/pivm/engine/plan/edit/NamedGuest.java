@@ -1,0 +1,48 @@
+package pivm.engine.plan.edit;
+
+import java.util.List;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+
+/** Finds the guest that is specified in a request. */
+public final class NamedGuest {
+
+  /**
+   * @throws PivmException if there is none
+   */
+  public static ObservedGuest in(Inventory inventory, int vmid) {
+    return find(inventory, vmid, "");
+  }
+
+  /**
+   * @param place the cluster's name or address, for the error message
+   * @throws PivmException if there is none
+   */
+  public static ObservedGuest in(Inventory inventory, int vmid, String place) {
+    return find(inventory, vmid, " at " + place);
+  }
+
+  /** Returns the message for a guest that isn't in the inventory. */
+  public static String missing(int vmid) {
+    return missing(vmid, "");
+  }
+
+  private static String missing(int vmid, String where) {
+    return "There is no guest " + vmid + where + ", or PIVM can't see it.";
+  }
+
+  private static ObservedGuest find(Inventory inventory, int vmid, String where) {
+    ObservedGuest guest = inventory.guest(vmid);
+    if (guest == null) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          List.of(missing(vmid, where), "To list all guests: pivm guest list"),
+          null);
+    }
+    return guest;
+  }
+
+  private NamedGuest() {}
+}

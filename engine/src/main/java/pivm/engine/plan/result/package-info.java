@@ -1,0 +1,5 @@
+/** What planning and applying return. */
+@NullMarked
+package pivm.engine.plan.result;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,126 @@
+package pivm.engine.run.workers.collection;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.kinds.collection.SecretField;
+import pivm.engine.kinds.collection.SecretForm;
+import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.manifest.ObjectSecret;
+import pivm.engine.model.manifest.SecretReader;
+import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.store.secret.SecretUnavailable;
+import pivm.proxmox.json.Json;
+
+/**
+ * Compares declared secrets with what Proxmox shows of them, or with the versions that were sent,
+ * so that planners never see a secret.
+ *
+ * @param warnings is told about each secret that can't be compared or sent
+ */
+public record SecretComparison(
+    ClusterCollection row, SecretReader secrets, Consumer<String> warnings) {
+
+  /** Returns the secrets that existing objects must be sent, by id. */
+  Map<String, Set<String>> due(DesiredObjects declared, ObjectReader reader) {
+    var due = new TreeMap<String, Set<String>>();
+    if (!row.secrets().isEmpty()) {
+      reader
+          .objects(row)
+          .objects()
+          .forEach((id, seen) -> {
+            DesiredObject entry = declared.entry(row, id);
+            if (entry != null && !entry.absent()) {
+              due.put(id, due(id, entry.settings(), seen, reader));
+            }
+          });
+    }
+    return due;
+  }
+
+  /** Returns the secrets that an object lacks, or that are known to differ. */
+  Set<String> due(String id, Map<String, Setting> settings, Json.Obj seen, ObjectReader reader) {
+    var due = new TreeSet<String>();
+    settings.forEach((name, setting) -> {
+      if (setting instanceof Setting.Secret(SecretReference reference)
+          && isDue(row.secretOf(id, name), reference, seen, reader)) {
+        due.add(name);
+      }
+    });
+    return due;
+  }
+
+  private boolean isDue(
+      ObjectSecret secret, SecretReference reference, Json.Obj seen, ObjectReader reader) {
+    String name = secret.field();
+    SecretForm form = row.secret(name).form();
+    if (form.shows() != SecretForm.Shown.NOTHING
+        && !row.secret(name).settings(SecretField.of(name), seen).contains(name)) {
+      return true;
+    }
+    if (form.isComparable()) {
+      return differs(secret, reference, seen.text(name, ""));
+    }
+    if (!form.isRecorded(reference) || SecretVersions.isSent(secret, reference, reader)) {
+      return false;
+    }
+    if (SecretVersions.isReadable(reader)) {
+      return true;
+    }
+    warn(secret, "reading its version requires Pool.Audit on /pool/" + Cluster.SECRETS_POOL);
+    return false;
+  }
+
+  /** True if a secret is known to differ from what Proxmox shows. */
+  public boolean differs(ObjectSecret secret, SecretReference reference, String shown) {
+    try {
+      SecretForm.Comparison result =
+          row.secret(secret.field()).form().compare(secrets.read(reference, secret), shown);
+      if (result == SecretForm.Comparison.UNKNOWN) {
+        warn(secret, "one of the two keys has no fingerprint");
+      }
+      return result == SecretForm.Comparison.DIFFERENT;
+    } catch (SecretUnavailable missing) {
+      warn(secret, String.valueOf(missing.getMessage()));
+      return false;
+    }
+  }
+
+  /** Warns of each secret that a run on this machine couldn't send. Another machine may have it. */
+  public void warnOfUnusable(String id, Map<String, Setting> written) {
+    written.forEach((name, setting) -> {
+      String problem =
+          setting instanceof Setting.Secret(SecretReference reference)
+              ? problem(row.secretOf(id, name), reference)
+              : null;
+      if (problem != null) {
+        warnings.accept(
+            "warning: %s: %s can't be sent from here: %s"
+                .formatted(row.subject(id), name, problem));
+      }
+    });
+  }
+
+  private @Nullable String problem(ObjectSecret secret, SecretReference reference) {
+    try {
+      String problem = row.secret(secret.field()).form().problem(secrets.read(reference, secret));
+      return problem == null ? null : "it " + problem;
+    } catch (SecretUnavailable missing) {
+      return missing.getMessage();
+    }
+  }
+
+  private void warn(ObjectSecret secret, String reason) {
+    warnings.accept(
+        "warning: %s: %s is set, but wasn't compared with the declared one: %s"
+            .formatted(row.subject(secret.id()), secret.field(), reason));
+  }
+}

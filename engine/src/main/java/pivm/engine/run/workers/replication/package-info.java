@@ -1,0 +1,5 @@
+/** Runs the replication jobs of a guest. */
+@NullMarked
+package pivm.engine.run.workers.replication;
+
+import org.jspecify.annotations.NullMarked;

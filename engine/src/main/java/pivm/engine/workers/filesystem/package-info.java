@@ -1,5 +1,0 @@
-/** Enlarges file systems in VMs. */
-@NullMarked
-package pivm.engine.workers.filesystem;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Runs the health checks that guests' entries declare, after the guests have been changed. */
-@NullMarked
-package pivm.engine.workers.health;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Reads the networks of running nodes, writes pending changes and applies them with automatic
- * rollback.
- */
-@NullMarked
-package pivm.engine.workers.network;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Gives a restored or re-created guest back what Proxmox keeps outside its configuration. */
-@NullMarked
-package pivm.engine.workers.reattach;
-
-import org.jspecify.annotations.NullMarked;

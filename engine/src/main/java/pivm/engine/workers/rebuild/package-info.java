@@ -1,5 +1,0 @@
-/** Attaches surviving disks, and protects the backups of missing guests. */
-@NullMarked
-package pivm.engine.workers.rebuild;
-
-import org.jspecify.annotations.NullMarked;

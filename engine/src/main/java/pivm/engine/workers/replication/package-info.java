@@ -1,5 +1,0 @@
-/** Runs the replication jobs of a guest. */
-@NullMarked
-package pivm.engine.workers.replication;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Applies the changes to SDN as one transaction. */
-@NullMarked
-package pivm.engine.workers.sdn;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Reads and changes the nodes' own system through a root shell. */
-@NullMarked
-package pivm.engine.workers.system;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Removes stale locks. */
-@NullMarked
-package pivm.engine.workers.unlock;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of the complete process from a manifest to a changed cluster, on the simulated cluster. */
-@NullMarked
-package pivm.engine.manager.pipeline;
-
-import org.jspecify.annotations.NullMarked;

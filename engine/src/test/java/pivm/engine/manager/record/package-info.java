@@ -1,4 +1,0 @@
-@NullMarked
-package pivm.engine.manager.record;
-
-import org.jspecify.annotations.NullMarked;

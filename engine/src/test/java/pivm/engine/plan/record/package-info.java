@@ -1,0 +1,4 @@
+@NullMarked
+package pivm.engine.plan.record;
+
+import org.jspecify.annotations.NullMarked;
