@@ -1,6 +1,5 @@
 package pivm.cli.serve;
 
-import java.util.Collections;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,5 @@
 package pivm.cli.laws;
 
-import java.util.Collections;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

@@ -1,6 +1,5 @@
 package pivm.engine.answers;
 
-import java.util.Collections;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;

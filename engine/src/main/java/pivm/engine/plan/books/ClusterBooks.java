@@ -1,6 +1,5 @@
 package pivm.engine.plan.books;
 
-import java.util.Collections;
 import java.io.UncheckedIOException;
 import java.time.ZoneId;
 import java.util.Collection;

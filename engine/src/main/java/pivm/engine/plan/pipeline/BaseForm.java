@@ -1,6 +1,5 @@
 package pivm.engine.plan.pipeline;
 
-import java.util.Collections;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
