@@ -284,6 +284,11 @@ class ArchitectureTest {
             "GuestSession",
             "InsideCheck",
             "UpdateCopy",
+            // A rebuild puts back what no manifest describes.
+            "DirectoryRestore",
+            "LeaseRestore",
+            "StorageRestore",
+            "WebhookRestore",
             // It deletes volumes that belong to no configuration; unused disks go through the
             // sender.
             "VolumeWorker");

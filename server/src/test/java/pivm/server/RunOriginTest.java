@@ -285,7 +285,7 @@ class RunOriginTest {
       assertThat(root.get(undo).body()).contains("Proposed in git afterwards");
       run(site, root, undo);
       assertThat(root.get("/run").body())
-          .contains("A proposal was opened to restore the old values in git")
+          .contains("A proposal was opened to write the change to git")
           .doesNotContain("for commit");
       assertThat(site.value(100, "memory")).isEqualTo("512");
       String branch =

@@ -232,12 +232,15 @@ public record ActionFollowUp(
   /** Edits the manifests, and returns a sentence for each edit. */
   List<String> write(ClusterManager manager) throws IOException {
     manager.base().watch();
+    // A destroyed guest's entry must go even if Proxmox no longer answers.
     List<Hold> others =
-        manager.books().holds().values().stream()
-            .filter(hold -> !hold.isForAnyEntry())
-            .filter(hold -> hold.outlastsActions() && fields.containsKey(hold.vmid()))
-            .filter(hold -> hold.isActive(entry(manager, hold), hold.since()))
-            .toList();
+        fields.isEmpty()
+            ? List.of()
+            : manager.books().holds().values().stream()
+                .filter(hold -> !hold.isForAnyEntry())
+                .filter(hold -> hold.outlastsActions() && fields.containsKey(hold.vmid()))
+                .filter(hold -> hold.isActive(entry(manager, hold), hold.since()))
+                .toList();
     List<String> told = write(manager.workspace());
     // This edit is no answer to a guest's other manual changes, so their holds outlast it.
     manager.declared().forget();
