@@ -51,6 +51,7 @@ import pivm.engine.run.workers.network.NetworkWorker;
 import pivm.engine.store.Store;
 import pivm.engine.store.postgres.PostgresStore;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.TimeSource;
 
 /**
  * A cluster with its manifests and PIVM's records, open for one request. It reads and plans, and
@@ -106,6 +107,10 @@ public class ClusterSession implements AutoCloseable {
   public ClusterSession with(Workspace other) {
     Workspace usable = usable(other, caller);
     return new ClusterSession(usable, caller, connect(usable, caller.rebuilds()), false);
+  }
+
+  public TimeSource time() {
+    return context().time();
   }
 
   public ManagerCaller caller() {
