@@ -73,6 +73,7 @@ public class ClusterSession implements AutoCloseable {
   /**
    * @param forPower true to go on without the managers' database
    */
+  @SuppressWarnings("this-escape") // The parts only call back once they are used.
   protected ClusterSession(
       Workspace workspace, ManagerCaller caller, ClusterConnection connection, boolean forPower) {
     if (connection.ssh() != null
