@@ -1,6 +1,6 @@
 package pivm.assistant;
 
-import pivm.engine.orders.UserRights;
+import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.orders.edit.OpenSecret;
 import pivm.engine.plan.stored.PlanRecord;
 

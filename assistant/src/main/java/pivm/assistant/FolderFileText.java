@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.kind.ObjectListing;
+import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -20,7 +21,7 @@ import pivm.engine.manifests.SafeFile;
 import pivm.engine.manifests.UserFiles;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.orders.UserRights;
+import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.orders.edit.FileUses;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.stored.Edit;
@@ -166,7 +167,7 @@ record FolderFileText(ToolContext context, ManagerCaller caller, UserRights user
 
   private boolean mayChange(FileUses.Use use) {
     var edit = new Edit(Edit.Verb.CHANGE, use.kind(), use.id(), List.of(use.field() + "="));
-    return edit.object().contract().mayDeclare(user.rights(), edit);
+    return ObjectName.of(edit).contract().mayDeclare(user.rights(), edit);
   }
 
   /** A node's file without a declared mode keeps the one that it has. */

@@ -10,7 +10,7 @@ import pivm.engine.PivmException;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.orders.PlanNotes;
 import pivm.engine.orders.UnmetChanges;
-import pivm.engine.orders.UserRights;
+import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.orders.edit.FileTexts;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.result.PlanningResult;

@@ -9,7 +9,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.observe.trouble.NodeLog;
-import pivm.engine.orders.UserRights;
+import pivm.engine.orders.assistant.UserRights;
 
 /** Reads a node's log for {@code read_untrusted}, whose id is {@code NODE FILTER=VALUE…}. */
 record NodeLogText(ToolContext context, UserRights user) {

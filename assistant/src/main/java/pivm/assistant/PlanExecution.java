@@ -7,8 +7,8 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.orders.PlanDraft;
 import pivm.engine.orders.PlanRuns;
-import pivm.engine.orders.UserRights;
 import pivm.engine.orders.assistant.ApprovalNeed;
+import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecord.Needs;
@@ -132,7 +132,8 @@ record PlanExecution(
       return new ApprovalNeed(Needs.RIGHT, outside);
     }
     String lost =
-        UserRights.lost(storedPlan, draft, context.manager().connection().proxmox(), time.now());
+        UserRights.lost(
+            storedPlan, draft::forbidden, context.manager().connection().proxmox(), time.now());
     if (lost != null) {
       records().withdrawApproval(storedPlan);
       return new ApprovalNeed(Needs.PERSON, lost + " Its approval has expired.");

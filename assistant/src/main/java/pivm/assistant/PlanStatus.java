@@ -13,7 +13,6 @@ import pivm.engine.model.action.Action;
 import pivm.engine.orders.OrderDraft;
 import pivm.engine.orders.PlanDraft;
 import pivm.engine.orders.PlanRuns;
-import pivm.engine.orders.ScheduleOutlook;
 import pivm.engine.orders.assistant.ApprovalNeed;
 import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.orders.edit.FileTexts;
@@ -24,6 +23,7 @@ import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecord.Needs;
 import pivm.engine.plan.stored.PlanRecord.State;
 import pivm.engine.plan.stored.PlanRecords;
+import pivm.engine.plan.stored.ScheduleOutlook;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.history.History;
 import pivm.proxmox.TimeSource;
@@ -348,7 +348,7 @@ final class PlanStatus {
                 policy, one.order(), one.prepared() == null ? null : one.prepared().planned()))
         .filter(Objects::nonNull)
         .findFirst()
-        .orElseGet(() -> callerRights.user().against(draft));
+        .orElseGet(() -> draft.forbidden(callerRights.user()));
   }
 
   /**

@@ -15,6 +15,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.ClusterCopies;
 import pivm.engine.answers.UndoRights;
+import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.kinds.guest.restore.BackupDate;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.action.Action;
@@ -108,7 +109,8 @@ final class PlanTools {
           asked.edits().stream()
               .filter(edit -> edit.verb() == Edit.Verb.RESET_TO_GIT)
               .map(edit ->
-                  NodeCommand.quoted(edit.isOfGuests() ? edit.id() : edit.object().toString()))
+                  NodeCommand.quoted(
+                      edit.isOfGuests() ? edit.id() : ObjectName.of(edit).toString()))
               .toList();
       if (!resets.isEmpty()) {
         return right(

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.orders.UserRights;
 import pivm.engine.orders.assistant.AssistantPolicy;
+import pivm.engine.orders.assistant.UserRights;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 

@@ -1,6 +1,8 @@
 package pivm.cli;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
@@ -159,6 +161,15 @@ class ArchitectureTest {
       }
     }
     assertThat(upwards).isEmpty();
+  }
+
+  @Test
+  void noFolderOfTheEngineIsInACircle() {
+    slices()
+        .matching("pivm.engine.(**)")
+        .should()
+        .beFreeOfCycles()
+        .check(ALL.that(not(JavaClass.Predicates.resideInAnyPackage(PURE))));
   }
 
   /** Returns the package directly below {@code pivm.engine}; empty for other classes. */

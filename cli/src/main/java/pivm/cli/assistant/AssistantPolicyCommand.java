@@ -10,7 +10,7 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.orders.assistant.AssistantGate;
+import pivm.engine.orders.ScheduledPlans;
 import pivm.engine.orders.assistant.AssistantLimits;
 import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.orders.assistant.AssistantPolicy.Mode;
@@ -96,7 +96,8 @@ public final class AssistantPolicyCommand implements Command {
     }
     boolean stopped = stored.withBooks(call, ClusterBooks::shareEmergencyStop);
     if (verb == Verb.RESUME) {
-      AssistantGate.expireMissed(store, TimeSource.system().now())
+      new ScheduledPlans(store)
+          .expireMissed(TimeSource.system().now())
           .forEach(plan ->
               call.output()
                   .line(

@@ -22,8 +22,8 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.Step;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.apply.ActionHolds;
 import pivm.engine.plan.books.GitSource;
-import pivm.engine.plan.result.HeldUntilMerged;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Hold;
 import pivm.engine.request.Request;
@@ -138,7 +138,7 @@ public final class GitopsDisableCommand implements Command {
         ClusterManager.open(
             FollowedManifests.confirmed(cluster.settings(), store), call.caller())) {
       var held =
-          HeldUntilMerged.hold(
+          ActionHolds.untilMerged(
               manager,
               call.caller().actor(),
               Hold.Cause.CHANGED,

@@ -24,13 +24,13 @@ import pivm.engine.orders.PlanDraft;
 import pivm.engine.orders.PlanNotes;
 import pivm.engine.orders.PlanRun;
 import pivm.engine.orders.RunObserver;
-import pivm.engine.orders.ScheduleOutlook;
-import pivm.engine.orders.UserRights;
 import pivm.engine.orders.apply.LoginNeed;
+import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecord.State;
 import pivm.engine.plan.stored.PlanRecords;
+import pivm.engine.plan.stored.ScheduleOutlook;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.report.PrintableText;
@@ -217,8 +217,8 @@ final class AssistantApproval {
   /** An approval in a Proxmox user's name only counts if that user may do all of it. */
   private static void checkRights(OwnLogin login, ClusterManager manager, PlanDraft draft) {
     String against =
-        new UserRights(login.account(), login.rights(manager.connection().proxmox()))
-            .against(draft);
+        draft.forbidden(
+            new UserRights(login.account(), login.rights(manager.connection().proxmox())));
     if (!against.isEmpty()) {
       throw new PivmException(ExitCode.NOT_PERMITTED, against + " Nothing was approved.");
     }

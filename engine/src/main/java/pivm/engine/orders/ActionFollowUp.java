@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -24,7 +23,6 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
-import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.observe.Observer;
@@ -90,7 +88,7 @@ public record ActionFollowUp(
     } else if (entry != null
         && restore.options().evenIfOff() != null
         && outcome.wellDone(new TreeSet<>(List.of(vmid))).contains(vmid)) {
-      fields.put(vmid, switched(entry, DesiredGuest.Power.RUNNING));
+      fields.put(vmid, ActionHolds.switched(entry, DesiredGuest.Power.RUNNING));
       fields.values().removeIf(List::isEmpty);
     }
     return new ActionFollowUp(fields, Map.of(), Hold.Cause.CHANGED, "restored");
@@ -123,7 +121,7 @@ public record ActionFollowUp(
     for (int vmid : vmids) {
       DesiredGuest entry = manager.declared().guests().guest(vmid);
       try {
-        if (entry != null && outdates(action, entry)) {
+        if (entry != null && ActionHolds.outdates(action, entry)) {
           ObservedGuest seen = manager.connection().observer().guest(vmid);
           if (seen == null
               ? action instanceof GuestActionPlanner.Destroy
@@ -145,18 +143,6 @@ public record ActionFollowUp(
       }
     }
     return reached;
-  }
-
-  /** True if an entry may no longer describe its guest after the action. */
-  public static boolean outdates(GuestActionPlanner action, DesiredGuest entry) {
-    DesiredGuest.Power power = action.power();
-    return switch (action) {
-      case GuestActionPlanner.Destroy _ -> true;
-      case GuestActionPlanner.Migrate(String node) ->
-          entry.node() != null && !entry.node().equals(node);
-      case GuestActionPlanner.MoveDisk move -> entry.compared().settings().containsKey(move.disk());
-      default -> power != null && !switched(entry, power).isEmpty();
-    };
   }
 
   private static ActionFollowUp of(
@@ -299,8 +285,10 @@ public record ActionFollowUp(
     SortedMap<Integer, List<String>> fields = new TreeMap<>();
     DesiredGuest.Power power = action.power();
     for (DesiredGuest guest : manager.declared().guests().only(vmids).guests()) {
-      List<String> assignments = power == null ? new ArrayList<>() : switched(guest, power);
-      if (action instanceof GuestActionPlanner.Migrate(String node) && outdates(action, guest)) {
+      List<String> assignments =
+          power == null ? new ArrayList<>() : ActionHolds.switched(guest, power);
+      if (action instanceof GuestActionPlanner.Migrate(String node)
+          && ActionHolds.outdates(action, guest)) {
         assignments.add("node=" + node);
       }
       if (action instanceof GuestActionPlanner.MoveDisk move) {
@@ -347,23 +335,5 @@ public record ActionFollowUp(
     boolean root =
         guest.shortDisk() && key.equals(DeclaredField.key(guest.type(), List.of("storage")));
     return List.of((root ? "storage" : "options." + key) + "=" + value);
-  }
-
-  private static List<String> switched(DesiredGuest guest, DesiredGuest.Power power) {
-    List<String> assignments = new ArrayList<>();
-    boolean declared =
-        guest.power() == DesiredGuest.Power.RUNNING || guest.power() == DesiredGuest.Power.STOPPED;
-    if (declared && guest.power() != power) {
-      assignments.add("state=" + power.name().toLowerCase(Locale.ROOT));
-    }
-    // Starting or stopping a guest under HA changes its requested HA state (pve-ha-manager,
-    // src/PVE/HA/Config.pm), unless HA ignores the guest.
-    HighAvailability ha = guest.ha();
-    String state = ha == null ? null : ha.state();
-    String wanted = power == DesiredGuest.Power.RUNNING ? "started" : "stopped";
-    if (state != null && !List.of("none", "ignored", wanted).contains(state)) {
-      assignments.add("ha.state=" + wanted);
-    }
-    return assignments;
   }
 }

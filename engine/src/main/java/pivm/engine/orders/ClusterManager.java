@@ -31,6 +31,8 @@ import pivm.engine.plan.books.AnswerStore;
 import pivm.engine.plan.books.GitSource;
 import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.plan.result.Finished;
+import pivm.engine.plan.stored.PlanRecord;
+import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.engine.run.workers.health.HealthDiagnosis;
@@ -141,6 +143,12 @@ public final class ClusterManager extends ClusterSession {
     List<Step> unverified = List.of();
     try {
       ApplyOutcome outcome = applier.apply(request, ids, client, turn);
+      PlanRecord ended = applier.gate().uncompared();
+      if (ended != null && outcome.run() != null && !request.urgent()) {
+        RunWords found = RunWords.ofCommand(ended.order(), outcome, declared());
+        new PlanRecords(context().store())
+            .compared(ended, found.run(), found.told(), found.fulfilment());
+      }
       if (turn.hasStarted() && !request.isRepeatable()) {
         unverified = outcome.prepared().planned().reviewed().runnable();
       }

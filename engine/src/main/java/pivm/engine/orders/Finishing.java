@@ -110,7 +110,7 @@ record Finishing(ClusterManager manager, ManagerCaller caller) {
   }
 
   private HeldUntilMerged hold(Hold.Cause cause, String done, SortedSet<Integer> guests) {
-    return HeldUntilMerged.hold(manager, caller.actor(), cause, done, guests);
+    return ActionHolds.untilMerged(manager, caller.actor(), cause, done, guests);
   }
 
   private List<Finished> holdUntil(ActionFollowUp followUp, Instant until) {

@@ -25,6 +25,7 @@ import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.assistant.EntryChange;
+import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.orders.edit.EditChanges;
 import pivm.engine.orders.edit.EditNotes;
 import pivm.engine.orders.edit.FileDiffs;
@@ -387,5 +388,20 @@ public final class OrderDraft implements AutoCloseable {
     if (copy != null) {
       copy.close();
     }
+  }
+
+  String forbidden(UserRights user) {
+    Task task = order.task();
+    if (isDeferred() && task != null) {
+      return task.targets().stream()
+                  .allMatch(vmid ->
+                      task.action().privileges().stream()
+                          .anyMatch(one -> user.rights().has("/vms/" + vmid, one)))
+              || user.rights().everything()
+          ? ""
+          : user.user() + " isn't allowed to " + order.words() + ".";
+    }
+    String declared = user.declaring(order);
+    return !declared.isEmpty() || prepared == null ? declared : user.against(prepared);
   }
 }

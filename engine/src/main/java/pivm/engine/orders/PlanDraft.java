@@ -20,6 +20,7 @@ import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.plan.Step;
 import pivm.engine.orders.assistant.ApprovalNeed;
+import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.PlanApprovals;
@@ -438,5 +439,14 @@ public final class PlanDraft implements AutoCloseable {
   @Override
   public void close() {
     orders.forEach(OrderDraft::close);
+  }
+
+  /** Returns the reason why a user isn't allowed to apply the plan; empty if the user is. */
+  public String forbidden(UserRights user) {
+    return orders().stream()
+        .map(one -> one.forbidden(user))
+        .filter(why -> !why.isEmpty())
+        .findFirst()
+        .orElse("");
   }
 }

@@ -24,6 +24,7 @@ import pivm.engine.plan.RollbackHolds;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.stored.LaterStart;
 import pivm.engine.plan.stored.PlanRecord;
+import pivm.engine.plan.stored.ScheduleOutlook;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.move.MovedData;
 import pivm.engine.rails.review.Rails;

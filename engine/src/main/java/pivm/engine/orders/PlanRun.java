@@ -21,6 +21,7 @@ import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.assistant.ApprovalNeed;
 import pivm.engine.orders.assistant.AssistantGate;
+import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.plan.result.Finished;
@@ -174,7 +175,7 @@ public final class PlanRun {
       String lost =
           changed != null
               ? changed
-              : UserRights.lost(plan, draft, manager.connection().proxmox(), now());
+              : UserRights.lost(plan, draft::forbidden, manager.connection().proxmox(), now());
       if (lost != null) {
         return records.expire(plan, PrintableText.line(lost));
       }

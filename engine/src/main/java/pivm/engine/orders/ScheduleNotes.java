@@ -13,6 +13,7 @@ import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.UnitKeys;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.plan.stored.Order;
+import pivm.engine.plan.stored.ScheduleOutlook;
 import pivm.engine.procedures.install.InstalledTimers;
 import pivm.engine.procedures.install.JobSchedules;
 import pivm.engine.report.PrintableText;
@@ -94,18 +95,15 @@ public record ScheduleNotes(Workspace workspace, DeclaredResources declared) {
     return needed;
   }
 
-  /** True if this machine's timers use the given workspace's manifests and approvals. */
-  static boolean timersUse(Workspace workspace) {
-    return new InstalledTimers(workspace).use(workspace.selectedManifests());
-  }
-
   /**
    * Returns the timers that a person has to enable or reschedule for a plan to take effect; empty
    * if that can't be done on this machine.
    */
   public List<String> toEnable(OrderDraft draft) {
     var timers = new InstalledTimers(workspace);
-    if (draft.order().edits().isEmpty() || draft.prepared() != null || !timersUse(workspace)) {
+    if (draft.order().edits().isEmpty()
+        || draft.prepared() != null
+        || !ScheduleOutlook.timersUse(workspace)) {
       return List.of();
     }
     // A change of another field is no reason to enable updates that are off.
@@ -155,7 +153,7 @@ public record ScheduleNotes(Workspace workspace, DeclaredResources declared) {
               + "."
               + (timers.hasAgent()
                   ? " The git agent gives them the schedule of each commit."
-                  : outdated || !timersUse(workspace)
+                  : outdated || !ScheduleOutlook.timersUse(workspace)
                       ? " A changed schedule takes effect when root runs: pivm setup"
                       : ""));
     }

@@ -14,9 +14,11 @@ import pivm.engine.manifests.Workspace;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.model.settings.UnitKeys;
+import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.plan.stored.LaterStart;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecords;
+import pivm.engine.plan.stored.ScheduleOutlook;
 import pivm.engine.plan.stored.ScheduledMaintenance;
 import pivm.engine.plan.stored.WindowRestarts;
 import pivm.engine.procedures.install.InstalledTimers;
@@ -134,7 +136,7 @@ public record ScheduledPlans(Store store) {
               + ".";
     } else if (starter.isEmpty()) {
       how =
-          ScheduleNotes.timersUse(workspace)
+          ScheduleOutlook.timersUse(workspace)
               ? how + " if the timer for this is enabled, which pivm approve offers to do."
               : "Nothing on this machine will start it on "
                   + start.calendar()
@@ -283,5 +285,16 @@ public record ScheduledPlans(Store store) {
             + ended.words(),
         ended.resultText().lines().toList(),
         ended.run().isEmpty() ? "" : "pivm history " + ended.run());
+  }
+
+  /** Ends the plans whose time has come during the emergency stop. Call this before lifting it. */
+  public List<PlanRecord> expireMissed(Instant now) {
+    var records = new PlanRecords(store);
+    return AssistantPolicy.of(store).stopped()
+        ? due(now).stream()
+            .filter(plan ->
+                plan.ofAssistant() && records.expire(plan, "Assistants were stopped at its time."))
+            .toList()
+        : List.of();
   }
 }

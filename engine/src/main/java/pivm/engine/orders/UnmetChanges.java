@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -81,7 +82,7 @@ public record UnmetChanges(Order order, PlanningResult compared) {
               named.and(
                   edit.isOfGuests()
                       ? RequestedFields.allOf(edit.guests())
-                      : edit.object().fields());
+                      : ObjectName.of(edit).fields());
         }
       }
       return named.isEmpty()

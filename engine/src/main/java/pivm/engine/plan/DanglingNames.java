@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import pivm.engine.answers.kind.KindContract;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -17,6 +16,7 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.reference.Link;
 import pivm.engine.model.reference.LostNames;
 import pivm.engine.model.reference.Reference;
+import pivm.engine.plan.edit.KindEntries;
 import pivm.engine.plan.pipeline.Pipeline;
 import pivm.engine.plan.pipeline.PipelineContext;
 import pivm.engine.request.Request;
@@ -45,7 +45,7 @@ record DanglingNames(
     List<Reference> references = new ArrayList<>();
 
     ResourceKinds.ALL.forEach(
-        kind -> KindContract.of(kind).references(declared).forEach(references::add));
+        kind -> KindEntries.of(kind).references(declared).forEach(references::add));
     // These requests edit the manifests afterwards.
     references.removeIf(one ->
         (request instanceof Request.Act && one.link().endsByItself())

@@ -12,7 +12,7 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.VoteReader;
 import pivm.engine.plan.pipeline.PipelineContext;
-import pivm.engine.plan.pipeline.PlanRenewal;
+import pivm.engine.plan.result.PlanRenewal;
 import pivm.engine.plan.stored.MaintenanceSchedule;
 import pivm.engine.procedures.hostupdate.HostUpdate;
 import pivm.engine.procedures.maintenance.MaintenanceForecast;

@@ -7,7 +7,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.Observer;
-import pivm.engine.plan.pipeline.PlanRenewal;
+import pivm.engine.plan.result.PlanRenewal;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.procedures.guestupdate.ContainerPatching;
 import pivm.engine.procedures.guestupdate.ContainerPatching.Prepared;

@@ -67,13 +67,13 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.TaskLists;
 import pivm.engine.plan.edit.ManifestEdits;
 import pivm.engine.plan.edit.NamedGuest;
+import pivm.engine.plan.edit.TextReturn;
 import pivm.engine.plan.pipeline.Pipeline;
-import pivm.engine.plan.pipeline.PlanRenewal;
 import pivm.engine.plan.pipeline.RunIdentities;
 import pivm.engine.plan.record.RequestRecords;
+import pivm.engine.plan.result.PlanRenewal;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
-import pivm.engine.plan.result.TextUndo;
 import pivm.engine.plan.stored.NextIdRange;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
@@ -393,7 +393,7 @@ public record RecoveryRequests(
             simplify(Stream.concat(edits.stream(), objects.get().memberEdits().stream()).toList()),
             objectEdits,
             PlanRenewal.none());
-    return TextUndo.addTo(
+    return TextReturn.addTo(
         byFields, // An assistant's limits cover the plan's steps, but not the edits that no step
         // got to.
         (parts.context().actor() instanceof Actor.Assistant && !record.isComplete())

@@ -36,7 +36,7 @@ import pivm.engine.observe.CreationTimes;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.pipeline.Pipeline;
 import pivm.engine.plan.pipeline.PipelineContext;
-import pivm.engine.plan.pipeline.PlanRenewal;
+import pivm.engine.plan.result.PlanRenewal;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.procedures.rehearsal.RehearsalPlanner;

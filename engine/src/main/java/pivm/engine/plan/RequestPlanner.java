@@ -44,7 +44,7 @@ import pivm.engine.plan.edit.TemporaryEntry;
 import pivm.engine.plan.pipeline.BackgroundObservation;
 import pivm.engine.plan.pipeline.OwnGuestsOnly;
 import pivm.engine.plan.pipeline.Pipeline;
-import pivm.engine.plan.pipeline.PlanRenewal;
+import pivm.engine.plan.result.PlanRenewal;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.procedures.maintenance.MaintenanceForecast;

@@ -28,7 +28,7 @@ import pivm.engine.plan.books.ClusterBooks;
 import pivm.engine.plan.books.Reach;
 import pivm.engine.plan.pipeline.Pipeline;
 import pivm.engine.plan.pipeline.PipelineContext;
-import pivm.engine.plan.pipeline.PlanRenewal;
+import pivm.engine.plan.result.PlanRenewal;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.CopyPurpose;
 import pivm.engine.rails.Hold;

@@ -19,7 +19,7 @@ import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.plan.pipeline.EntryIdentities;
 import pivm.engine.plan.pipeline.Pipeline;
 import pivm.engine.plan.pipeline.PipelineContext;
-import pivm.engine.plan.pipeline.PlanRenewal;
+import pivm.engine.plan.result.PlanRenewal;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.procedures.guestupdate.ContainerPatching;

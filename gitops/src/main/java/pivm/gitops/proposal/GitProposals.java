@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.kind.FirewallAdoption;
+import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.manifests.FolderTexts;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.memory.HiddenPasswords;
@@ -146,8 +147,8 @@ public final class GitProposals implements Proposals {
               && !edit.isOfGuests()
               && preview
                   .waiting(manager.context().store(), head)
-                  .has(edit.object().kind().object())) {
-            throw outdated("The " + edit.object().kind().plural() + " don't");
+                  .has(ObjectName.of(edit).kind().object())) {
+            throw outdated("The " + ObjectName.of(edit).kind().plural() + " don't");
           }
         }
         return EditChanges.of(edits, manager);

@@ -24,6 +24,7 @@ import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.edit.KindEntries;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.history.History;
@@ -137,7 +138,7 @@ public record ObjectReasons(
         Address address = change.about().address();
         if (start != null
             && address.kind().equals(name.kind().word())
-            && name.contract().id(address, manager.declared()).equals(name.id())
+            && KindEntries.of(name.kind()).id(address, manager.declared()).equals(name.id())
             && change.mentions(field)
             && isDone(run, address)) {
           return new LastRun(

@@ -14,6 +14,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.edit.KindEntries;
 import pivm.engine.plan.stored.Edit;
 import pivm.gitops.reason.ObjectReasons;
 import pivm.gitops.reason.ReasonText;
@@ -133,7 +134,7 @@ record ObjectApi(ClusterCache cache, AccessRights rights) {
                 .map(kind ->
                     new ObjectName(
                         kind,
-                        KindContract.of(kind).id(change.about().address(), manager.declared()))))
+                        KindEntries.of(kind).id(change.about().address(), manager.declared()))))
         .distinct()
         .limit(MOST)
         .map(name ->

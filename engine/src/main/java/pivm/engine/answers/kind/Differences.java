@@ -12,6 +12,7 @@ import pivm.engine.model.plan.Comparison;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Side;
 import pivm.engine.plan.ClusterSession;
+import pivm.engine.plan.edit.KindEntries;
 import pivm.engine.request.Request;
 
 /**
@@ -66,7 +67,7 @@ public record Differences(List<Change> changes, List<UnreadPart> unread, Compari
     Function<Subject, String> id =
         one ->
             one.address().kind().equals(name.kind().word())
-                ? name.contract().id(one.address(), manager.declared())
+                ? KindEntries.of(name.kind()).id(one.address(), manager.declared())
                 : "";
     return new Differences(
         all.changes.stream().filter(one -> id.apply(one.about()).equals(name.id())).toList(),

@@ -8,7 +8,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKind;
@@ -16,28 +15,17 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.firewall.FirewallImport;
 import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.firewall.FirewallScope;
-import pivm.engine.model.firewall.MaintainedSet;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.PromiseResult;
-import pivm.engine.model.manifest.Promises;
 import pivm.engine.model.manifest.edit.FieldSource;
 import pivm.engine.model.manifest.edit.FirewallEditor;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.schema.NearestName;
-import pivm.engine.model.operation.FirewallOperation;
-import pivm.engine.model.plan.FieldSelection;
-import pivm.engine.model.plan.RequestedFields;
-import pivm.engine.model.reach.ConnectionPromise;
-import pivm.engine.model.reference.Link;
-import pivm.engine.model.reference.Reference;
 import pivm.engine.plan.ClusterSession;
-import pivm.engine.plan.edit.ManifestDifference;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.plan.stored.Order;
 import pivm.engine.report.PrintableText;
@@ -53,39 +41,6 @@ public final class FirewallContract implements KindContract {
   @Override
   public @Nullable FieldSource source(String manifest, String id, String field) {
     return FirewallEditor.source(manifest, owner(id), field);
-  }
-
-  @Override
-  public RequestedFields changed(ManifestDifference versions) {
-    return RequestedFields.between(
-        KIND.object(),
-        versions.before().ifValid(KIND).values(),
-        versions.after().of(KIND).values(),
-        (_, added) -> added ? FieldSelection.ALL : FieldSelection.NONE);
-  }
-
-  @Override
-  public Stream<Reference> references(DeclaredResources declared) {
-    List<Reference> all = new ArrayList<>();
-    declared
-        .ifValid(KIND)
-        .owners()
-        .forEach((owner, own) -> {
-          Address from = FirewallOperation.subject(owner).address();
-          sets(from, KIND.path(), own).forEach(all::add);
-          if (owner.level() == FirewallScope.Level.VNET) {
-            all.add(new Reference(from, KIND.path(), Link.loose("sdn-vnets", "vnets"), owner.id()));
-          }
-        });
-    return Stream.concat(
-        all.stream(),
-        Reference.selecting(
-            Address.NONE,
-            KIND.path(),
-            Promises.LIST,
-            declared.promises(PromiseResult.Kind.CONNECTION).stream()
-                .map(ConnectionPromise::parse)
-                .flatMap(one -> Stream.of(one.from(), one.to()))));
   }
 
   @Override
@@ -110,13 +65,6 @@ public final class FirewallContract implements KindContract {
       listing.existing().put(one.owner().word(), values);
     }
     return listing;
-  }
-
-  @Override
-  public String id(Address address, DeclaredResources declared) {
-    return address.scope().isEmpty()
-        ? address.id().replace('/', ':')
-        : FirewallScope.node(address.scope()).word();
   }
 
   @Override
@@ -209,15 +157,6 @@ public final class FirewallContract implements KindContract {
         ? FirewallEditor.shared(FirewallEditor.EMPTY, owner, own)
         : ManifestFormatter.format(
             FirewallEditor.guests("[{\"vmid\": " + owner.id() + "}]", Map.of(owner.vmid(), own)));
-  }
-
-  /** Returns the guests, pools and nodes that an owner's rules name. */
-  static Stream<Reference> sets(Address from, String place, DeclaredFirewall declared) {
-    return Reference.selecting(
-        from,
-        place,
-        from.isGuest() ? DeclaredFirewall.FIELD : FirewallParts.RULES,
-        declared.sets().stream().map(MaintainedSet::word));
   }
 
   /** A firewall is never created, so to ignore a part is to stop declaring it. */

@@ -4,25 +4,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.kinds.guest.adopt.GuestAdoption;
 import pivm.engine.kinds.guest.adopt.GuestImport;
-import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.FieldSource;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.model.plan.RequestedFields;
-import pivm.engine.model.reference.GuestLinks;
-import pivm.engine.model.reference.Reference;
 import pivm.engine.plan.ClusterSession;
-import pivm.engine.plan.edit.ManifestDifference;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.store.RecordCodec;
 import pivm.proxmox.config.WordList;
@@ -37,24 +30,6 @@ final class GuestsContract implements KindContract {
         manifest,
         Integer.parseInt(id),
         field.isEmpty() ? List.of() : List.of(field.split("\\.", 2)));
-  }
-
-  @Override
-  public RequestedFields changed(ManifestDifference versions) {
-    return GuestValues.between(versions.was(), versions.now());
-  }
-
-  @Override
-  public Stream<Reference> references(DeclaredResources declared) {
-    return declared.ifValid(ResourceKinds.GUESTS).guests().stream()
-        .filter(guest -> guest.power() != DesiredGuest.Power.ABSENT)
-        .flatMap(guest ->
-            Stream.concat(
-                GuestLinks.in(guest),
-                FirewallContract.sets(
-                    Address.guest(guest.vmid()),
-                    guest.place().file() + ":" + guest.place().line(),
-                    guest.firewall())));
   }
 
   @Override
@@ -78,11 +53,6 @@ final class GuestsContract implements KindContract {
                 .put(Integer.toString(entry.vmid()), entry.power() != DesiredGuest.Power.ABSENT));
     listing.unread().addAll(inventory.unknown());
     return listing;
-  }
-
-  @Override
-  public String id(Address address, DeclaredResources declared) {
-    return address.id();
   }
 
   @Override

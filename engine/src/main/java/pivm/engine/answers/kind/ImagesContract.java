@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -18,10 +17,8 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.image.CloudImages;
 import pivm.engine.kinds.image.ImagePlace;
-import pivm.engine.kinds.image.ImageVersions;
 import pivm.engine.kinds.image.WebAddresses;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredImage;
@@ -31,13 +28,9 @@ import pivm.engine.model.manifest.edit.ImageEditor;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.model.plan.RequestedFields;
-import pivm.engine.model.reference.Link;
-import pivm.engine.model.reference.Reference;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.ImageFinder;
-import pivm.engine.plan.edit.ManifestDifference;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.plan.stored.Order;
 
@@ -53,27 +46,6 @@ final class ImagesContract implements KindContract {
         ? found
         : new FieldSource(
             found.part(), found.line(), found.end(), WebAddresses.label(found.value()));
-  }
-
-  @Override
-  public RequestedFields changed(ManifestDifference versions) {
-    return versions.before().ifValid(KIND).declaresAs(versions.after().of(KIND))
-        ? RequestedFields.NONE
-        : RequestedFields.allOf(KIND.object());
-  }
-
-  @Override
-  public Stream<Reference> references(DeclaredResources declared) {
-    DesiredImages all = declared.ifValid(KIND);
-    return all.images().stream()
-        .flatMap(image ->
-            Reference.in(
-                image.asSubject().address(),
-                image.place(),
-                List.of(Link.loose("storages", STORAGE)),
-                Map.of(
-                    STORAGE,
-                    Objects.toString(image.storage(), Objects.toString(all.storage(), "")))));
   }
 
   @Override
@@ -101,18 +73,6 @@ final class ImagesContract implements KindContract {
     }
     listing.unread().addAll(files.unread);
     return listing;
-  }
-
-  @Override
-  public String id(Address address, DeclaredResources declared) {
-    return declared.of(KIND).images().stream()
-        .filter(image ->
-            image.asSubject().address().equals(address)
-                || (address.id().contains("/")
-                    && ImageVersions.includes(image, ImageFiles.name(address.id()), null)))
-        .map(DesiredImage::os)
-        .findFirst()
-        .orElse(address.id());
   }
 
   @Override

@@ -1,19 +1,14 @@
 package pivm.engine.answers.kind;
 
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.edit.FieldSource;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.model.plan.RequestedFields;
-import pivm.engine.model.reference.Reference;
 import pivm.engine.plan.ClusterSession;
-import pivm.engine.plan.edit.ManifestDifference;
 import pivm.engine.plan.stored.Edit;
 
 /**
@@ -47,17 +42,8 @@ public sealed interface KindContract
    */
   @Nullable FieldSource source(String manifest, String id, String field);
 
-  /** Returns the fields in which two versions of the manifests differ. */
-  RequestedFields changed(ManifestDifference versions);
-
-  /** Returns what the kind's entries name. A manifest with errors names nothing. */
-  Stream<Reference> references(DeclaredResources declared);
-
   /** Reads the objects and their values. */
   ObjectListing list(ClusterSession manager, Inventory inventory);
-
-  /** Returns the id of an object that a plan or a journal names. */
-  String id(Address address, DeclaredResources declared);
 
   /** Compares the objects with their entries, without asking anything but the cluster. */
   Differences differences(ClusterSession manager) throws InterruptedException;

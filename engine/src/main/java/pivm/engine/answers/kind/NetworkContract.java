@@ -4,18 +4,16 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.network.NetworkImport;
 import pivm.engine.kinds.network.NetworkInterface;
-import pivm.engine.kinds.network.RequestedNetwork;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredInterface;
@@ -23,45 +21,17 @@ import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.edit.FieldSource;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.edit.NetworkEditor;
-import pivm.engine.model.plan.RequestedFields;
-import pivm.engine.model.reference.Link;
-import pivm.engine.model.reference.Reference;
-import pivm.engine.orders.edit.EditCompletion;
 import pivm.engine.plan.ClusterSession;
-import pivm.engine.plan.edit.ManifestDifference;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.plan.stored.Order;
 
 /** The nodes' networks. An id is {@code NODE/INTERFACE}. */
-final class NetworkContract implements KindContract {
+public final class NetworkContract implements KindContract {
   private static final ResourceKind<DesiredNetwork> KIND = ResourceKinds.NETWORK;
 
   @Override
   public @Nullable FieldSource source(String manifest, String id, String field) {
     return NetworkEditor.source(manifest, id, field);
-  }
-
-  @Override
-  public RequestedFields changed(ManifestDifference versions) {
-    return RequestedNetwork.between(versions.before().ifValid(KIND), versions.after().of(KIND));
-  }
-
-  @Override
-  public Stream<Reference> references(DeclaredResources declared) {
-    List<Reference> all = new ArrayList<>();
-    declared
-        .ifValid(KIND)
-        .forEach((node, own) -> {
-          List<Link> links =
-              Stream.of("bridge_ports", "slaves", "bond-primary", "vlan-raw-device")
-                  .map(field -> Link.loose(Address.NETWORK, field).each(name -> node + "/" + name))
-                  .toList();
-          own.interfaces()
-              .forEach(one ->
-                  Reference.in(Address.network(node, one.name()), one.place(), links, one.set())
-                      .forEach(all::add));
-        });
-    return all.stream();
   }
 
   @Override
@@ -81,12 +51,6 @@ final class NetworkContract implements KindContract {
     }
     listing.unread().addAll(networks.unread());
     return listing;
-  }
-
-  @Override
-  public String id(Address address, DeclaredResources declared) {
-    return address.scope()
-        + (List.of("", "network").contains(address.id()) ? "" : "/" + address.id());
   }
 
   @Override
@@ -117,7 +81,7 @@ final class NetworkContract implements KindContract {
 
   @Override
   public Adoption adopt(ClusterSession manager, Adoption.Scope scope) {
-    EditCompletion.requireListPerNode(manager.declared(), scope.inventory().nodes().keySet());
+    requireListPerNode(manager.declared(), scope.inventory().nodes().keySet());
     NetworkListing listing = NetworkListing.read(manager, scope.inventory());
     List<UnreadPart> leftOut = new ArrayList<>();
     var changes = new LinkedHashSet<ManifestChange.SetNetwork>();
@@ -151,5 +115,15 @@ final class NetworkContract implements KindContract {
       text = NetworkEditor.set(text, change.id(), change.fields());
     }
     return text;
+  }
+
+  /** Refuses to edit a manifest that is a plain list, unless just one node is concerned. */
+  public static void requireListPerNode(DeclaredResources declared, Set<String> nodes) {
+    if (nodes.size() > 1 && declared.of(ResourceKinds.NETWORK).single() != null) {
+      throw Order.refused(
+          "The network manifest is a list, which only works for a single node. For "
+              + String.join(" and ", new TreeSet<>(nodes))
+              + ", write {\"nodes\": {\"NODE\": […]}}.");
+    }
   }
 }

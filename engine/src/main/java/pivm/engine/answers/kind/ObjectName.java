@@ -25,6 +25,17 @@ public record ObjectName(ResourceKind<?> kind, String id) {
     return kind == null ? null : new ObjectName(kind, parts[1]);
   }
 
+  /**
+   * @throws pivm.engine.PivmException if there is no such kind
+   */
+  public static ObjectName of(Edit edit) {
+    ResourceKind<?> known = ResourceKinds.ofEntry(edit.kind());
+    if (known == null) {
+      throw Order.refused("There is no kind " + edit.kind() + ".");
+    }
+    return new ObjectName(known, edit.id());
+  }
+
   /** Finds a kind other than guests, which have their own names; null if there is none. */
   public static @Nullable ResourceKind<?> kind(String word) {
     String spelled = word.toLowerCase(Locale.ROOT).replace('_', '-');

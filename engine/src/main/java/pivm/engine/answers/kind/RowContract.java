@@ -2,12 +2,10 @@ package pivm.engine.answers.kind;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKind;
@@ -17,28 +15,15 @@ import pivm.engine.kinds.collection.CollectionEditor;
 import pivm.engine.kinds.collection.CollectionImport;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
-import pivm.engine.kinds.collection.EntryAliases;
 import pivm.engine.kinds.collection.MemberEdits;
-import pivm.engine.kinds.collection.RequestedObjects;
-import pivm.engine.kinds.datacenter.access.PermissionLinks;
 import pivm.engine.kinds.datacenter.pool.PoolRows;
-import pivm.engine.model.access.AccessPromise;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.PromiseResult;
-import pivm.engine.model.manifest.Promises;
-import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.FieldSource;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ObjectKind;
-import pivm.engine.model.plan.RequestedFields;
-import pivm.engine.model.reference.Reference;
 import pivm.engine.plan.ClusterSession;
-import pivm.engine.plan.edit.ManifestDifference;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.plan.stored.Order;
 import pivm.proxmox.json.Json;
@@ -49,37 +34,6 @@ record RowContract(ClusterCollection row) implements KindContract {
   @Override
   public @Nullable FieldSource source(String manifest, String id, String field) {
     return CollectionEditor.source(row, manifest, id, field);
-  }
-
-  @Override
-  public RequestedFields changed(ManifestDifference versions) {
-    DesiredObjects after = versions.after().of(kind());
-    Map<String, FieldSelection> byGuests = new TreeMap<>();
-    for (DesiredGuest now : versions.now().guests()) {
-      row.guestEnd()
-          .requested(versions.was().guest(now.vmid()), now, after)
-          .forEach((id, fields) -> byGuests.merge(id, fields, FieldSelection::and));
-    }
-    return RequestedObjects.between(row, versions.before().ifValid(kind()), after)
-        .and(RequestedFields.of(row.kind(), byGuests));
-  }
-
-  @Override
-  public Stream<Reference> references(DeclaredResources declared) {
-    List<String> promises =
-        row.family().settings().contains(Promises.LIST)
-            ? declared.promises(PromiseResult.Kind.ACCESS)
-            : List.of();
-    return Stream.concat(
-        declared.ifValid(kind()).objects().values().stream()
-            .filter(entry -> !entry.absent())
-            .flatMap(entry ->
-                Reference.in(
-                    row.asSubject(entry.id()).address(),
-                    entry.place(),
-                    row.links(),
-                    Setting.values(entry.settings()))),
-        promises.stream().map(AccessPromise::parse).flatMap(PermissionLinks::in));
   }
 
   @Override
@@ -104,14 +58,6 @@ record RowContract(ClusterCollection row) implements KindContract {
       }
     }
     return listing;
-  }
-
-  @Override
-  public String id(Address address, DeclaredResources declared) {
-    return row.compositeId() == null || address.id().isEmpty()
-        ? address.id()
-        : new EntryAliases(row, declared.of(kind()), declared::guests, List.of())
-            .written(address.id());
   }
 
   @Override

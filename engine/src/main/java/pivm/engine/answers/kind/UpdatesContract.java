@@ -1,23 +1,13 @@
 package pivm.engine.answers.kind;
 
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.connect.DeclaredResources;
-import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.manifest.ContainerUpdates;
-import pivm.engine.model.manifest.GuestSelector;
 import pivm.engine.model.manifest.edit.FieldSource;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.model.plan.RequestedFields;
-import pivm.engine.model.reference.Reference;
 import pivm.engine.plan.ClusterSession;
-import pivm.engine.plan.edit.ManifestDifference;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.plan.stored.Order;
 import pivm.engine.text.JsonTreeReader;
@@ -31,43 +21,8 @@ record UpdatesContract(boolean nodes) implements KindContract {
   }
 
   @Override
-  public RequestedFields changed(ManifestDifference versions) {
-    return RequestedFields.NONE;
-  }
-
-  @Override
-  public Stream<Reference> references(DeclaredResources declared) {
-    if (nodes) {
-      return Stream.empty();
-    }
-    ContainerUpdates settings = declared.ifValid(ResourceKinds.CONTAINER_UPDATES);
-    return new TreeMap<>(
-            Map.of(
-                "include",
-                settings.include(),
-                "exclude",
-                settings.exclude(),
-                "vms",
-                settings.vms(),
-                "groups",
-                settings.groups()))
-        .entrySet().stream()
-            .flatMap(one ->
-                Reference.selecting(
-                    Address.NONE,
-                    ResourceKinds.CONTAINER_UPDATES.path(),
-                    one.getKey(),
-                    one.getValue().stream().map(GuestSelector::word)));
-  }
-
-  @Override
   public ObjectListing list(ClusterSession manager, Inventory inventory) {
     throw onlySettings();
-  }
-
-  @Override
-  public String id(Address address, DeclaredResources declared) {
-    return "";
   }
 
   @Override

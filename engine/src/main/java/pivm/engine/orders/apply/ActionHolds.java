@@ -1,21 +1,27 @@
 package pivm.engine.orders.apply;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.edit.EntryEdit;
-import pivm.engine.orders.ActionFollowUp;
 import pivm.engine.orders.assistant.AssistantEdits;
+import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.books.ClusterBooks;
 import pivm.engine.plan.request.RequestWords;
+import pivm.engine.plan.result.HeldUntilMerged;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
@@ -49,7 +55,7 @@ public record ActionHolds(ClusterBooks books) {
       if (entry != null
           && (before == null || !before.isActive(entry, review.now()))
           && (approved.request() instanceof Request.Act act
-              ? act.vmids().contains(vmid) && ActionFollowUp.outdates(act.action(), entry)
+              ? act.vmids().contains(vmid) && outdates(act.action(), entry)
               : edited.contains(vmid))) {
         holds.add(new Hold(vmid, review.now(), Hold.Cause.UNFINISHED, reason, Hold.entry(entry)));
       }
@@ -137,5 +143,63 @@ public record ActionHolds(ClusterBooks books) {
 
   private static boolean isOwn(Hold hold, Set<Integer> guests) {
     return hold.awaitsResume() && guests.contains(hold.vmid());
+  }
+
+  /** Puts the given guests on hold if they are declared. */
+  public static HeldUntilMerged untilMerged(
+      ClusterSession manager, Actor by, Hold.Cause cause, String done, SortedSet<Integer> guests) {
+    // An empty selection would mean all guests.
+    List<DesiredGuest> entries =
+        guests.isEmpty() ? List.of() : manager.declared().guests().only(guests).guests();
+    Instant now = manager.context().time().now();
+    Map<Integer, Hold> known = entries.isEmpty() ? Map.of() : manager.books().holds();
+    List<Hold> holds = new ArrayList<>();
+    for (DesiredGuest entry : entries) {
+      // Keep the hold for an earlier, unmerged change, so that merging this change doesn't revert
+      // the earlier one.
+      Hold before = known.get(entry.vmid());
+      boolean holdsMore =
+          before != null
+              && before.outlastsActions()
+              && before.until() == null
+              && before.isActive(entry, now);
+      if (!holdsMore) {
+        holds.add(
+            new Hold(entry.vmid(), now, cause, done + " by " + by.label(), Hold.entry(entry)));
+      }
+    }
+    manager.books().hold(holds);
+    return new HeldUntilMerged(entries, done);
+  }
+
+  /** True if an entry may no longer describe its guest after the action. */
+  public static boolean outdates(GuestActionPlanner action, DesiredGuest entry) {
+    DesiredGuest.Power power = action.power();
+    return switch (action) {
+      case GuestActionPlanner.Destroy _ -> true;
+      case GuestActionPlanner.Migrate(String node) ->
+          entry.node() != null && !entry.node().equals(node);
+      case GuestActionPlanner.MoveDisk move -> entry.compared().settings().containsKey(move.disk());
+      default -> power != null && !switched(entry, power).isEmpty();
+    };
+  }
+
+  /** Returns the fields that an entry needs after its guest was switched on or off. */
+  public static List<String> switched(DesiredGuest guest, DesiredGuest.Power power) {
+    List<String> assignments = new ArrayList<>();
+    boolean declared =
+        guest.power() == DesiredGuest.Power.RUNNING || guest.power() == DesiredGuest.Power.STOPPED;
+    if (declared && guest.power() != power) {
+      assignments.add("state=" + power.name().toLowerCase(Locale.ROOT));
+    }
+    // Starting or stopping a guest under HA changes its requested HA state (pve-ha-manager,
+    // src/PVE/HA/Config.pm), unless HA ignores the guest.
+    HighAvailability ha = guest.ha();
+    String state = ha == null ? null : ha.state();
+    String wanted = power == DesiredGuest.Power.RUNNING ? "started" : "stopped";
+    if (state != null && !List.of("none", "ignored", wanted).contains(state)) {
+      assignments.add("ha.state=" + wanted);
+    }
+    return assignments;
   }
 }

@@ -24,7 +24,6 @@ import pivm.engine.memory.Duty;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.plan.StepStatus;
-import pivm.engine.orders.ScheduleOutlook;
 import pivm.engine.orders.assistant.AssistantGate;
 import pivm.engine.plan.ClusterParts;
 import pivm.engine.plan.FolderBase;
@@ -40,6 +39,7 @@ import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecords;
+import pivm.engine.plan.stored.ScheduleOutlook;
 import pivm.engine.plan.stored.WindowRestarts;
 import pivm.engine.rails.AccessSteps;
 import pivm.engine.rails.Actor;
@@ -110,16 +110,32 @@ public record RequestApplier(
       throws InterruptedException {
     var answers = new PlanApprovals(parts.context(), workspace, answerStore, ids);
     Decided decided = decided(request, client, turn, answers);
-    PreparedPlan prepared = decided.plan();
+    PreparedPlan shown = decided.plan();
     if (!(decided.decision() instanceof PlanDecision.Run decision)) {
-      if (sharesHoldsWithoutRun(prepared.planned().reviewed())) {
+      if (sharesHoldsWithoutRun(shown.planned().reviewed())) {
         // A hold that only this machine knows may be the very reason why nothing runs.
-        parts.context().books().share(prepared.planned().request(), Set.of());
+        parts.context().books().share(shown.planned().request(), Set.of());
       }
-      return new ApplyOutcome(prepared, null, null);
+      return new ApplyOutcome(shown, null, null);
     }
-    PreparedPlan approved = signed(answered(prepared, decision, answers), decided.login());
+    PreparedPlan approved = signed(answered(shown, decision, answers), decided.login());
     turn.sendAccessWith(decided.login());
+    begin(request, approved, client);
+    if (approved.planned().plan().steps().isEmpty()) {
+      return endWithoutRun(request, shown, approved, answers);
+    }
+    Ran ran = runRecorded(request, approved, answers, turn);
+    try {
+      follow(request, shown, ran);
+      return verified(request, ran, answers, client, turn);
+    } catch (PivmException failure) {
+      turn.atEnd(() -> {});
+      throw afterChanges(failure, ran.result());
+    }
+  }
+
+  private void begin(Request request, PreparedPlan approved, ApplyClient client)
+      throws InterruptedException {
     if (!approved.planned().plan().steps().isEmpty()) {
       // The cluster may have begun to follow git while this run waited.
       sourceCheck.accept(request);
@@ -131,79 +147,87 @@ public record RequestApplier(
       base.watch();
     }
     new ActionHolds(parts.context().books()).update(approved, parts.context().store());
-    var edits = new ManifestEdits(workspace);
     recorder.keepStopped(approved);
-    if (approved.planned().plan().steps().isEmpty()) {
-      if (request.isRepeatable()) {
-        base.verified(approved, approved.planned());
-        answers.forgetOutdated(request, prepared.planned());
-      }
-      edits.follow(approved, null);
-      closeUndo(approved);
-      gate.end(approved, null);
-      if (request instanceof Request.Resume(int vmid)) {
-        parts.context().requests().endRestore(vmid, _ -> true);
-      }
+  }
 
-      switchedBack(prepared, approved).after(request, null);
-      parts
-          .context()
-          .requests()
-          .check(parts.context().observer(), new RunIdentities(parts.context())::isAnother);
-      return new ApplyOutcome(approved, null, null, List.of(), true, List.of());
+  private ApplyOutcome endWithoutRun(
+      Request request, PreparedPlan shown, PreparedPlan approved, PlanApprovals answers)
+      throws InterruptedException {
+    if (request.isRepeatable()) {
+      base.verified(approved, approved.planned());
+      answers.forgetOutdated(request, shown.planned());
     }
+    new ManifestEdits(workspace).follow(approved, null);
+    closeUndo(approved);
+    gate.end(approved, null);
+    if (request instanceof Request.Resume(int vmid)) {
+      parts.context().requests().endRestore(vmid, _ -> true);
+    }
+    switchedBack(shown, approved).after(request, null);
+    parts
+        .context()
+        .requests()
+        .check(parts.context().observer(), new RunIdentities(parts.context())::isAnother);
+    return new ApplyOutcome(approved, null, null, List.of(), true, List.of());
+  }
+
+  private record Ran(PreparedPlan plan, RequestRecorder.Begun begun, RunResult result) {}
+
+  private Ran runRecorded(Request request, PreparedPlan approved, PlanApprovals answers, Turn turn)
+      throws InterruptedException {
     // The health checks take their time, and earlier runs must keep their work until this one
     // begins.
-
     RequestRecorder.Begun begun = recorder.begin(approved, declared, rollback().before(approved));
+    var ran = new Ran(approved, begun, runHolding(turn, approved, answers, begun));
     List<Integer> replaced = begun.open().restored();
-    RunResult result = runHolding(turn, approved, answers, begun);
     PreparedPlan again =
-        replaced.isEmpty() ? null : withoutDeviceNodes(replaced.getFirst(), result);
+        replaced.isEmpty() ? null : withoutDeviceNodes(replaced.getFirst(), ran.result());
     if (again != null) {
       workspace.remark(
           "The backup holds device nodes, which an unprivileged container can't have. Restoring it without them.");
-      approved = again;
       begun = recorder.begin(again, declared, List.of());
-      result = run(turn, again, unanswered(), begun.line());
+      ran = new Ran(again, begun, run(turn, again, unanswered(), begun.line()));
     }
-    recorder.ended(begun.open(), approved.planned(), result);
-    if (!holds(request) && result.succeeded()) {
+    boolean succeeded = ran.result().succeeded();
+    recorder.ended(begun.open(), ran.plan().planned(), ran.result());
+    if (succeeded && !holds(request)) {
       recorder.succeeded(begun.open());
     }
-    gate.end(approved, result);
-    if (result.succeeded()
-        && request instanceof Request.ChangeOnce change
-        && change.holdsPassword()) {
+    gate.end(ran.plan(), ran.result());
+    if (succeeded && request instanceof Request.ChangeOnce change && change.holdsPassword()) {
       new PlanRecords(parts.context().store()).forgetShown(request);
     }
-    try {
-      edits.follow(approved, result);
-      if (result.succeeded()) {
-        closeUndo(approved);
-      }
-      switchedBack(prepared, approved).after(request, result);
-      List<Duty.Check> failed =
-          rollback()
-              .after((back, line) -> run(turn, back, unanswered(), line), turn.hasRootLogin());
-      base.applied(approved, result, failed);
-      SortedSet<Integer> off = recorder.leftOff(begun);
-      client.leftOff(off, result);
-      @Nullable PlanningResult left = left(approved, answers);
-      if (left != null) {
-        answers.leftByStop(approved.planned().reviewed(), result, left.reviewed(), off);
-        answers.forgetOutdated(request, left);
-      }
-      List<String> unverified =
-          rollback().unverified(approved, begun.open().duties(Duty.Check.class));
-      ApplyOutcome outcome =
-          new ApplyOutcome(approved, result, left, unverified, true, List.of()).withFailed(failed);
-      gate.compared(outcome, declared);
-      return outcome;
-    } catch (PivmException failure) {
-      turn.atEnd(() -> {});
-      throw afterChanges(failure, result);
+    return ran;
+  }
+
+  /** Lets entries and holds follow a run, before it is compared with them. */
+  private void follow(Request request, PreparedPlan shown, Ran ran) {
+    new ManifestEdits(workspace).follow(ran.plan(), ran.result());
+    if (ran.result().succeeded()) {
+      closeUndo(ran.plan());
     }
+    switchedBack(shown, ran.plan()).after(request, ran.result());
+  }
+
+  /** Checks the guests' health, takes back what has broken one, and plans again. */
+  private ApplyOutcome verified(
+      Request request, Ran ran, PlanApprovals answers, ApplyClient client, Turn turn)
+      throws InterruptedException {
+    PreparedPlan plan = ran.plan();
+    List<Duty.Check> failed =
+        rollback().after((back, line) -> run(turn, back, unanswered(), line), turn.hasRootLogin());
+    base.applied(plan, ran.result(), failed);
+    SortedSet<Integer> off = recorder.leftOff(ran.begun());
+    client.leftOff(off, ran.result());
+    PlanningResult left = left(plan, answers);
+    if (left != null) {
+      answers.leftByStop(plan.planned().reviewed(), ran.result(), left.reviewed(), off);
+      answers.forgetOutdated(request, left);
+    }
+    List<String> unverified =
+        rollback().unverified(plan, ran.begun().open().duties(Duty.Check.class));
+    return new ApplyOutcome(plan, ran.result(), left, unverified, true, List.of())
+        .withFailed(failed);
   }
 
   private void closeUndo(PreparedPlan approved) {

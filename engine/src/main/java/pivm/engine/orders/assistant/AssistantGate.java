@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.Subject;
@@ -24,8 +23,6 @@ import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
-import pivm.engine.orders.ScheduledPlans;
-import pivm.engine.orders.UserRights;
 import pivm.engine.plan.pipeline.PipelineContext;
 import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.plan.result.PlanningResult;
@@ -126,19 +123,6 @@ public final class AssistantGate {
           ExitCode.NOT_PERMITTED,
           "Assistants have opened too many proposals in the last hour. They can open more later; the limit gives people time to review the existing proposals.");
     }
-  }
-
-  /** Ends the plans whose time has come during the emergency stop. Call this before lifting it. */
-  public static List<PlanRecord> expireMissed(Store store, Instant now) {
-    var records = new PlanRecords(store);
-    return AssistantPolicy.of(store).stopped()
-        ? new ScheduledPlans(store)
-            .due(now).stream()
-                .filter(plan ->
-                    plan.ofAssistant()
-                        && records.expire(plan, "Assistants were stopped at its time."))
-                .toList()
-        : List.of();
   }
 
   /** Refuses the run before it does anything, such as finishing an interrupted run. */
@@ -408,12 +392,9 @@ public final class AssistantGate {
     }
   }
 
-  /** Records what the health checks and the comparison after the run have found. */
-  public void compared(ApplyOutcome outcome, DeclaredResources declared) {
-    if (uncompared != null) {
-      records.compared(uncompared, outcome, declared);
-      uncompared = null;
-    }
+  /** Returns the plan that has ended before its health checks and its comparison, if any. */
+  public @Nullable PlanRecord uncompared() {
+    return uncompared;
   }
 
   /**

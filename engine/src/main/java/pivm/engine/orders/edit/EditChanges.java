@@ -34,9 +34,9 @@ public final class EditChanges {
       changes.addAll(edit.files());
       switch (edit.verb()) {
         case RESET_TO_GIT -> {}
-        case UPDATE_GIT -> changes.addAll(asItIs(edit.object(), manager));
+        case UPDATE_GIT -> changes.addAll(asItIs(ObjectName.of(edit), manager));
         case CREATE, CHANGE, REMOVE, IGNORE ->
-            changes.add(edit.object().contract().write(edit, manager.declared()));
+            changes.add(ObjectName.of(edit).contract().write(edit, manager.declared()));
       }
     }
     return changes;

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.kind.Differences;
+import pivm.engine.answers.kind.NetworkContract;
 import pivm.engine.answers.kind.ObjectListing;
-import pivm.engine.connect.DeclaredResources;
+import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -100,23 +101,24 @@ public record EditCompletion(ClusterSession manager, List<Edit> earlier) {
 
   /** Without any fields, an object ignores those that differ. */
   private Edit answer(Edit asked) throws InterruptedException {
-    ObjectListing listing = ObjectListing.read(manager, asked.object().kind());
+    ObjectListing listing = ObjectListing.read(manager, ObjectName.of(asked).kind());
     if (asked.verb() != Edit.Verb.IGNORE) {
       if (!asked.set().isEmpty()) {
         throw Order.refused(asked.verb().word() + " applies to the whole object; leave out set.");
       }
-      return asked.on(asked.object().in(listing, manager).id());
+      return asked.on(ObjectName.of(asked).in(listing, manager).id());
     }
-    Edit edit = asked.on(asked.object().one(listing).in(listing, manager).id());
+    Edit edit = asked.on(ObjectName.of(asked).one(listing).in(listing, manager).id());
     if (!listing.declared().containsKey(edit.id())) {
-      throw Order.refused("The " + edit.object().words() + " has no entry, so it isn't compared.");
+      throw Order.refused(
+          "The " + ObjectName.of(edit).words() + " has no entry, so it isn't compared.");
     }
     List<String> fields =
-        edit.set().isEmpty() ? Differences.of(manager, edit.object()).fields() : edit.set();
+        edit.set().isEmpty() ? Differences.of(manager, ObjectName.of(edit)).fields() : edit.set();
     if (fields.isEmpty()) {
       throw Order.refused(
           "The "
-              + edit.object().words()
+              + ObjectName.of(edit).words()
               + " has no field to ignore, since none is known to differ.");
     }
     return edit.with(fields);
@@ -231,7 +233,7 @@ public record EditCompletion(ClusterSession manager, List<Edit> earlier) {
       return network(edit.on(nodes.getFirst() + "/" + edit.id()));
     }
     Edit checked = checked(ResourceKinds.NETWORK, listing, edit);
-    requireListPerNode(
+    NetworkContract.requireListPerNode(
         manager.declared(),
         Stream.concat(Stream.of(edit.id()), listing.ids().stream())
             .map(id -> id.split("/", 2)[0])
@@ -310,15 +312,5 @@ public record EditCompletion(ClusterSession manager, List<Edit> earlier) {
         ExitCode.FAILED,
         "The " + kind.noun() + " " + id + " " + reason + ".",
         purpose + ": pivm " + kind.command() + " set " + NodeCommand.quoted(id) + " " + field);
-  }
-
-  /** Refuses to edit a manifest that is a plain list, unless just one node is concerned. */
-  public static void requireListPerNode(DeclaredResources declared, Set<String> nodes) {
-    if (nodes.size() > 1 && declared.of(ResourceKinds.NETWORK).single() != null) {
-      throw Order.refused(
-          "The network manifest is a list, which only works for a single node. For "
-              + String.join(" and ", new TreeSet<>(nodes))
-              + ", write {\"nodes\": {\"NODE\": […]}}.");
-    }
   }
 }

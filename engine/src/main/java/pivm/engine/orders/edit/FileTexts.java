@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DeclaredContent;
@@ -97,7 +98,7 @@ public final class FileTexts {
   public static List<String> ofGuests(Order order, AccessRights rights) {
     List<String> lines = new ArrayList<>();
     for (Edit edit : order.edits()) {
-      if (edit.isOfGuests() && edit.object().contract().mayDeclare(rights, edit)) {
+      if (edit.isOfGuests() && ObjectName.of(edit).contract().mayDeclare(rights, edit)) {
         for (ManifestChange.WriteFile file : edit.files()) {
           lines.add(file.path() + ":");
           file.text().lines().forEach(line -> lines.add("+ " + line));

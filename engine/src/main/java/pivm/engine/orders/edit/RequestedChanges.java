@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
@@ -54,7 +55,9 @@ public final class RequestedChanges {
       if (edit.verb() == Edit.Verb.RESET_TO_GIT) {
         all =
             all.and(
-                edit.isOfGuests() ? RequestedFields.allOf(edit.guests()) : edit.object().fields());
+                edit.isOfGuests()
+                    ? RequestedFields.allOf(edit.guests())
+                    : ObjectName.of(edit).fields());
 
       } else if (kind.equals(ResourceKinds.FIREWALL)) {
         FirewallScope owner = Objects.requireNonNull(FirewallScope.shared(edit.id()));

@@ -54,6 +54,7 @@ import pivm.engine.model.settings.GitKeys;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.books.GitSource;
+import pivm.engine.plan.edit.KindEntries;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.backup.KnownBackups;
@@ -178,7 +179,7 @@ public final class ChangeSurvey {
             .map(one -> one.word().substring(1))
             .collect(Collectors.toSet()),
         PermissionRows.FAMILY.rows().stream()
-            .flatMap(row -> KindContract.of(ResourceKinds.of(row)).references(declared))
+            .flatMap(row -> KindEntries.of(ResourceKinds.of(row)).references(declared))
             .filter(one -> one.link().kind().equals(PoolRows.POOLS.word()))
             .map(one -> "pool:" + one.name())
             .collect(Collectors.toSet()),

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.kind.Adoption;
-import pivm.engine.answers.kind.KindContract;
 import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -37,6 +36,7 @@ import pivm.engine.model.plan.Side;
 import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.plan.ClusterSession;
+import pivm.engine.plan.edit.KindEntries;
 import pivm.engine.request.Request;
 
 /** The edits of a folder that no import may overwrite, because they are yet to be applied. */
@@ -238,6 +238,6 @@ public record UnappliedEdits(ClusterSession manager, List<Difference> difference
     ResourceKind<?> kind = ResourceKinds.planned(address.kind());
     return kind == null
         ? null
-        : new ObjectName(kind, KindContract.of(kind).id(address, manager.declared()));
+        : new ObjectName(kind, KindEntries.of(kind).id(address, manager.declared()));
   }
 }

@@ -1,7 +1,6 @@
 package pivm.engine.plan.edit;
 
 import pivm.engine.PivmException;
-import pivm.engine.answers.kind.KindContract;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.Workspace;
@@ -43,7 +42,7 @@ public record ManifestDifference(
 
   private RequestedFields fields() {
     return ResourceKinds.ALL.stream()
-        .map(kind -> KindContract.of(kind).changed(this))
+        .map(kind -> KindEntries.of(kind).changed(this))
         .reduce(RequestedFields::and)
         .orElseThrow();
   }

@@ -73,7 +73,7 @@ public final class ManifestEdits {
             () -> {
               ManifestTexts edited = new ManifestTexts(workspace).apply(changes(applied, result));
               if (texts != null) {
-                texts.restore(edited, workspace, applied, result);
+                new TextReturn(texts).restore(edited, workspace, applied, result);
               }
               return edited.write(
                   ManifestVersion.Event.ofUndo(texts == null ? "" : texts.request()));

@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import pivm.engine.answers.kind.KindContract;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -132,7 +131,7 @@ public record PlannedFields(DeclaredResources declared) {
     String id = address.id();
     for (ResourceKind<?> kind : ResourceKinds.ALL) {
       if (!address.isGuest() && kind.word().equals(address.kind())) {
-        id = KindContract.of(kind).id(address, declared);
+        id = KindEntries.of(kind).id(address, declared);
       }
     }
     if (address.kind().equals(Address.NETWORK)) {

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.connect.OwnLogin;
 import pivm.engine.memory.Run;
 import pivm.engine.plan.books.StartRecord;
+import pivm.engine.plan.result.PlanRenewal;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.rule.MemoryLedger;

@@ -25,7 +25,6 @@ import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.UndoRemainder;
-import pivm.engine.plan.pipeline.PlanRenewal;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.report.TextTable;

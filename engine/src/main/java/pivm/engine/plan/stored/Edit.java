@@ -7,8 +7,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import pivm.engine.answers.kind.ObjectName;
-import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.kinds.guest.GuestChoice;
@@ -105,17 +103,6 @@ public record Edit(
 
   public Edit on(String other) {
     return new Edit(verb, kind, other, set, packages, port, files);
-  }
-
-  /**
-   * @throws pivm.engine.PivmException if there is no such kind
-   */
-  public ObjectName object() {
-    ResourceKind<?> known = ResourceKinds.ofEntry(kind);
-    if (known == null) {
-      throw Order.refused("There is no kind " + kind + ".");
-    }
-    return new ObjectName(known, id);
   }
 
   /** Returns the fields that it writes into an entry that can be absent. */

@@ -14,12 +14,9 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.connect.DeclaredResources;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.plan.StepIds;
-import pivm.engine.orders.RunWords;
-import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.plan.stored.PlanRecord.Grant;
 import pivm.engine.plan.stored.PlanRecord.Progress;
 import pivm.engine.plan.stored.PlanRecord.State;
@@ -376,12 +373,11 @@ public record PlanRecords(Store store) {
   }
 
   /** Adds the comparison to a command's plan, which has ended before it. */
-  public void compared(PlanRecord ended, ApplyOutcome outcome, DeclaredResources declared) {
-    RunWords found = RunWords.ofCommand(ended.order(), outcome, declared);
+  public void compared(PlanRecord ended, String run, String told, Fulfilment fulfilment) {
     change(
         ended,
-        one -> one.state() == State.DONE && one.run().equals(found.run()),
-        now -> now.compared(found.told(), found.fulfilment()));
+        one -> one.state() == State.DONE && one.run().equals(run),
+        now -> now.compared(told, fulfilment));
   }
 
   /** Removes the plans for a request that were only a command's output. */

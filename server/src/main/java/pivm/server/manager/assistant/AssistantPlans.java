@@ -19,8 +19,8 @@ import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.OrderDraft;
 import pivm.engine.orders.PlanDraft;
 import pivm.engine.orders.PlanNotes;
-import pivm.engine.orders.UserRights;
 import pivm.engine.orders.apply.LoginNeed;
+import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.orders.edit.FileTexts;
 import pivm.engine.plan.PlanApprovals;
 import pivm.engine.plan.result.PlanningResult;
@@ -259,7 +259,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
 
   /** Says why the person can't approve the plan; empty if they can. */
   private static String against(PlanDraft draft, PlanRecord stored, Person person) {
-    String against = new UserRights(person.visitor().user(), person.rights()).against(draft);
+    String against = draft.forbidden(new UserRights(person.visitor().user(), person.rights()));
     String why =
         against.isEmpty() && !stored.approved()
             ? Objects.toString(draft.whyBlocked(stored), "")

@@ -3,7 +3,7 @@ package pivm.server.manager.assistant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.orders.assistant.AssistantGate;
+import pivm.engine.orders.ScheduledPlans;
 import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.plan.books.ClusterBooks;
 import pivm.engine.plan.stored.PlanRecord;
@@ -70,7 +70,7 @@ public final class Assistants {
           "You don't have permission to resume assistants: this requires " + PRIVILEGE + ".");
     }
     if (!stopped) {
-      AssistantGate.expireMissed(store, TimeSource.system().now());
+      new ScheduledPlans(store).expireMissed(TimeSource.system().now());
     }
     return new RequestResult(
         true,

@@ -1,6 +1,5 @@
-package pivm.engine.plan.pipeline;
+package pivm.engine.plan.result;
 
-import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.run.progress.RunResult;
 
 /**

@@ -1,4 +1,4 @@
-package pivm.engine.orders;
+package pivm.engine.plan.stored;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -6,8 +6,6 @@ import pivm.engine.manifests.PageAddress;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.settings.UnitKeys;
-import pivm.engine.plan.stored.Order;
-import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.procedures.install.InstalledTimers;
 import pivm.engine.report.PrintableText;
 
@@ -30,16 +28,15 @@ public final class ScheduleOutlook {
 
   /** Returns the timer that a person can enable if nothing starts a plan yet; otherwise null. */
   public static @Nullable String timerToEnable(Workspace workspace, PlanRecord plan) {
-    return starter(workspace, plan.orders().getLast()).isEmpty()
-            && ScheduleNotes.timersUse(workspace)
+    return starter(workspace, plan.orders().getLast()).isEmpty() && timersUse(workspace)
         ? new InstalledTimers(workspace).name(UnitKeys.SCHEDULED)
         : null;
   }
 
   /** Returns the name of the timer or server that starts a request; empty if none is known. */
-  static String starter(Workspace workspace, Order order) {
+  public static String starter(Workspace workspace, Order order) {
     var timers = new InstalledTimers(workspace);
-    if (timers.isOn(UnitKeys.SCHEDULED) && ScheduleNotes.timersUse(workspace)) {
+    if (timers.isOn(UnitKeys.SCHEDULED) && timersUse(workspace)) {
       return PrintableText.line(timers.name(UnitKeys.SCHEDULED));
     }
     return PageAddress.of(workspace).isEmpty() || !pageRuns(workspace, order)
@@ -48,7 +45,7 @@ public final class ScheduleOutlook {
   }
 
   /** Describes what is known about a plan for which no starter was found. */
-  static String noStarter(Workspace workspace) {
+  public static String noStarter(Workspace workspace) {
     var timers = new InstalledTimers(workspace);
     return timers.isUnknown(UnitKeys.SCHEDULED)
         ? "PIVM can't tell whether "
@@ -57,21 +54,26 @@ public final class ScheduleOutlook {
         : "nothing on this machine will start it";
   }
 
-  static String remedy(Workspace workspace, Order order, String id) {
+  public static String remedy(Workspace workspace, Order order, String id) {
     var timers = new InstalledTimers(workspace);
     if (timers.isUnknown(UnitKeys.SCHEDULED)) {
       return "To check it: systemctl status " + PrintableText.line(timers.name(UnitKeys.SCHEDULED));
     }
-    return ScheduleNotes.timersUse(workspace)
+    return timersUse(workspace)
         ? "To enable its timer, run this on the node: pivm approve " + id
         : (pageRuns(workspace, order) ? "Keep pivm serve running, or run" : "Run")
             + " this at that time: "
             + workspace.command("assistant run-scheduled");
   }
 
-  static boolean pageRuns(Workspace workspace, Order order) {
+  public static boolean pageRuns(Workspace workspace, Order order) {
     return !order.is(Action.UPDATE) || !new InstalledTimers(workspace).isSetUp();
   }
 
   private ScheduleOutlook() {}
+
+  /** True if this machine's timers use the given workspace's manifests and approvals. */
+  public static boolean timersUse(Workspace workspace) {
+    return new InstalledTimers(workspace).use(workspace.selectedManifests());
+  }
 }

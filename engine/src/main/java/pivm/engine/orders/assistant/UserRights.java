@@ -1,9 +1,10 @@
-package pivm.engine.orders;
+package pivm.engine.orders.assistant;
 
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.UserPermissions;
@@ -12,7 +13,6 @@ import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.plan.stored.Order;
 import pivm.engine.plan.stored.PlanRecord;
-import pivm.engine.plan.stored.Task;
 import pivm.proxmox.Proxmox;
 
 /**
@@ -34,11 +34,6 @@ public record UserRights(String user, AccessRights rights) {
    * account.
    */
   public static @Nullable String lost(
-      PlanRecord planRecord, PlanDraft draft, Proxmox proxmox, Instant now) {
-    return lost(planRecord, rights -> rights.against(draft), proxmox, now);
-  }
-
-  public static @Nullable String lost(
       PlanRecord planRecord, Function<UserRights, String> check, Proxmox proxmox, Instant now) {
     if (!planRecord.approver().contains("@")) {
       return null;
@@ -49,33 +44,6 @@ public record UserRights(String user, AccessRights rights) {
     }
     String against = check.apply(new UserRights(planRecord.approver(), rights));
     return against.isEmpty() ? null : against;
-  }
-
-  /**
-   * Returns the reason why the user isn't allowed to apply a plan; empty if the user is allowed to.
-   */
-  public String against(PlanDraft draft) {
-    return draft.orders().stream()
-        .map(this::against)
-        .filter(why -> !why.isEmpty())
-        .findFirst()
-        .orElse("");
-  }
-
-  private String against(OrderDraft draft) {
-    Task task = draft.order().task();
-    if (draft.isDeferred() && task != null) {
-      return task.targets().stream()
-                  .allMatch(vmid ->
-                      task.action().privileges().stream()
-                          .anyMatch(one -> rights.has("/vms/" + vmid, one)))
-              || rights.everything()
-          ? ""
-          : user + " isn't allowed to " + draft.order().words() + ".";
-    }
-    String declared = declaring(draft.order());
-    PreparedPlan prepared = draft.prepared();
-    return !declared.isEmpty() || prepared == null ? declared : against(prepared);
   }
 
   public String against(PreparedPlan prepared) {
@@ -92,7 +60,7 @@ public record UserRights(String user, AccessRights rights) {
    */
   public String declaring(Order order) {
     for (Edit edit : order.edits()) {
-      if (!edit.object().contract().mayDeclare(rights, edit)) {
+      if (!ObjectName.of(edit).contract().mayDeclare(rights, edit)) {
         return user
             + " isn't allowed to change the declaration of "
             + (edit.kindWords() + " " + edit.id()).strip()
