@@ -10,9 +10,9 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import pivm.engine.answers.kind.ObjectName;
+import pivm.engine.answers.timeline.ChangesQuery;
 import pivm.engine.answers.timeline.Timeline;
 import pivm.engine.answers.timeline.TimelineRow;
-import pivm.engine.answers.timeline.TimelineUndos;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.plan.observed.ClusterChanges;
@@ -43,9 +43,9 @@ record ChangesTool(ToolContext context) {
     }
     var manager = context.manager();
     SortedSet<Integer> named = named(find);
-    Timeline all = manager.changes().timeline(from, named);
-    var history =
-        new ChangeHistory(context, find, TimelineUndos.of(all, manager.undoneSince(from)));
+    ChangesQuery.Changes changes = manager.ask(new ChangesQuery(from, named, null));
+    Timeline all = changes.timeline();
+    var history = new ChangeHistory(context, find, changes.undos());
     for (TimelineRow row : all.rows()) {
       if (!row.isSafetySnapshot()) {
         history.add(row);

@@ -17,6 +17,7 @@ import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.BackupCoverage;
 import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.timeline.CatchUp;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.connect.NodeAccess;
 import pivm.engine.kinds.ResourceKinds;
@@ -100,7 +101,7 @@ public final class StatusCommand implements Command {
               : CommitWork.open(manager);
       store = manager.context().store();
       if (new Prompt(call).present()) {
-        manager.changes().readAllIfCheap();
+        manager.ask(CatchUp.IF_CHEAP);
       }
       last = new History(store).before(null).findFirst().orElse(null);
       waiting = new ArrayList<>(manager.unfinished());

@@ -13,6 +13,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.cli.terminal.Schedulers;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.timeline.CatchUp;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.SafeFile;
@@ -49,7 +50,7 @@ public final class ApplyCommand implements Command {
     SavedPlan plan = saved(call);
     try (ClusterManager manager = call.manager()) {
       if (new Prompt(call).present()) {
-        manager.changes().readAllIfCheap();
+        manager.ask(CatchUp.IF_CHEAP);
       }
       Request.Reconcile request =
           plan == null

@@ -14,6 +14,8 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.kind.ObjectName;
+import pivm.engine.answers.timeline.CatchUp;
+import pivm.engine.answers.timeline.ChangesQuery;
 import pivm.engine.answers.timeline.Timeline;
 import pivm.engine.answers.timeline.TimelineRow;
 import pivm.engine.answers.timeline.TimelineUndos;
@@ -52,7 +54,9 @@ public final class ChangesCommand implements Command {
     Instant since = call.parsed().moment(SINCE, "24h", call.output().dates());
     try (ClusterManager manager = call.manager()) {
 
-      Timeline all = manager.changes().timeline(since, guests(call.parsed().parameters(), manager));
+      ChangesQuery.Changes changes =
+          manager.ask(new ChangesQuery(since, guests(call.parsed().parameters(), manager), null));
+      Timeline all = changes.timeline();
       List<TimelineRow> rows =
           (call.output().json() ? all.rows() : all.brief())
               .stream()
@@ -60,7 +64,7 @@ public final class ChangesCommand implements Command {
                   .filter(row -> !call.parsed().has("--others") || !row.isPivms())
                   .filter(row -> isBy(row, call.parsed().text("--by")))
                   .toList();
-      var undos = TimelineUndos.of(all, manager.undoneSince(since));
+      TimelineUndos undos = changes.undos();
       if (call.output().json()) {
         call.output().json(Json.array(rows.stream().map(undos::json).toList()));
       } else {
@@ -77,9 +81,11 @@ public final class ChangesCommand implements Command {
   /** Takes the reading that later changes are compared with, if a cluster is configured. */
   public static void beginRecord(CommandCall call, Supplier<Workspace> workspace) {
     try (ClusterManager manager = ClusterManager.open(workspace.get(), call.caller())) {
-      manager.changes().begin();
+      manager.ask(CatchUp.FIRST);
     } catch (PivmException unconnected) {
       // The first command that reaches the cluster begins the record.
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 

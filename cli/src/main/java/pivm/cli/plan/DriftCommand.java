@@ -20,6 +20,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.PromiseReport;
+import pivm.engine.answers.timeline.DriftAuthors;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Change;
@@ -170,7 +171,7 @@ public final class DriftCommand implements Command {
   private static SortedMap<Field, String> authors(PlanningResult planned, ClusterManager manager)
       throws InterruptedException {
     try {
-      return manager.authors(planned.inventory());
+      return manager.ask(new DriftAuthors(planned.inventory()));
     } catch (UncheckedIOException unwritable) {
       return new TreeMap<>();
     }

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.answers.HealthNotices;
 import pivm.engine.answers.PromiseReport;
+import pivm.engine.answers.timeline.CatchUp;
 import pivm.engine.connect.ClusterName;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.CountedNouns;
@@ -85,7 +86,7 @@ final class TimerNotices {
   /** Records the latest changes, and reports what is broken, and gaps in the backups. */
   static void health(CommandCall call, ClusterManager manager, Inventory seen)
       throws InterruptedException {
-    manager.changes().keepCurrent(seen);
+    manager.ask(CatchUp.ifDue(seen));
     HealthNotices.send(
         manager,
         seen,

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import pivm.cli.fixture.CollectionsFixture;
+import pivm.engine.answers.timeline.ChangesQuery;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.rails.Actor;
 
@@ -19,7 +21,8 @@ class NodeClockAheadTest extends CollectionsFixture {
     applied(here().run("apply", "--yes"));
 
     try (ClusterManager manager = manager(new Actor.Human("root"))) {
-      assertThat(manager.changes().timeline(Instant.now()).rows())
+      assertThat(
+              manager.ask(new ChangesQuery(Instant.now(), new TreeSet<>(), null)).timeline().rows())
           .isNotEmpty()
           .allSatisfy(row -> assertThat(row.who()).startsWith("PIVM, run "));
     }

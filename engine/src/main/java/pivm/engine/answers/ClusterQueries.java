@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.timeline.PrecedingChanges;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.kinds.ResourceKinds;
@@ -30,7 +31,7 @@ import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.observe.trouble.TroubleReader;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.edit.NamedGuest;
-import pivm.engine.plan.observed.ClusterChanges;
+import pivm.engine.plan.observed.Readings;
 import pivm.engine.rails.Preflight;
 import pivm.engine.report.StorageContent;
 import pivm.engine.report.UpdateStatus;
@@ -206,6 +207,8 @@ public record ClusterQueries(ClusterSession manager) {
         store,
         settings,
         now,
-        new ClusterChanges(connection, () -> store)::explain);
+        (risks, seen) ->
+            new PrecedingChanges(store, seen, seen.rights(), Readings.now())
+                .explain(risks, connection));
   }
 }

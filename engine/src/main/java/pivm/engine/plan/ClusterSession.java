@@ -45,7 +45,6 @@ import pivm.engine.procedures.hostupdate.HostUpdate;
 import pivm.engine.procedures.power.ClusterPower;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
-import pivm.engine.run.history.DriftLog.Field;
 import pivm.engine.run.history.History;
 import pivm.engine.run.workers.network.NetworkWorker;
 import pivm.engine.store.Store;
@@ -324,11 +323,6 @@ public class ClusterSession implements AutoCloseable {
    */
   public @Nullable String changing() {
     return parts().changing();
-  }
-
-  /** Finds the users who manually changed the fields that differ from git, where this is known. */
-  public SortedMap<Field, String> authors(Inventory seen) throws InterruptedException {
-    return changes.authors(seen);
   }
 
   /**

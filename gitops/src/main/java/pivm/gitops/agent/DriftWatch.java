@@ -16,6 +16,8 @@ import pivm.engine.answers.HealthNotices;
 import pivm.engine.answers.PromiseReport;
 import pivm.engine.answers.kind.Differences;
 import pivm.engine.answers.kind.KindContract;
+import pivm.engine.answers.timeline.CatchUp;
+import pivm.engine.answers.timeline.DriftAuthors;
 import pivm.engine.connect.ClusterName;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.compare.GuestValues;
@@ -99,7 +101,7 @@ record DriftWatch(CommitRun runs, Store store) {
       corrected = corrected(manager, planned);
       manager.books().share(planned.request(), Set.of());
       Workspace settings = runs.settings();
-      manager.changes().continueRecord(planned.inventory());
+      manager.ask(new CatchUp(CatchUp.Occasion.AGENT, planned.inventory()));
       HealthNotices.send(manager, planned.inventory(), ClusterName.notices(settings), "");
       promises = PromiseReport.read(manager, planned.inventory());
       differ = DriftLog.fields(planned.plan());
@@ -107,7 +109,7 @@ record DriftWatch(CommitRun runs, Store store) {
       differ.removeIf(field -> GuestValues.covers(left.ofGuest(field.vmid()), field.path()));
       since.keySet().retainAll(differ);
       if (!differ.isEmpty()) {
-        manager.authors(planned.inventory());
+        manager.ask(new DriftAuthors(planned.inventory()));
       }
     }
     if (promises.isBroken() && differ.isEmpty() && objects.isEmpty()) {

@@ -16,6 +16,7 @@ import pivm.engine.PivmException;
 import pivm.engine.answers.kind.Differences;
 import pivm.engine.answers.kind.ObjectListing;
 import pivm.engine.answers.kind.ObjectName;
+import pivm.engine.answers.timeline.TimelineReader;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.memory.observed.ObjectKey;
@@ -93,8 +94,9 @@ public record ObjectReasons(
     (exists ? differences.unread() : listing.unread())
         .forEach(one -> unknown.add(one.subject() + ": " + one.reason()));
     var manifest = new DeclaredReason(manager.workspace(), name, List::of, unknown);
+    var key = new ObjectKey(name.kind().word(), name.id());
     List<ObservedChange> observed =
-        manager.changes().readAgain(new ObjectKey(name.kind().word(), name.id()));
+        TimelineReader.of(manager, manager.changes().readAgain(List.of(key))).recorded(key);
     List<Field> fields = new ArrayList<>();
     for (String one :
         asked.isEmpty() && !differences.fields().isEmpty()

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.timeline.Timeline;
+import pivm.engine.answers.timeline.TimelineReader;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.observed.ObjectKey;
@@ -123,7 +124,7 @@ public final class ReasonFinder {
             .map(run -> run == null ? recent : run.at())
             .min(Comparator.naturalOrder())
             .orElse(recent);
-    Timeline timeline = manager.changes().timeline(guest.vmid(), since, seen);
+    Timeline timeline = TimelineReader.of(manager, seen).ofGuest(guest.vmid(), since);
     ClusterActivity activity = timeline.logged();
     List<ObservedChange> observed = timeline.of(ObjectKey.guest(guest.vmid()));
     Instant replaced = timeline.replaced(guest.vmid());

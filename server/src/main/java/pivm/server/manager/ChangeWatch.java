@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.timeline.CatchUp;
 import pivm.server.manager.cache.ClusterCache;
 
 /** Keeps the record of observed changes current, whether or not a page is open. */
@@ -46,10 +47,7 @@ final class ChangeWatch implements AutoCloseable {
   void tick() throws InterruptedException {
     READERS.acquire();
     try {
-      cache.read(manager -> {
-        manager.changes().keepCurrent();
-        return true;
-      });
+      cache.read(manager -> manager.ask(CatchUp.ifDue(null)));
     } catch (RuntimeException away) {
       // The pages report a cluster or database that is away, and the next tick tries again.
     } finally {

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.connect.ClusterConnection;
 import pivm.engine.kinds.datacenter.ha.HaRows;
 import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.memory.Run;
@@ -26,6 +27,7 @@ import pivm.engine.model.inventory.NodeTask;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.plan.observed.ClusterChanges;
 import pivm.engine.report.ObservedText;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
@@ -52,6 +54,23 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
       Instant seen,
       ClusterHealth.@Nullable Preceding change,
       Set<String> marks) {}
+
+  /** Like {@link #addedTo}, but first reads the objects of what is broken again. */
+  public List<ClusterHealth.Risk> explain(
+      List<ClusterHealth.Risk> risks, ClusterConnection connection) {
+    List<ObjectKey> broken =
+        risks.stream()
+            .filter(risk ->
+                risk.cause().isBroken() || risk.cause() == ClusterHealth.Cause.WOULD_NOT_START)
+            .flatMap(risk -> objects(risk).stream())
+            .distinct()
+            .limit(ClusterChanges.FEW_GUESTS)
+            .toList();
+    if (!broken.isEmpty()) {
+      ClusterChanges.quietly(() -> new ClusterChanges(connection, () -> store).readAgain(broken));
+    }
+    return addedTo(risks);
+  }
 
   public List<ClusterHealth.Risk> addedTo(List<ClusterHealth.Risk> risks) {
     Set<ObjectKey> objects =
@@ -130,7 +149,7 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
     return task == null || task.start().isAfter(now) ? now : task.start().plusSeconds(1);
   }
 
-  public List<ObjectKey> objects(ClusterHealth.Risk risk) {
+  private List<ObjectKey> objects(ClusterHealth.Risk risk) {
     List<ObjectKey> objects = new ArrayList<>();
     if (risk.share() != null) {
       return objects;

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.ClusterConnection;
@@ -24,20 +25,59 @@ import pivm.engine.memory.observed.RollbackValues;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.observed.ReadEvidence;
 import pivm.engine.plan.observed.Readings;
 import pivm.engine.run.activity.ActivityEntry;
 import pivm.engine.run.activity.ActivityType;
 import pivm.engine.run.activity.ClusterActivity;
+import pivm.engine.run.activity.LastChange;
 import pivm.engine.run.activity.LoggedAuthors;
 import pivm.engine.run.activity.TaskRuns;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
 import pivm.engine.store.observed.ChangeLog;
 import pivm.engine.store.observed.ObservedStore;
+import pivm.proxmox.ProxmoxException;
 
 /** Joins the three sources of a {@link Timeline}, and stores the authors that this reveals. */
 public record TimelineReader(ClusterConnection connection, Store store, Inventory seen) {
+  /** First records what the session has read. */
+  public static TimelineReader of(ClusterSession cluster, Inventory seen) {
+    cluster.changes().record();
+    return new TimelineReader(cluster.connection(), cluster.context().store(), seen);
+  }
+
+  /** Returns the last month's changes as far as they are recorded; none if they can't be read. */
+  public static Timeline recent(ClusterSession cluster) throws InterruptedException {
+    try {
+      return of(cluster, cluster.changes().listed()).since(Readings.now().minus(LastChange.RECENT));
+    } catch (ProxmoxException | UncheckedIOException unread) {
+      return new Timeline(
+          List.of(), List.of(new ClusterActivity.Gap("changes: " + unread.getMessage(), null)));
+    }
+  }
+
+  /** Returns one guest's changes since a time, and its recorded ones from before that too. */
+  public Timeline ofGuest(int vmid, Instant since) throws InterruptedException {
+    Timeline all = since(since);
+    Stream<TimelineRow> older =
+        recorded(ObjectKey.guest(vmid)).stream()
+            .filter(one -> one.at().isBefore(since))
+            .map(one -> new TimelineRow(one.name(), null, one, null, List.of(), false, false));
+    return new Timeline(
+        Stream.concat(all.rows().stream().filter(row -> row.vmid() == vmid), older).toList(),
+        all.unread());
+  }
+
+  /** Returns an object's recorded changes since it was added, newest first, without any call. */
+  public List<ObservedChange> recorded(ObjectKey object) {
+    return new ChangeLog(store)
+        .of(object).stream()
+            .flatMap(one -> Stream.ofNullable(Timeline.visible(one, seen.rights())))
+            .toList();
+  }
+
   public Timeline since(Instant since) throws InterruptedException {
     List<String> gaps = new ArrayList<>();
     List<ObservedChange> recorded = recorded(since, gaps);

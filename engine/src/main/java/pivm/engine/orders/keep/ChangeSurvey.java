@@ -21,6 +21,7 @@ import pivm.engine.answers.kind.KindContract;
 import pivm.engine.answers.kind.ObjectListing;
 import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.answers.timeline.Timeline;
+import pivm.engine.answers.timeline.TimelineReader;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -494,7 +495,7 @@ public final class ChangeSurvey {
 
   private ProxmoxChange dated(ProxmoxChange change) {
     try {
-      recent = recent == null ? manager.changes().recent() : recent;
+      recent = recent == null ? TimelineReader.recent(manager) : recent;
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return change;

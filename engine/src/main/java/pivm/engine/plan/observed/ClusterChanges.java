@@ -4,28 +4,16 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
-import pivm.engine.answers.timeline.PrecedingChanges;
-import pivm.engine.answers.timeline.Timeline;
-import pivm.engine.answers.timeline.TimelineReader;
-import pivm.engine.answers.timeline.TimelineRow;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.memory.observed.ObjectKey;
-import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.memory.observed.SightingComparison;
-import pivm.engine.model.access.AccessState;
-import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ContainerImageOperation;
@@ -37,17 +25,12 @@ import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.ObservationRequest;
-import pivm.engine.run.activity.ChangeAuthors;
-import pivm.engine.run.activity.ClusterActivity;
-import pivm.engine.run.activity.LastChange;
-import pivm.engine.run.history.DriftLog;
 import pivm.engine.store.Store;
-import pivm.engine.store.observed.ChangeLog;
 import pivm.engine.store.observed.ObservedStore;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 
-/** Records what a manager reads of its cluster, and answers what has changed there. */
+/** Records what a manager reads of its cluster, so that later readings show what has changed. */
 public final class ClusterChanges {
   /** Up to this many guests, reading everything takes about a second. */
   public static final int FEW_GUESTS = 50;
@@ -144,7 +127,7 @@ public final class ClusterChanges {
       }
     }
     readings.clear();
-    if (others && new ObservedStore(store.get()).fullReading() != null) {
+    if (others && lastFullReading() != null) {
       quietly(this::readAll);
     } else if (!guests.isEmpty()) {
       quietly(() -> connection.observer().observe(ObservationRequest.of(guests)));
@@ -158,7 +141,12 @@ public final class ClusterChanges {
     return read(ObservationRequest.everything(), _ -> {});
   }
 
-  private Inventory read(ObservationRequest guests, Consumer<String> unread)
+  /**
+   * Reads and records some guests, and all other objects.
+   *
+   * @param unread gets a line for each part that is missing
+   */
+  public Inventory read(ObservationRequest guests, Consumer<String> unread)
       throws InterruptedException {
     if (!connection.hasApi()) {
       return listed();
@@ -185,33 +173,13 @@ public final class ClusterChanges {
     }
   }
 
-  private Inventory listed() {
+  /** Reads the cluster without the guests' configs. */
+  public Inventory listed() {
     return connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
   }
 
-  /** Takes the reading that later changes are compared with, if the cluster answers. */
-  public void begin() {
-    quietly(this::readAll);
-  }
-
-  /**
-   * Reads everything for a person's command, if that is quick, and the last time is a while ago.
-   */
-  public void readAllIfCheap() {
-    quietly(() -> {
-      if (isOld(new ObservedStore(store.get()).fullReading())
-          && connection.observer().listed().size() <= FEW_GUESTS) {
-        readAll();
-      }
-    });
-  }
-
-  /** Returns an object's changes up to now, newest first. */
-  public List<ObservedChange> readAgain(ObjectKey object) {
-    return of(object, readAgain(List.of(object)).rights());
-  }
-
-  private Inventory readAgain(List<ObjectKey> objects) {
+  /** Reads and records some objects. */
+  public Inventory readAgain(List<ObjectKey> objects) {
     record();
     Inventory seen =
         connection
@@ -228,38 +196,25 @@ public final class ClusterChanges {
     return seen;
   }
 
-  /**
-   * Reads everything if that is due, and looks up the authors of new changes before Proxmox's logs
-   * lose them. For timers and the server.
-   */
-  public void keepCurrent(Inventory seen) {
-    quietly(() -> {
-      ObservedStore.FullReading last = new ObservedStore(store.get()).fullReading();
-      String basis = new WholeCluster(connection).basis(seen);
-      if (last == null
-          || isOld(last)
-          || (basis.isEmpty() ? seen.guests().size() <= FEW_GUESTS : !basis.equals(last.basis()))) {
-        Inventory all = readAll();
-        if (last != null && !new ChangeLog(store.get()).since(last.at()).changes().isEmpty()) {
-          timeline(last.at(), all);
-        }
-      }
-    });
+  /** Returns the time of the last reading of everything; null if there has been none. */
+  public @Nullable Instant lastFullReading() {
+    ObservedStore.FullReading last = new ObservedStore(store.get()).fullReading();
+    return last == null ? null : last.at();
   }
 
-  public void keepCurrent() {
-    quietly(() -> keepCurrent(listed()));
+  /** True if reading everything is quick, and the last time is a while ago. */
+  public boolean isCheapAndDue() {
+    return isOld(new ObservedStore(store.get()).fullReading())
+        && connection.observer().listed().size() <= FEW_GUESTS;
   }
 
-  /**
-   * Variant for the git agent. On a node it takes the drift timer's place. Elsewhere it may follow
-   * hundreds of clusters, so it only continues a record that somebody has begun.
-   */
-  public void continueRecord(Inventory seen) {
-    boolean installed = connection.files() != null && !AccessState.ROOT.equals(connection.user());
-    if (installed || new ObservedStore(store.get()).fullReading() != null) {
-      keepCurrent(seen);
-    }
+  /** True if the last reading of everything is old, or the cluster may have changed since. */
+  public boolean isDue(Inventory seen) throws InterruptedException {
+    ObservedStore.FullReading last = new ObservedStore(store.get()).fullReading();
+    String basis = new WholeCluster(connection).basis(seen);
+    return last == null
+        || isOld(last)
+        || (basis.isEmpty() ? seen.guests().size() <= FEW_GUESTS : !basis.equals(last.basis()));
   }
 
   private static boolean isOld(ObservedStore.@Nullable FullReading last) {
@@ -267,103 +222,20 @@ public final class ClusterChanges {
         || Duration.between(last.at(), Readings.now()).abs().compareTo(FULL_READING) >= 0;
   }
 
-  /** Reads everything, and returns all changes since a time that this connection may see. */
-  public Timeline timeline(Instant since) throws InterruptedException {
-    return timeline(since, new TreeSet<>());
-  }
-
-  /**
-   * Variant that lacks the latest changes of other guests, unless Proxmox's logs have them.
-   *
-   * @param guests empty for all
-   */
-  public Timeline timeline(Instant since, SortedSet<Integer> guests) throws InterruptedException {
-    var unread = new LinkedHashSet<String>();
-    ObservationRequest named = ObservationRequest.whole(guests);
-    return timeline(since, read(guests.isEmpty() ? named.andOthers() : named, unread::add))
-        .withGaps(unread);
-  }
-
-  /** Variant that only reads the logs. */
-  public Timeline timeline(Instant since, Inventory seen) throws InterruptedException {
-    record();
-    return new TimelineReader(connection, store.get(), seen).since(since);
-  }
-
-  /** Variant for one guest, with its recorded changes from before that time too. */
-  public Timeline timeline(int vmid, Instant since, Inventory seen) throws InterruptedException {
-    Timeline all = timeline(since, seen);
-    Stream<TimelineRow> older =
-        of(ObjectKey.guest(vmid), seen.rights()).stream()
-            .filter(one -> one.at().isBefore(since))
-            .map(one -> new TimelineRow(one.name(), null, one, null, List.of(), false, false));
-    return new Timeline(
-        Stream.concat(all.rows().stream().filter(row -> row.vmid() == vmid), older).toList(),
-        all.unread());
-  }
-
-  /** Returns an object's recorded changes since it was added, newest first, without any call. */
-  private List<ObservedChange> of(ObjectKey object, AccessRights rights) {
-    return new ChangeLog(store.get())
-        .of(object).stream()
-            .flatMap(one -> Stream.ofNullable(Timeline.visible(one, rights)))
-            .toList();
-  }
-
-  /**
-   * Finds the users who have changed the fields that differ from the manifests, where that is
-   * known.
-   */
-  public SortedMap<DriftLog.Field, String> authors(Inventory seen) {
-    var log = new DriftLog(store.get());
-    if (!log.differing().isEmpty()) {
-      quietly(() -> {
-        Timeline recent = timeline(Readings.now().minus(LastChange.RECENT), seen);
-        new ChangeAuthors(store.get(), vmid -> recent.of(ObjectKey.guest(vmid)))
-            .record(seen, recent.logged().entries());
-      });
-    }
-    return log.authors();
-  }
-
-  /** Returns the last month's changes as far as they are recorded; none if they can't be read. */
-  public Timeline recent() throws InterruptedException {
-    try {
-      return timeline(Readings.now().minus(LastChange.RECENT), listed());
-    } catch (ProxmoxException | UncheckedIOException unread) {
-      return new Timeline(
-          List.of(), List.of(new ClusterActivity.Gap("changes: " + unread.getMessage(), null)));
-    }
-  }
-
-  /** Adds to each trouble the change to its object that came just before it. */
-  public List<ClusterHealth.Risk> explain(List<ClusterHealth.Risk> risks, Inventory seen) {
-    var preceding = new PrecedingChanges(store.get(), seen, seen.rights(), Readings.now());
-    List<ObjectKey> broken =
-        risks.stream()
-            .filter(risk ->
-                risk.cause().isBroken() || risk.cause() == ClusterHealth.Cause.WOULD_NOT_START)
-            .flatMap(risk -> preceding.objects(risk).stream())
-            .distinct()
-            .limit(FEW_GUESTS)
-            .toList();
-    if (!broken.isEmpty()) {
-      quietly(() -> readAgain(broken));
-    }
-    return preceding.addedTo(risks);
-  }
-
-  private interface Attempt {
+  public interface Attempt {
     void run() throws IOException, InterruptedException;
   }
 
-  private static void quietly(Attempt attempt) {
+  /** Reads or records for a caller who has other work, and goes on if that fails. */
+  public static boolean quietly(Attempt attempt) {
     try {
       attempt.run();
+      return true;
     } catch (IOException | UncheckedIOException | ProxmoxException | PivmException failed) {
-      // The command has its own work; pivm changes says what can't be read or recorded.
+      // pivm changes says what can't be read or recorded.
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
+    return false;
   }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.timeline.DriftAuthors;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.connect.SimulatedNodes;
 import pivm.engine.model.inventory.HealthLimits;
@@ -470,7 +471,7 @@ public final class ClusterCache {
       var log = new DriftLog(manager.context().store());
       log.seen(planned.plan(), planned.inventory(), now);
       if (log.hasUnasked()) {
-        manager.authors(planned.inventory());
+        manager.ask(new DriftAuthors(planned.inventory()));
       }
     } catch (UncheckedIOException unwritable) {
       // Without a store, nobody is named.

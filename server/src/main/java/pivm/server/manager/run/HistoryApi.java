@@ -7,8 +7,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.timeline.CatchUp;
+import pivm.engine.answers.timeline.ChangesQuery;
+import pivm.engine.answers.timeline.ChangesQuery.Changes;
 import pivm.engine.answers.timeline.Timeline;
 import pivm.engine.answers.timeline.TimelineRow;
 import pivm.engine.answers.timeline.TimelineUndos;
@@ -46,8 +50,6 @@ public record HistoryApi(ClusterCache cache, ClusterIndex index, TimeSource time
   private static final int PAGE = 100;
   private static final int MOST_OF_GUEST = 100;
 
-  private record ReadChanges(Timeline timeline, TimelineUndos undos) {}
-
   /**
    * Returns the latest changes, without waiting for Proxmox.
    *
@@ -55,7 +57,7 @@ public record HistoryApi(ClusterCache cache, ClusterIndex index, TimeSource time
    */
   public LatestChanges latest(GuestOverview overview, AccessRights rights, int vmid, int most) {
     boolean looksAnew = !overview.view().isLarge();
-    ReadChanges read = read(overview.view(), looksAnew, Duration.ZERO);
+    Changes read = read(overview.view(), looksAnew, Duration.ZERO);
     return new LatestChanges(
         lines(overview, read, rights, vmid, Math.clamp(most, 1, PAGE)), isBehind(read, looksAnew));
   }
@@ -70,7 +72,7 @@ public record HistoryApi(ClusterCache cache, ClusterIndex index, TimeSource time
       @Nullable RunView recent) {
     GuestOverview overview = index.guests();
     DateText dates = overview.view().dates();
-    ReadChanges read = read(overview.view(), true, BackgroundReadings.FIRST);
+    Changes read = read(overview.view(), true, BackgroundReadings.FIRST);
     List<ChangeLine> all = lines(overview, read, rights, search.vmid(), Integer.MAX_VALUE);
     List<ChangeLine> found = all.stream().filter(matcher(search, dates)).toList();
     List<ChangeLine> chosen =
@@ -97,7 +99,7 @@ public record HistoryApi(ClusterCache cache, ClusterIndex index, TimeSource time
   }
 
   /** An old reading stays on the pages until it has been renewed. */
-  private boolean isBehind(@Nullable ReadChanges read, boolean looksAnew) {
+  private boolean isBehind(@Nullable Changes read, boolean looksAnew) {
     return read == null || !index.side().isRecent(key(looksAnew));
   }
 
@@ -146,7 +148,7 @@ public record HistoryApi(ClusterCache cache, ClusterIndex index, TimeSource time
   }
 
   private List<ChangeLine> lines(
-      GuestOverview overview, @Nullable ReadChanges read, AccessRights rights, int vmid, int most) {
+      GuestOverview overview, @Nullable Changes read, AccessRights rights, int vmid, int most) {
     ClusterCache.View view = overview.view();
     var filter = new PlanFilter(view.planned(), rights);
     if (vmid != 0 && !filter.sees(vmid)) {
@@ -190,7 +192,7 @@ public record HistoryApi(ClusterCache cache, ClusterIndex index, TimeSource time
    * @param looksAnew false to use the record as it is, instead of reading every guest if that is
    *     due
    */
-  private @Nullable ReadChanges read(ClusterCache.View view, boolean looksAnew, Duration timeout) {
+  private @Nullable Changes read(ClusterCache.View view, boolean looksAnew, Duration timeout) {
     Inventory seen = view.planned().inventory();
     // The cache drops this mark after each run, while the last reading stays on the pages.
     Instant mark = cache.keep("activity", ClusterCache.SLOWLY, time::now);
@@ -205,15 +207,16 @@ public record HistoryApi(ClusterCache cache, ClusterIndex index, TimeSource time
             manager -> {
               Instant since = time.now().minus(SHOWN);
               if (looksAnew) {
-                manager.changes().keepCurrent(seen);
+                manager.ask(CatchUp.ifDue(seen));
               }
-              Timeline all = manager.changes().timeline(since, seen);
+              Changes changes = manager.ask(new ChangesQuery(since, new TreeSet<>(), seen));
+              Timeline all = changes.timeline();
               RunIndex runs = index.runs(view);
-              return new ReadChanges(
+              return new Changes(
                   new Timeline(
                       all.rows().stream().filter(row -> !isOfRun(row, runs, view)).toList(),
                       all.unread()),
-                  TimelineUndos.of(all, manager.undoneSince(since)));
+                  changes.undos());
             });
   }
 

@@ -1,0 +1,34 @@
+package pivm.engine.answers.timeline;
+
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.Query;
+import pivm.engine.answers.viewer.Visibility;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.plan.ClusterSession;
+
+/**
+ * Asks for all changes since a time that PIVM's account may see, and for what has undone them.
+ *
+ * @param guests empty for all. The latest changes of the others are only known from Proxmox's logs
+ * @param seen a fresh inventory, to read nothing but the logs; null to read the cluster first
+ */
+public record ChangesQuery(Instant since, SortedSet<Integer> guests, @Nullable Inventory seen)
+    implements Query<ChangesQuery.Changes> {
+  public record Changes(Timeline timeline, TimelineUndos undos) {}
+
+  @Override
+  public Changes answer(ClusterSession cluster, Visibility viewer) throws InterruptedException {
+    var unread = new LinkedHashSet<String>();
+    ObservationRequest named = ObservationRequest.whole(guests);
+    Inventory read =
+        seen != null
+            ? seen
+            : cluster.changes().read(guests.isEmpty() ? named.andOthers() : named, unread::add);
+    Timeline all = TimelineReader.of(cluster, read).since(since).withGaps(unread);
+    return new Changes(all, TimelineUndos.of(all, cluster.context().records().undoneSince(since)));
+  }
+}
