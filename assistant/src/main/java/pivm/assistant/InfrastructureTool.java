@@ -403,7 +403,7 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
     return lines;
   }
 
-  private List<String> hosts(String id, List<Json.Obj> data) {
+  private List<String> hosts(String id, List<Json.Obj> data) throws InterruptedException {
     HostUpdates updates = context.manager().declared().of(ResourceKinds.HOST_UPDATES);
     List<String> lines = new ArrayList<>();
     lines.add("Updates of hosts");

@@ -3,6 +3,7 @@ package pivm.assistant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import pivm.engine.answers.MaintenanceQueries;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.orders.OrderDraft;
@@ -80,8 +81,9 @@ record NextSteps(ToolContext context) {
       MaintenanceForecast now =
           context
               .manager()
-              .maintenance()
-              .forecast(new Request.Maintenance(node, false, "", StayingGuests.NONE, false));
+              .ask(
+                  new MaintenanceQueries.Forecast(
+                      new Request.Maintenance(node, false, "", StayingGuests.NONE, false)));
       return now.out() == null
           ? List.of()
           : now.sentences().stream()

@@ -402,7 +402,8 @@ record StatusTool(ToolContext context) {
   }
 
   private List<String> one(
-      Node node, ClusterHealth health, Inventory seen, Map<String, NodeLoad> load) {
+      Node node, ClusterHealth health, Inventory seen, Map<String, NodeLoad> load)
+      throws InterruptedException {
     List<String> lines = new ArrayList<>(table(health, seen, List.of(node), load));
     lines.add("");
     if (node.online()) {

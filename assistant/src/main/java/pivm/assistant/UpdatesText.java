@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
-import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.UpdateQueries;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.NameList;
 import pivm.engine.report.UpdateStatus.LastUpdate;
@@ -21,8 +21,13 @@ record UpdatesText(ToolContext context) {
   /**
    * @param named true to list the packages
    */
-  String node(String name, boolean named) {
-    NodeUpdates node = new ClusterQueries(context.manager()).updates(context.seen(), name);
+  String node(String name, boolean named) throws InterruptedException {
+    NodeUpdates node =
+        context
+            .manager()
+            .ask(new UpdateQueries.Status(context.seen(), List.of(name)))
+            .nodes()
+            .getFirst();
     Instant at = node.at();
     return (node.known()
             ? CountedNouns.of(node.packages().size(), "package") + " waiting at its last check"
@@ -44,10 +49,12 @@ record UpdatesText(ToolContext context) {
 
   /** Lists the containers and VMs, with one line for those that have the same result. */
   List<String> guests(IntPredicate which) throws InterruptedException {
-    var queries = new ClusterQueries(context.manager());
+
     Map<String, List<String>> alike = new LinkedHashMap<>();
     for (WaitingUpdates one :
-        queries.waitingUpdates(context.seen(), guest -> which.test(guest.vmid()))) {
+        context
+            .manager()
+            .ask(new UpdateQueries.Waiting(context.seen(), guest -> which.test(guest.vmid())))) {
       add(
           alike,
           one.unknown().isEmpty() ? one.words() : "Waiting updates " + one.words(),
@@ -55,7 +62,9 @@ record UpdatesText(ToolContext context) {
           one.name());
     }
     List<LastUpdate> last =
-        queries.lastUpdates(context.seen()).stream().filter(one -> which.test(one.vmid())).toList();
+        context.manager().ask(new UpdateQueries.Status(context.seen(), List.of())).guests().stream()
+            .filter(one -> which.test(one.vmid()))
+            .toList();
     for (LastUpdate one : last) {
       // A failure's reason may quote the guest, so it is left to read_untrusted.
       String result =

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.orders.assistant.AssistantLimits;
 import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.orders.assistant.AssistantPolicy.Mode;
@@ -63,7 +64,27 @@ class BriefTest {
           place.call("plan_task", "{'task': 'update', 'targets': ['all_containers']}");
       assertThat(plan.text()).contains("lxc 100", "lxc 104", "left out: 102");
       place.approve(Place.plan(plan));
+      Path old = Files.createDirectories(folder.resolve("update-logs")).resolve("2001-01-01.log");
+      Files.writeString(old, "");
+      Files.writeString(old.resolveSibling("2002-01-01.log"), "");
       assertThat(place.apply(Place.plan(plan)).text()).contains("100/", "104/", "done");
+      assertThat(old).doesNotExist();
+    }
+  }
+
+  @Test
+  void anUpdateThatItsManifestRestrictsToDryRunsIsNotRun() throws Exception {
+    try (var place = new Place(folder, true)) {
+      Path manifest = folder.resolve(ResourceKinds.CONTAINER_UPDATES.path());
+      Files.createDirectories(manifest.getParent());
+      Files.writeString(manifest, "{\"dry_run\": true}");
+      ToolAnswer plan =
+          place.call("plan_task", "{'task': 'update', 'targets': ['all_containers']}");
+      place.approve(Place.plan(plan));
+      assertThat(place.apply(Place.plan(plan)).text())
+          .contains("only allows plans")
+          .doesNotContain("100/upgrade");
+      assertThat(folder.resolve("update-logs")).doesNotExist();
     }
   }
 

@@ -1,7 +1,6 @@
 package pivm.cli.nodes;
 
 import java.io.IOException;
-import java.time.Instant;
 import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.terminal.Command;
@@ -12,7 +11,6 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.request.Request;
-import pivm.engine.run.workers.image.ImageCache;
 
 /** {@code pivm images sync}: plans and applies images only. */
 public final class ImagesSyncCommand implements Command {
@@ -33,9 +31,7 @@ public final class ImagesSyncCommand implements Command {
         flow.show();
         return flow.shown();
       }
-      ExitCode exit = flow.apply();
-      new ImageCache(manager.context().store().downloads()).prune(Instant.now());
-      return exit;
+      return flow.apply();
     }
   }
 }

@@ -1,9 +1,10 @@
 package pivm.cli.nodes;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.plan.ApplyFlow;
@@ -14,14 +15,16 @@ import pivm.cli.terminal.CtrlC;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.MaintenanceQueries;
+import pivm.engine.answers.MaintenanceQueries.Waiting;
+import pivm.engine.answers.Query;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.ScheduleMaintenance;
 import pivm.engine.plan.result.PreparedPlan;
-import pivm.engine.plan.stored.MaintenanceSchedule;
 import pivm.engine.plan.stored.ScheduledMaintenance;
 import pivm.engine.procedures.maintenance.MaintenanceForecast;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
-import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
@@ -44,23 +47,19 @@ public final class NodeMaintenanceCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) throws InterruptedException {
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     try (ClusterManager manager = new FollowedRepository().acting(call)) {
-      Request.Maintenance request = request(call, manager);
       if (call.parsed().has("--cancel")) {
-        return cancel(call, manager.maintenance().schedule(), request.node());
+        return cancel(call, manager, request(call, StayingOptions.read(call, manager)).node());
       }
-      if (!request.end() && StayingOptions.asks(call)) {
-        List<Evacuation.GuestMove> undecided =
-            manager.maintenance().forecast(request).guests().of(Evacuation.MoveMethod.UNDECIDED);
-        request = request.with(StayingOptions.ask(call, request.staying(), undecided));
-      }
+      Request.Maintenance request =
+          request(call, StayingOptions.choose(call, manager, given -> request(call, given)));
       var flow = new ApplyFlow(call, manager, request);
       if (call.parsed().has("--dry-run")) {
         flow.show();
         return flow.shown();
       }
-      boolean waits = request.window() && !manager.context().window().open();
+      boolean waits = request.window() && !manager.ask(Waiting.on(request.node())).window().open();
       if (waits) {
         ExitCode refused = awaitWindow(call, manager, flow, request);
         if (refused != null) {
@@ -69,12 +68,12 @@ public final class NodeMaintenanceCommand implements Command {
       }
       ExitCode exit = flow.apply();
       if (waits && exit == ExitCode.DONE) {
-        manager.maintenance().schedule().cancel(request.node());
+        manager.carryOut(new ScheduleMaintenance.Cancel(request.node()));
       }
       if (exit == ExitCode.DONE && !request.end()) {
         conclude(
             call,
-            manager.maintenance().forecast(request.with(StayingGuests.NONE)),
+            manager.ask(new MaintenanceQueries.Forecast(request.with(StayingGuests.NONE))),
             flow.outcome().run() != null);
       }
       return exit;
@@ -101,14 +100,14 @@ public final class NodeMaintenanceCommand implements Command {
     call.printProgress("Next: pivm node maintenance " + node + " --end     when it is ready again");
   }
 
-  private static Request.Maintenance request(CommandCall call, ClusterManager manager) {
+  private static Request.Maintenance request(CommandCall call, StayingGuests staying) {
     ParsedArguments parsed = call.parsed();
     try {
       return new Request.Maintenance(
           parsed.parameters().getFirst(),
           parsed.has("--end"),
           parsed.text("--reason", ""),
-          StayingOptions.read(call, manager),
+          staying,
           parsed.has("--window"),
           parsed.has("--stopped"));
     } catch (IllegalArgumentException wrong) {
@@ -124,19 +123,19 @@ public final class NodeMaintenanceCommand implements Command {
    */
   private static @Nullable ExitCode awaitWindow(
       CommandCall call, ClusterManager manager, ApplyFlow flow, Request.Maintenance request)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     if (call.parsed().has("--confirm")) {
       throw call.parsed()
           .usage(
               "--confirm would expire before the window opens. Omit it and use pivm approve instead.");
     }
     PreparedPlan shown = flow.show();
-    Instant opens = manager.context().window().opens();
+    Instant opens = manager.ask(Waiting.on(request.node())).window().opens();
     if (opens == null || shown.planned().reviewed().blocked() || shown.planned().plan().isEmpty()) {
       return flow.shown();
     }
     var prompt = new Prompt(call);
-    Actor actor = manager.context().actor();
+    Actor actor = manager.caller().actor();
     if (!shown.planned().reviewed().openConfirmations().isEmpty()) {
       if (!prompt.present() || !(actor instanceof Actor.Human)) {
         call.printReason(
@@ -156,32 +155,37 @@ public final class NodeMaintenanceCommand implements Command {
         "Waiting for the maintenance window, "
             + call.output().dates().next(opens)
             + ". Keep this command running, or press Ctrl-C to cancel.");
-    MaintenanceSchedule schedule = manager.maintenance().schedule();
+
     // If this process is killed, a timer or the web page's server starts the maintenance.
     ScheduledMaintenance own =
         actor instanceof Actor.Human person
             ? new ScheduledMaintenance(request, person.user(), opens, "")
             : null;
     if (own != null) {
-      schedule.put(own);
+      manager.carryOut(new ScheduleMaintenance(own));
     }
-    BooleanSupplier isActive = () -> own == null || own.equals(schedule.of(request.node()));
+    Query<Waiting> waiting = Waiting.on(request.node());
+    Predicate<Waiting> isActive = seen -> own == null || own.equals(seen.scheduled());
     Runnable cancel =
         () -> {
           try {
-            if (own != null && isActive.getAsBoolean()) {
-              schedule.cancel(request.node());
+            if (own != null && isActive.test(manager.ask(waiting))) {
+              manager.carryOut(new ScheduleMaintenance.Cancel(request.node()));
             }
+          } catch (IOException | InterruptedException failed) {
+            call.printReason("It may still be scheduled: " + failed.getMessage());
           } finally {
             Runtime.getRuntime().exit(CtrlC.EXIT_CODE);
           }
         };
+    Waiting now = manager.ask(waiting);
     try (CtrlC _ = CtrlC.runs(cancel)) {
-      while (!manager.context().window().open() && isActive.getAsBoolean()) {
-        manager.context().time().sleep(Duration.ofSeconds(5));
+      while (!now.window().open() && isActive.test(now)) {
+        manager.time().sleep(Duration.ofSeconds(5));
+        now = manager.ask(waiting);
       }
     }
-    if (isActive.getAsBoolean()) {
+    if (isActive.test(now)) {
       return null;
     }
     call.printReason(
@@ -189,8 +193,9 @@ public final class NodeMaintenanceCommand implements Command {
     return ExitCode.UNCONFIRMED;
   }
 
-  private static ExitCode cancel(CommandCall call, MaintenanceSchedule schedule, String node) {
-    ScheduledMaintenance scheduled = schedule.of(node);
+  private static ExitCode cancel(CommandCall call, ClusterManager manager, String node)
+      throws IOException, InterruptedException {
+    ScheduledMaintenance scheduled = manager.ask(Waiting.on(node)).scheduled();
     if (scheduled == null) {
       call.printProgress(
           "No maintenance of "
@@ -201,7 +206,7 @@ public final class NodeMaintenanceCommand implements Command {
     } else if (call.parsed().has("--dry-run")) {
       call.printProgress(scheduled.words(call.output().dates()) + ".");
     } else {
-      schedule.cancel(node);
+      manager.carryOut(new ScheduleMaintenance.Cancel(node));
       call.printProgress("The scheduled maintenance of " + node + " is cancelled.");
     }
     return ExitCode.DONE;

@@ -17,6 +17,7 @@ import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.BackupCoverage;
 import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.LastUpdates;
 import pivm.engine.answers.timeline.CatchUp;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.connect.NodeAccess;
@@ -59,6 +60,7 @@ import pivm.engine.store.Store;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.agent.CommitWork;
 import pivm.gitops.agent.SyncStatus;
+import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
 /**
@@ -216,9 +218,9 @@ public final class StatusCommand implements Command {
     if (images != null) {
       rows.add("Images", images.text());
     }
-    for (LastUpdates.Line line : LastUpdates.of(call, store)) {
-      String label = line.label();
-      rows.add(Character.toUpperCase(label.charAt(0)) + label.substring(1), line.text());
+    for (LastUpdates.Summary one :
+        LastUpdates.read(store, null, TimeSource.system().now()).summaries()) {
+      rows.add(one.label(), one.text());
     }
     NextTimers timers = NextTimers.of(call);
     if (timers != null) {
@@ -330,7 +332,9 @@ public final class StatusCommand implements Command {
     PlanReport report = PlanPrinter.report(planned);
     Boolean quorate = seen.cluster().quorate();
     Json.Builder updates = Json.object();
-    LastUpdates.of(call, store).forEach(line -> updates.put(line.word(), line.form()));
+    LastUpdates.read(store, null, TimeSource.system().now())
+        .summaries()
+        .forEach(one -> updates.put(one.part().word(), one.form()));
     ImageSummary images = ImageSummary.of(call, store);
     NextTimers timers = NextTimers.of(call);
     return Json.object()

@@ -4,9 +4,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
+import pivm.engine.answers.MaintenanceQueries;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.StayingGuests;
@@ -30,15 +32,24 @@ public final class StayingOptions {
   public static StayingGuests choose(
       CommandCall call, ClusterManager manager, String node, boolean restarts)
       throws InterruptedException {
-    StayingGuests given = read(call, manager);
-    if (!asks(call) || (restarts && !manager.maintenance().keepsQuorumWithout(node))) {
-      return given;
-    }
-    var emptying = new Request.Maintenance(node, false, "", given, false);
-    return ask(
+    return choose(
         call,
-        given,
-        manager.maintenance().forecast(emptying).guests().of(Evacuation.MoveMethod.UNDECIDED));
+        manager,
+        given ->
+            restarts
+                ? new Request.RebootNode(node, given, false)
+                : new Request.Maintenance(node, false, "", given, false));
+  }
+
+  static StayingGuests choose(
+      CommandCall call, ClusterManager manager, Function<StayingGuests, Request> request)
+      throws InterruptedException {
+    StayingGuests given = read(call, manager);
+    return new Prompt(call).present()
+            && !call.parsed().has("--yes")
+            && !call.parsed().has("--dry-run")
+        ? ask(call, given, manager.ask(new MaintenanceQueries.Undecided(request.apply(given))))
+        : given;
   }
 
   static StayingGuests read(CommandCall call, ClusterManager manager) {
@@ -57,18 +68,11 @@ public final class StayingOptions {
     return words.isEmpty() ? new TreeSet<>() : manager.guests(words);
   }
 
-  /** True if a person is available to answer questions. */
-  static boolean asks(CommandCall call) {
-    return new Prompt(call).present()
-        && !call.parsed().has("--yes")
-        && !call.parsed().has("--dry-run");
-  }
-
   /**
    * Asks what to do with each guest. If the user answers "refuse", the remaining guests are left
    * undecided, so the plan is blocked.
    */
-  static StayingGuests ask(
+  private static StayingGuests ask(
       CommandCall call, StayingGuests given, List<Evacuation.GuestMove> undecided) {
     var prompt = new Prompt(call);
     StayingGuests all = given;

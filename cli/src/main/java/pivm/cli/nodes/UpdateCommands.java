@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.CommandEntry;
+import pivm.engine.answers.LastUpdates.Part;
 import pivm.engine.request.Request;
-import pivm.proxmox.GuestType;
 
 /** The commands to update guests and nodes. */
 public final class UpdateCommands {
@@ -16,7 +16,7 @@ public final class UpdateCommands {
             "update all",
             "update containers, VMs and nodes in one run",
             "Run as root on a node or over ssh. PIVM asks for all approvals at the start, then updates the guests and the nodes. If a container restarts anyway because it moves off its node, it isn't restarted a second time for its package updates.",
-            UpdateAllCommand::new,
+            () -> new UpdateCommand(null),
             "pivm update all --dry-run",
             "show what would be done",
             "pivm update all --continue",
@@ -28,7 +28,7 @@ public final class UpdateCommands {
             "update the packages in containers, each after a snapshot",
             "Run as root on a node or over ssh: Proxmox's API can't run commands inside a container. Logs"
                 + " go to update-logs in the manifests' folder.",
-            () -> new UpdateGuestsCommand(GuestType.LXC),
+            () -> new UpdateCommand(Part.CONTAINERS),
             "pivm update containers",
             "all containers that proxmox_lxc_autoupdate.json selects",
             "pivm update containers 210 211",
@@ -42,7 +42,7 @@ public final class UpdateCommands {
             "update the packages in Linux VMs, each after a snapshot",
             "The updates run through the guest agent, so an API token is enough. VMs in the same group are updated one at a time. Windows isn't supported. The settings are the same as"
                 + " for containers.",
-            () -> new UpdateGuestsCommand(GuestType.QEMU),
+            () -> new UpdateCommand(Part.VMS),
             "pivm update vms",
             "update the VMs selected by \"vms\" in proxmox_lxc_autoupdate.json",
             "pivm update vms tag:web",
@@ -53,7 +53,7 @@ public final class UpdateCommands {
             "update hosts",
             "update the nodes, one at a time",
             "Run as root on a node or over ssh. PIVM archives each node's configuration before upgrading it, and waits until the node is healthy again before starting on the next one. A node's guests are moved and the node is restarted only if the upgrade requires a restart.",
-            UpdateHostsCommand::new,
+            () -> new UpdateCommand(Part.HOSTS),
             "pivm update hosts --dry-run",
             "available updates for every node, with security fixes marked",
             "pivm update hosts",
@@ -81,9 +81,10 @@ public final class UpdateCommands {
   /** Returns what an update has to check in a commit; null for any other request. */
   public static FollowedCluster.@Nullable RootCommands rootCommands(Request request) {
     return switch (request) {
-      case Request.UpdateAll _ -> UpdateAllCommand::asRoot;
-      case Request.UpdateHosts _ -> UpdateHostsCommand::asRoot;
-      case Request.UpdateContainers _, Request.UpdateVms _ -> UpdateGuestsCommand::inside;
+      case Request.UpdateAll _ -> new UpdateCommand(null)::asRoot;
+      case Request.UpdateHosts _ -> new UpdateCommand(Part.HOSTS)::asRoot;
+      case Request.UpdateContainers _, Request.UpdateVms _ ->
+          new UpdateCommand(Part.CONTAINERS)::asRoot;
       default -> null;
     };
   }

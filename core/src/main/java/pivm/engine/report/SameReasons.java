@@ -16,6 +16,7 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.text.SpelledNumbers;
+import pivm.proxmox.json.Json;
 
 /** Says a reason once, however many guests it applies to. */
 public final class SameReasons {
@@ -185,4 +186,13 @@ public final class SameReasons {
   }
 
   private SameReasons() {}
+
+  /** Lists the guests that were left out, each with its reason. */
+  public static Json.Arr json(SortedMap<Integer, String> left) {
+    return Json.array(
+        left.entrySet().stream()
+            .<Json>map(one ->
+                Json.object().put("vmid", one.getKey()).put("reason", one.getValue()).build())
+            .toList());
+  }
 }

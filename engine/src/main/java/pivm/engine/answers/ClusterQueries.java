@@ -1,13 +1,10 @@
 package pivm.engine.answers;
 
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.timeline.PrecedingChanges;
@@ -27,23 +24,14 @@ import pivm.engine.model.reach.ReachQuestion;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
-import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.observe.trouble.TroubleReader;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.edit.NamedGuest;
 import pivm.engine.plan.observed.Readings;
 import pivm.engine.rails.Preflight;
 import pivm.engine.report.StorageContent;
-import pivm.engine.report.UpdateStatus;
-import pivm.engine.report.UpdateStatus.LastUpdate;
-import pivm.engine.report.UpdateStatus.NodeUpdates;
-import pivm.engine.report.UpdateStatus.WaitingUpdates;
 import pivm.engine.run.workers.system.SystemReading;
 import pivm.engine.store.Store;
-import pivm.proxmox.ApiCall;
-import pivm.proxmox.GuestType;
-import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.json.Json;
 
 /**
  * Questions about the cluster. Commands, the web page and assistants' tools show the same answers.
@@ -106,70 +94,6 @@ public record ClusterQueries(ClusterSession manager) {
         manager.connection().user(),
         seen,
         manager.context().time().now());
-  }
-
-  public UpdateStatus updates(Inventory seen) {
-    return new UpdateStatus(
-        seen.nodes().keySet().stream().map(node -> updates(seen, node)).toList(),
-        lastUpdates(seen));
-  }
-
-  /** Reads the packages that waited on a node at its last check. */
-  public NodeUpdates updates(Inventory seen, String node) {
-    Json.Obj last =
-        manager.hostUpdates().last(null, manager.context().time().now()).objects().stream()
-            .filter(one -> one.text("node", "").equals(node))
-            .findFirst()
-            .orElse(Json.object().build());
-    List<String> packages = new ArrayList<>();
-    boolean known = seen.online(node);
-    try {
-      if (known) {
-        manager
-            .connection()
-            .proxmox()
-            .call(ApiCall.get("/nodes/" + node + "/apt/update"))
-            .objects()
-            .forEach(one -> packages.add(one.text("Package", "")));
-      }
-    } catch (ProxmoxException unavailable) {
-      known = false;
-    }
-    String at = last.text("at");
-    return new NodeUpdates(
-        node, known, packages, last.text("summary", ""), at == null ? null : Instant.parse(at));
-  }
-
-  /** Returns the last result of each container and VM, those that need attention first. */
-  public List<LastUpdate> lastUpdates(Inventory seen) {
-    List<LastUpdate> results = new ArrayList<>();
-    for (GuestType type : GuestType.values()) {
-      for (Json.Obj one :
-          manager.containerUpdates().last(type, null, manager.context().time().now()).objects()) {
-        int vmid = (int) one.integer("vmid", 0);
-        ObservedGuest guest = seen.guest(vmid);
-        results.add(
-            new LastUpdate(
-                type == GuestType.LXC,
-                vmid,
-                guest == null || guest.name().isEmpty() ? one.text("subject", "") : guest.name(),
-                one.text("node", ""),
-                one.flag("good"),
-                one.text("summary", ""),
-                Instant.parse(one.text("at", Instant.EPOCH.toString()))));
-      }
-    }
-    results.sort(Comparator.comparing(LastUpdate::good).thenComparingInt(LastUpdate::vmid));
-    return results;
-  }
-
-  /** Asks the running guests for their waiting updates, without refreshing their package lists. */
-  public List<WaitingUpdates> waitingUpdates(Inventory seen, Predicate<ObservedGuest> which)
-      throws InterruptedException {
-    var agent = new AgentShell(manager.connection().proxmox(), manager.context().time());
-    List<ObservedGuest> running =
-        seen.guests().values().stream().filter(ObservedGuest::running).filter(which).toList();
-    return manager.containerUpdates().waiting(agent, running, seen.rights());
   }
 
   /**

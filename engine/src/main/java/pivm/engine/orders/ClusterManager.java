@@ -6,8 +6,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.Query;
+import pivm.engine.answers.UpdateQueries;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.kinds.ResourceKinds;
@@ -118,6 +120,11 @@ public final class ClusterManager extends ClusterSession {
   public ApplyOutcome apply(Request request, List<String> ids, ApplyClient client)
       throws InterruptedException {
     checkManifestsApply(request);
+    if (resumed == null && ask(new UpdateQueries.OnlyPlanned(request))) {
+      throw new PivmException(
+          ExitCode.BLOCKED,
+          "Nothing was changed: dry_run in the update's manifest, or DRY_RUN in the settings, only allows plans.");
+    }
     if (request instanceof Request.Reconcile apply
         && apply.resources().contains(ResourceKinds.GUESTS)) {
       OfferLog.noteDeclared(this);

@@ -5,10 +5,12 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.memory.OpenRequest;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.manifest.edit.ManifestChange;
@@ -22,6 +24,7 @@ import pivm.engine.plan.result.HeldUntilMerged;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.engine.request.Request;
+import pivm.engine.run.workers.image.ImageCache;
 import pivm.proxmox.ProxmoxException;
 
 /**
@@ -46,7 +49,27 @@ record Finishing(ClusterManager manager, ManagerCaller caller) {
           default -> List.of();
         };
     adoptRollback(outcome, client.approver());
+    tidy(outcome.prepared().request());
     return finished;
+  }
+
+  /** Deletes the old logs of updates and the old downloads, which nothing else would. */
+  private void tidy(Request request) {
+    try {
+      switch (request) {
+        case Request.UpdateAll _, Request.UpdateContainers _, Request.UpdateVms _ ->
+            manager
+                .updateAll()
+                .patching()
+                .expire(
+                    manager.declared().of(ResourceKinds.CONTAINER_UPDATES), manager.time().now());
+        case Request.Reconcile apply when apply.resources().equals(Set.of(ResourceKinds.IMAGES)) ->
+            new ImageCache(manager.context().store().downloads()).prune(Instant.now());
+        default -> {}
+      }
+    } catch (IOException failed) {
+      manager.workspace().remark("warning: old files can't be deleted: " + failed.getMessage());
+    }
   }
 
   /** Finishes an action whose process was killed after its last step. */

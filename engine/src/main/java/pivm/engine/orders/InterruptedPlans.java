@@ -185,7 +185,7 @@ public record InterruptedPlans(ClusterSession manager) {
               + ". To see what is left: pivm status",
           false);
     }
-    boolean done = end.result().equals("done") && manager.hostUpdates().open().isEmpty();
+    boolean done = end.result().equals("done") && manager.updateAll().hosts().open().isEmpty();
     return new RunWords(
         done ? State.DONE : State.FAILED,
         run.id(),

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import pivm.engine.answers.LastUpdates;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.CountedNouns;
@@ -11,7 +12,6 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.report.NameList;
-import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
 /**
@@ -38,12 +38,10 @@ final class UpdateWords {
     if (planned.isEmpty()) {
       return List.of();
     }
-    Instant now = manager.context().time().now();
-    List<Json.Obj> guests = new ArrayList<>();
-    for (GuestType type : GuestType.values()) {
-      guests.addAll(manager.containerUpdates().last(type, since, now).objects());
-    }
-    List<Json.Obj> nodes = new ArrayList<>(manager.hostUpdates().last(since, now).objects());
+    LastUpdates last = LastUpdates.read(manager.context().store(), since, manager.time().now());
+    List<Json.Obj> guests = new ArrayList<>(last.of(LastUpdates.Part.CONTAINERS).objects());
+    guests.addAll(last.of(LastUpdates.Part.VMS).objects());
+    List<Json.Obj> nodes = new ArrayList<>(last.of(LastUpdates.Part.HOSTS).objects());
     guests.removeIf(one -> !planned.contains(vmid(one)));
     nodes.removeIf(one -> !planned.contains(one.text("node", "")));
     List<String> changed = new ArrayList<>();

@@ -142,7 +142,7 @@ public final class ClusterParts {
     this.network = networks.worker(caller.confirmation());
     this.patching = UpdateParts.containers(workspace, store, shell);
     this.hostUpdate =
-        UpdateParts.hosts(store, shell, node == null ? null : node.node())
+        new HostUpdate(shell, store, node == null ? null : node.node())
             .with(declared::relations, StayingGuests.NONE)
             .from(new GuestRoles(null, machine)::runsPivm);
     RailPolicy policy = policy(workspace.settings()).skippingBackups(caller.withoutBackup());

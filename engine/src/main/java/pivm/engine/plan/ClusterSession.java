@@ -40,8 +40,6 @@ import pivm.engine.plan.pipeline.NamedTemplates;
 import pivm.engine.plan.pipeline.PipelineContext;
 import pivm.engine.plan.record.RebuildRecord;
 import pivm.engine.plan.result.PreparedPlan;
-import pivm.engine.procedures.guestupdate.ContainerPatching;
-import pivm.engine.procedures.hostupdate.HostUpdate;
 import pivm.engine.procedures.power.ClusterPower;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
@@ -338,7 +336,7 @@ public class ClusterSession implements AutoCloseable {
   /** Lists interrupted work that a person, or the next run, has to finish. */
   public List<String> unfinished() throws InterruptedException {
     List<String> unfinished =
-        UnfinishedWork.of(connection.node(), networks(), context().shell(), hostUpdates());
+        UnfinishedWork.of(connection.node(), networks(), context().shell(), parts().hostUpdate());
     if (RebuildRecord.isUnfinished(identityCheck())) {
       unfinished.add("the rebuild of this cluster is unfinished: pivm rebuild");
     }
@@ -412,10 +410,6 @@ public class ClusterSession implements AutoCloseable {
     return parts().network();
   }
 
-  public ContainerPatching containerUpdates() {
-    return parts().patching();
-  }
-
   public MaintenanceRequests maintenance() {
     return new MaintenanceRequests(parts(), declared);
   }
@@ -426,10 +420,6 @@ public class ClusterSession implements AutoCloseable {
 
   public ClusterPower power() {
     return parts().power();
-  }
-
-  public HostUpdate hostUpdates() {
-    return parts().hostUpdate();
   }
 
   protected synchronized ClusterParts parts() {

@@ -45,11 +45,21 @@ public final class MaintenanceRequests {
         : parts.maintenance().emptying(parameters, request.reason(), request.stopped() != null);
   }
 
-  /**
-   * Returns the guests that can't be moved during a node update, unless the user has already chosen
-   * what happens to them.
-   */
-  public List<Evacuation.GuestMove> undecided(Request.UpdateHosts request) {
+  /** Returns the guests that can't be moved, unless the user has chosen what happens to them. */
+  public List<Evacuation.GuestMove> undecided(Request request) throws InterruptedException {
+    return switch (request) {
+      case Request.Maintenance emptying when !emptying.end() ->
+          forecast(emptying).guests().of(Evacuation.MoveMethod.UNDECIDED);
+      case Request.RebootNode reboot when keepsQuorumWithout(reboot.node()) ->
+          undecided(new Request.Maintenance(reboot.node(), false, "", reboot.staying(), false));
+      case Request.UpdateHosts update -> inUpdate(update);
+      case Request.UpdateAll all when !all.goesOn() ->
+          inUpdate(new Request.UpdateHosts(List.of(), false, all.staying()));
+      default -> List.of();
+    };
+  }
+
+  private List<Evacuation.GuestMove> inUpdate(Request.UpdateHosts request) {
     HostUpdate update = hostUpdate(request);
     return update.undecided(
         parts.context().observer(),
@@ -71,7 +81,7 @@ public final class MaintenanceRequests {
   }
 
   /** False if a node can't be restarted, whatever becomes of its guests. */
-  public boolean keepsQuorumWithout(String node) {
+  private boolean keepsQuorumWithout(String node) {
     return VoteReader.read(parts.context().proxmox())
         .without(node, parts.context().observer().observe(ObservationRequest.of(new TreeSet<>())));
   }

@@ -4,12 +4,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.manifests.StateFolder;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.procedures.guestupdate.ContainerPatching;
-import pivm.engine.procedures.hostupdate.HostUpdate;
 import pivm.engine.store.Store;
 import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.command.NodeShell;
@@ -17,13 +15,6 @@ import pivm.proxmox.command.NodeShell;
 /** Creates the components that update containers and hosts, using a workspace's settings. */
 public final class UpdateParts {
   private static final String LOGS = "update-logs";
-
-  /**
-   * @param local the node that PIVM runs on; null if it doesn't run on a node
-   */
-  public static HostUpdate hosts(Store store, NodeShell nodes, @Nullable String local) {
-    return new HostUpdate(nodes, store, local);
-  }
 
   /** Returns the shell command that continues a host update after this node has restarted. */
   static String continuation(Workspace workspace, String subcommand) {

@@ -167,7 +167,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     this.images = new ImageApi(cache, time);
     this.finder = new ClusterSearch(cache, index.side(), images, proposals, guests);
     this.networks = new NetworkApi(managers, cache, time);
-    this.updates = new UpdateApi(cache, time);
+    this.updates = new UpdateApi(cache);
     this.history = new HistoryApi(cache, index, time);
     this.assistants = new AssistantPlans(managers, visitors, starter);
   }

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.MaintenanceQueries;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
@@ -110,7 +111,7 @@ record MaintenanceApi(
     return cache.get(
         List.of("forecast", request),
         ClusterCache.FRESH,
-        manager -> manager.maintenance().forecast(request));
+        manager -> manager.ask(new MaintenanceQueries.Forecast(request)));
   }
 
   /**

@@ -32,7 +32,7 @@ final class MaintenanceTimer implements AutoCloseable {
   /** Also reaches a run that is still being planned, which the board can't stop. */
   private final StopSignal closing = new StopSignal();
 
-  private volatile @Nullable MaintenanceSchedule schedule;
+  private volatile @Nullable ScheduledPlans plans;
   private volatile @Nullable Thread thread;
 
   MaintenanceTimer(ClusterCache cache, RunStarter starter, TimeSource time) {
@@ -44,10 +44,14 @@ final class MaintenanceTimer implements AutoCloseable {
   }
 
   MaintenanceSchedule schedule() {
-    MaintenanceSchedule known = schedule;
+    return plans().maintenance(time);
+  }
+
+  private ScheduledPlans plans() {
+    ScheduledPlans known = plans;
     if (known == null) {
-      known = cache.lasting("schedule", manager -> manager.maintenance().schedule());
-      schedule = known;
+      known = cache.lasting("schedule", ScheduledPlans::of);
+      plans = known;
     }
     return known;
   }
@@ -79,7 +83,7 @@ final class MaintenanceTimer implements AutoCloseable {
    */
   void tick() {
     try {
-      var plans = new ScheduledPlans(schedule().store());
+      ScheduledPlans plans = plans();
       for (PlanRecord due : plans.due(time.now())) {
         boolean awaited =
             due.order().request() != null && !plans.due(time.now().minus(TICK)).contains(due);

@@ -1,13 +1,11 @@
 package pivm.server.manager;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.UpdateQueries;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -20,8 +18,6 @@ import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.UpdateStatus;
 import pivm.engine.report.UpdateStatus.NodeUpdates;
 import pivm.engine.report.UpdateStatus.WaitingUpdates;
-import pivm.engine.text.calendar.CalendarExpression;
-import pivm.proxmox.TimeSource;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.ClusterIndex;
 import pivm.server.manager.plan.GuestOffers;
@@ -44,17 +40,11 @@ final class UpdateApi implements ManagedKinds.Source {
   private static final String ATTENTION = " attention";
 
   private final ClusterCache cache;
-  private final TimeSource time;
 
-  private record CachedUpdates(
-      @Nullable Instant nodesNext,
-      @Nullable Instant containersNext,
-      List<String> held,
-      UpdateStatus status) {}
+  private record CachedUpdates(UpdateQueries.Schedule next, UpdateStatus status) {}
 
-  UpdateApi(ClusterCache cache, TimeSource time) {
+  UpdateApi(ClusterCache cache) {
     this.cache = cache;
-    this.time = time;
   }
 
   UpdatesView updates(AccessRights rights) {
@@ -69,7 +59,7 @@ final class UpdateApi implements ManagedKinds.Source {
         cache.shortly(
             List.of("waiting updates", running),
             ASKED,
-            manager -> new ClusterQueries(manager).waitingUpdates(inventory, _ -> true));
+            manager -> manager.ask(new UpdateQueries.Waiting(inventory, _ -> true)));
     return view(
         rights,
         waiting == null
@@ -102,38 +92,28 @@ final class UpdateApi implements ManagedKinds.Source {
 
   private UpdatesView view(AccessRights rights, @Nullable List<WaitingUpdates> waiting) {
     Inventory inventory = cache.view().planned().inventory();
-    CachedUpdates updates = cache.get("updates", FRESH, manager -> seen(manager, inventory));
+    CachedUpdates updates =
+        cache.get(
+            "updates",
+            FRESH,
+            manager ->
+                new CachedUpdates(
+                    manager.ask(UpdateQueries.Schedule.QUERY),
+                    manager.ask(new UpdateQueries.Status(inventory, inventory.nodes().keySet()))));
+    UpdateStatus status = UpdateQueries.Status.seenBy(updates.status(), new Visibility(rights));
     String obstacle = new GuestOffers(cache.view(), rights).obstacle(Action.UPDATE_CONTAINERS);
     return new UpdatesView(
-        updates.nodesNext(),
-        updates.status().nodes().stream()
-            .filter(node -> rights.has("/nodes/" + node.name(), "Sys.Audit"))
-            .toList(),
-        updates.containersNext(),
-        updates.status().guests().stream()
-            .filter(one -> new Visibility(rights).seesGuest(one.vmid()))
-            .toList(),
+        updates.next().nodes(),
+        status.nodes(),
+        updates.next().containers(),
+        status.guests(),
         waiting,
-        updates.held(),
+        updates.next().held(),
         obstacle.isEmpty()
             && PageRequests.may(new PageRequest(Action.UPDATE_NODES, "", ""), rights),
         obstacle.isEmpty()
             && PageRequests.may(new PageRequest(Action.UPDATE_CONTAINERS, "", ""), rights),
         obstacle);
-  }
-
-  private CachedUpdates seen(ClusterManager manager, Inventory inventory) {
-    Instant now = time.now();
-    ZoneId zone = manager.books().zone();
-    return new CachedUpdates(
-        next(manager.declared().of(ResourceKinds.HOST_UPDATES).schedule(), zone, now),
-        next(manager.declared().of(ResourceKinds.CONTAINER_UPDATES).schedule(), zone, now),
-        manager.declared().of(ResourceKinds.HOST_UPDATES).hold(),
-        new ClusterQueries(manager).updates(inventory));
-  }
-
-  private static @Nullable Instant next(String schedule, ZoneId zone, Instant now) {
-    return CalendarExpression.parse(schedule, zone).next(now);
   }
 
   @Override
