@@ -19,6 +19,12 @@ import pivm.proxmox.json.JsonText;
 final class Processes {
   private static final Duration LONGEST = Duration.ofMinutes(5);
 
+  private static final String GREETING =
+      """
+      {"jsonrpc":"2.0","id":0,"method":"initialize","params":{"protocolVersion":"2025-11-25",\
+      "capabilities":{},"clientInfo":{"name":"benchmark","version":"1"}}}
+      """;
+
   private final Path launcher;
   private final Path work;
 
@@ -128,10 +134,7 @@ final class Processes {
     Process process = builder.start();
     try (var in = process.outputWriter(StandardCharsets.UTF_8);
         var out = process.inputReader(StandardCharsets.UTF_8)) {
-      in.write(
-          "{\"jsonrpc\":\"2.0\",\"id\":0,\"method\":\"initialize\",\"params\":{"
-              + "\"protocolVersion\":\"2025-11-25\",\"capabilities\":{},"
-              + "\"clientInfo\":{\"name\":\"benchmark\",\"version\":\"1\"}}}\n");
+      in.write(GREETING);
       in.flush();
       if (out.readLine() == null) {
         throw new IOException("pivm mcp ended without an answer");
@@ -143,8 +146,32 @@ final class Processes {
     }
   }
 
+  /** Starts {@code pivm mcp} for one call of a tool; throws an exception if that fails. */
+  Run callTool(Path folder, Map<String, String> environment, String tool, String arguments)
+      throws IOException, InterruptedException {
+    String messages =
+        """
+        {"jsonrpc":"2.0","method":"notifications/initialized"}
+        {"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"%s","arguments":%s}}
+        """
+            .formatted(tool, arguments);
+    Path input = Files.writeString(work.resolve("input"), GREETING + messages);
+    Run run = run(folder, environment, ProcessBuilder.Redirect.from(input.toFile()), "mcp");
+    Json.Obj answer = JsonText.read(run.output().lines().toList().getLast()).asObject();
+    if (!answer.has("result") || answer.get("result").asObject().flag("isError")) {
+      throw new IOException(tool + " failed: " + JsonText.write(answer));
+    }
+    return run;
+  }
+
   /** Runs a command; throws an exception if the command fails. */
   Run run(Path folder, Map<String, String> environment, String... words)
+      throws IOException, InterruptedException {
+    return run(folder, environment, ProcessBuilder.Redirect.PIPE, words);
+  }
+
+  private Run run(
+      Path folder, Map<String, String> environment, ProcessBuilder.Redirect input, String... words)
       throws IOException, InterruptedException {
     List<String> line = new ArrayList<>(List.of(launcher.toString()));
     line.addAll(List.of(words));
@@ -152,7 +179,7 @@ final class Processes {
     ProcessBuilder builder =
         new ProcessBuilder(line)
             .directory(folder.toFile())
-            .redirectErrorStream(false)
+            .redirectInput(input)
             .redirectError(work.resolve("errors").toFile())
             .redirectOutput(output.toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("PIVM_"));

@@ -76,6 +76,7 @@ public final class Report {
       case "release" -> new ReleaseReport(processes, earlier, rounds).measure();
       case "release-pages" -> new ReleasedPagesReport(processes, earlier, rounds).measure();
       case "datacenter" -> new DatacenterReport(processes, rounds).measure();
+      case "sizes" -> new SizeReport(processes, rounds).measure();
       case "firewall" -> new FirewallReport(processes, rounds).measure();
       case "timers" -> {
         onFiles();

@@ -141,6 +141,14 @@ final class ServedPage implements AutoCloseable {
     }
   }
 
+  /** Returns the calls and the CPU time that one request for a page takes. */
+  SizeReport.Work work(String path) throws IOException, InterruptedException {
+    long asked = calls.get();
+    double busy = busy();
+    page(path);
+    return new SizeReport.Work(calls.get() - asked, busy() - busy);
+  }
+
   /** Returns the time that one request for a page takes. */
   double milliseconds(String path) throws IOException, InterruptedException {
     long began = System.nanoTime();
