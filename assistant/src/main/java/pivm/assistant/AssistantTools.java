@@ -223,7 +223,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
               : new StatusTool(context).answer(arguments.text("node", ""));
       case "list_guests" -> new GuestListTool(context).list(arguments);
       case "show_guest" ->
-          new GuestTools(context)
+          new GuestTools(context, reader)
               .show(guest(context, arguments), arguments.text("part", "summary"));
       case "show_infrastructure" ->
           new InfrastructureTool(context, reader)

@@ -1,23 +1,24 @@
 package pivm.assistant;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import pivm.engine.answers.BackupCoverage;
+import pivm.engine.answers.BackupList;
 import pivm.engine.answers.ClusterQueries;
 import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
-import pivm.engine.model.backup.GuestBackup.Backup;
 import pivm.engine.model.backup.GuestBackup.State;
 import pivm.engine.model.backup.JobContent;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
-import pivm.engine.observe.BackupReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.backupserver.BackupServers;
 import pivm.engine.report.BackupServerText;
@@ -182,34 +183,33 @@ record BackupsText(ToolContext context) {
   }
 
   /** Lists the latest backups of a guest. */
-  List<String> of(int vmid) {
-    List<UnreadPart> unread = new ArrayList<>();
-    List<Backup> found = reader().of(vmid, context.seen(), unread);
+  List<String> of(BackupList backups) {
+    List<Storage.Volume> found = backups.usable();
     List<String> lines = new ArrayList<>();
     lines.add(
         found.isEmpty()
-            ? none(vmid, unread)
+            ? none(backups)
             : "Backups: "
                 + found.stream()
                     .limit(MOST_SHOWN)
-                    .map(one -> context.dates().moment(one.at()))
+                    .map(this::moment)
                     .collect(Collectors.joining(", "))
                 + (found.size() > MOST_SHOWN
                     ? " and " + (found.size() - MOST_SHOWN) + " older"
                     : "")
                 + ".");
-    lines.addAll(UntrustedText.unread(unread, context.seen()));
+    lines.addAll(UntrustedText.unread(backups.unread(), context.seen()));
     return lines;
   }
 
-  private String none(int vmid, List<UnreadPart> unread) {
-    return BackupStatus.isListed(context.seen(), vmid) && unread.isEmpty()
+  private static String none(BackupList backups) {
+    return backups.listed() && backups.unread().isEmpty()
         ? "No backups."
         : "This account can't see any backups.";
   }
 
   /** Lists all backups of a guest, and the result of its last rehearsal. */
-  List<String> each(int vmid) {
+  List<String> each(int vmid) throws InterruptedException {
     GuestBackup guest = BackupCoverage.read(context.manager(), context.seen()).guests().get(vmid);
     var text = new BackupText(context.dates());
     List<String> lines = new ArrayList<>();
@@ -233,24 +233,23 @@ record BackupsText(ToolContext context) {
         lines.add("Proven by a rehearsal: " + text.proven(guest));
       }
     }
-    List<UnreadPart> unread = new ArrayList<>();
-    List<Backup> found = reader().of(vmid, context.seen(), unread);
+    BackupList backups = context.manager().ask(new BackupList.Of(vmid, context.seen(), null));
+    List<Storage.Volume> found = backups.usable();
     if (guest == null && found.isEmpty()) {
-      lines.add(none(vmid, unread));
+      lines.add(none(backups));
     }
-    lines.addAll(UntrustedText.unread(unread, context.seen()));
+    lines.addAll(UntrustedText.unread(backups.unread(), context.seen()));
     found.forEach(one ->
         lines.add(
-            context.dates().moment(one.at())
+            moment(one)
                 + " "
-                + UntrustedText.value(one.volume())
+                + UntrustedText.value(one.id())
                 + ", "
-                + SpelledNumbers.roughly(one.size())
-                + (one.damaged() ? ", damaged" : "")));
+                + SpelledNumbers.roughly(one.size())));
     return lines;
   }
 
-  private BackupReader reader() {
-    return new BackupReader(context.manager().connection().proxmox());
+  private String moment(Storage.Volume backup) {
+    return context.dates().moment(Instant.ofEpochSecond(backup.created()));
   }
 }

@@ -1,15 +1,24 @@
 package pivm.assistant;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.GuestDetails;
+import pivm.engine.answers.GuestDetails.Cores;
+import pivm.engine.answers.GuestQuery;
+import pivm.engine.answers.GuestQuery.Part;
+import pivm.engine.answers.PreflightQuery;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -24,17 +33,12 @@ import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Side;
-import pivm.engine.model.plan.StoredChanges;
-import pivm.engine.observe.AddressReader;
-import pivm.engine.observe.ConfigReading;
-import pivm.engine.observe.LoadReader;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.review.PreflightText;
 import pivm.engine.report.GuestAspect;
 import pivm.engine.report.GuestState;
-import pivm.engine.report.GuestStates;
 import pivm.engine.report.LoadJson;
 import pivm.engine.report.LoadText;
 import pivm.engine.report.TroubleText;
@@ -42,43 +46,44 @@ import pivm.engine.report.plan.DiskGrowth;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.run.history.History;
 import pivm.engine.text.SpelledNumbers;
-import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
 
 /** {@code show_guest}. */
-record GuestTools(ToolContext context) {
+record GuestTools(ToolContext context, Visibility reader) {
   private static final int MOST_RUNS = 10;
 
   ToolAnswer show(int vmid, String part) throws InterruptedException {
     PlanningResult planned = context.guests(new TreeSet<>(List.of(vmid))).planned();
-    PlanReport report = ToolContext.report(planned);
-    GuestState state =
-        context.manager().declared().guests().guest(vmid) == null
-            ? GuestState.FOREIGN
-            : GuestStates.of(report, planned.request().activeHolds(), context.dates())
-                .getOrDefault(vmid, GuestState.SYNC);
-    ObservedGuest known = context.seen().guest(vmid);
-    if (known == null) {
+    PlanReport report = planned.report();
+    GuestState state = planned.guestStates(context.dates()).get(vmid);
+    if (state == null || context.seen().guest(vmid) == null) {
       return ToolAnswer.error(
           "There is no guest "
               + vmid
               + ", or you can't see it. To list all guests, use list_guests.");
     }
-    ObservedGuest fresh = context.manager().connection().observer().guest(vmid);
-    ObservedGuest guest = fresh == null ? known : fresh;
-    GuestLoad load = new LoadReader(context.manager().connection().proxmox()).guest(guest);
+    var parts = EnumSet.of(Part.AGAIN, Part.LOAD);
+    if (part.equals("config")) {
+      parts.add(Part.RAW_LINES);
+    } else if (!part.matches("preflight|history")) {
+      parts.addAll(List.of(Part.TROUBLES, Part.ADDRESSES, Part.SNAPSHOTS, Part.ALL_BACKUPS));
+    }
+    GuestDetails details =
+        context.manager().ask(new GuestQuery(vmid, context.seen(), parts), reader);
+    ObservedGuest guest = details.guest();
+    GuestLoad load = details.load();
     var text = new LoadText(context.dates(), UntrustedText::path);
     List<String> lines = new ArrayList<>();
     lines.add(
         guest.type().manifestName()
             + " "
-            + GuestListTool.named(known)
+            + GuestListTool.named(guest)
             + " on "
-            + known.node()
+            + guest.node()
             + ", "
-            + GuestListTool.power(known)
+            + GuestListTool.power(guest)
             + ": "
             + (state == GuestState.SYNC ? "in sync with git" : state.text()));
     lines.addAll(new StateNotes(context).holds(held -> held == vmid));
@@ -86,12 +91,11 @@ record GuestTools(ToolContext context) {
     switch (part) {
       case "config" -> {
         lines.addAll(config(config));
-        try {
-          List<String> raw =
-              ConfigReading.rawLines(context.manager().connection().proxmox(), guest);
+        List<String> raw = details.rawLines();
+        if (raw != null) {
           lines.addAll(RawLinesText.of(raw));
           config = config == null ? null : RawLines.in(config, raw);
-        } catch (ProxmoxException unread) {
+        } else {
           lines.add("Its raw lxc lines can't be read.");
         }
         lines.addAll(new FirewallText(context).ofGuest(vmid));
@@ -100,18 +104,14 @@ record GuestTools(ToolContext context) {
       case "history" -> lines.addAll(history(vmid));
       default -> {
         new TroubleText(context.dates())
-            .of(
-                known,
-                new ClusterQueries(context.manager())
-                    .troubles(known.withConfig(guest.config()), context.seen()),
-                StatusTool::next)
+            .of(guest, details.troubles(), StatusTool::next)
             .forEach(line -> lines.add(UntrustedText.sentence(line, context.seen())));
         lines.addAll(load(guest, load, text));
-        lines.addAll(summary(known, guest.config(), report));
+        lines.addAll(summary(details, report));
       }
     }
     return ToolAnswer.of(lines)
-        .with(data(known, state, config, report).with("load", LoadJson.of(load, text)));
+        .with(data(guest, state, config, report).with("load", LoadJson.of(load, text)));
   }
 
   /**
@@ -173,8 +173,9 @@ record GuestTools(ToolContext context) {
         + shown(path, Objects.requireNonNullElse(to, "none"));
   }
 
-  private List<String> summary(ObservedGuest guest, @Nullable GuestConfig config, PlanReport report)
-      throws InterruptedException {
+  private List<String> summary(GuestDetails details, PlanReport report) {
+    ObservedGuest guest = details.guest();
+    GuestConfig config = guest.config();
     List<String> lines = new ArrayList<>();
     Map<String, String> pendingSides = new HashMap<>();
     for (Change change : report.changes()) {
@@ -204,50 +205,49 @@ record GuestTools(ToolContext context) {
                     ? ": plan_task restart"
                     : ". Ask the user before a restart, which would " + change.loss()));
       }
-      for (FieldChange field :
-          StoredChanges.of(guest.type(), guest.vmid(), context.seen()).lacked(config)) {
+      for (FieldChange field : details.stored()) {
         lines.add(waiting(field.path(), field.from(), field.to()) + ": plan_task restart");
       }
-      String sockets = Objects.requireNonNullElse(config.value("sockets"), "1");
+
       lines.add(
           "Memory "
               + SpelledNumbers.memory(guest.maxMemory())
-              + ", cores "
-              + Objects.requireNonNullElse(config.value("cores"), "1")
-              + (sockets.matches("[2-9]") ? " on each of " + sockets + " sockets" : "")
+              + (details.cores() instanceof Cores.Limited(int each, int sockets)
+                  ? ", cores " + each + (sockets > 1 ? " on each of " + sockets + " sockets" : "")
+                  : ", no limit on cores")
               + (guest.uptime() == 0 ? "" : ", up " + guest.uptime() / 3600 + " h")
               + (config.value("description") == null
                   ? ". No description."
                   : ". Has a description."));
-      ObservedGuest read = guest.withConfig(config);
       var network =
-          new GuestAspect.Network(
-              new AddressReader(context.manager().connection().proxmox()).read(List.of(read)));
+          new GuestAspect.Network(new TreeMap<>(Map.of(guest.vmid(), details.addresses())));
       lines.add(
           UntrustedText.sentence(
-              network.text(read) + ". Start: " + new GuestAspect.Start().text(read) + ".",
+              network.text(guest) + ". Start: " + new GuestAspect.Start().text(guest) + ".",
               context.seen()));
     }
-    lines.add(snapshots(guest.vmid()));
-    lines.addAll(new BackupsText(context).of(guest.vmid()));
+    lines.add(snapshots(guest.snapshots()));
+    lines.addAll(new BackupsText(context).of(details.backups()));
     return lines;
   }
 
   private List<String> preflight(int vmid) throws InterruptedException {
-    Preflight check = new ClusterQueries(context.manager()).preflight(vmid);
+    Preflight check = context.manager().ask(new PreflightQuery(vmid));
     return PreflightText.lines(check, check.at(), UntrustedText::path).stream()
         .map(line -> UntrustedText.sentence(line, context.seen()))
         .toList();
   }
 
-  private String snapshots(int vmid) throws InterruptedException {
-    List<Snapshot> all = context.snapshots(vmid);
+  private String snapshots(@Nullable List<Snapshot> all) {
     return all == null
         ? "Its snapshots can't be read."
         : all.isEmpty()
             ? "No snapshots."
             : "Snapshots: "
                 + all.stream()
+                    .sorted(
+                        Comparator.comparing(
+                            one -> Objects.requireNonNullElse(one.taken(), Instant.EPOCH)))
                     .map(found ->
                         UntrustedText.name(found.name())
                             + (found.taken() == null

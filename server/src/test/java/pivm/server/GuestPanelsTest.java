@@ -82,6 +82,18 @@ class GuestPanelsTest {
   }
 
   @Test
+  void aContainerWithoutCoresMayUseAllOfItsNodes() throws Exception {
+    try (var site = new Site(folder, ENTRY)) {
+      site.simulation
+          .cluster()
+          .change(all -> Objects.requireNonNull(all.findGuest(100)).config().remove("cores"));
+      site.lookAnew();
+
+      assertThat(site.root().get(PAGE).body()).contains("All the node’s cores");
+    }
+  }
+
+  @Test
   void newerBackupsDoNotHideASnapshot() throws Exception {
     try (var site = new Site(folder, ENTRY)) {
       var cluster = site.simulation.cluster();

@@ -7,6 +7,8 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.GuestQuery;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.connect.ConfiguredEndpoints;
 import pivm.engine.connect.NodeAccess;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -31,7 +33,7 @@ public final class ConsoleCommand implements Command {
     NodeAccess node;
     try (ClusterManager manager = call.manager()) {
       vmid = manager.guest(call.parsed().parameters().getFirst());
-      guest = GuestShowCommand.guest(manager.connection(), vmid);
+      guest = manager.ask(new GuestQuery(vmid, manager.ask(InventoryQuery.OUTLINE))).guest();
       node = manager.connection().node();
     }
     if (node != null && node.node().equals(guest.node()) && call.shell().terminal().in()) {

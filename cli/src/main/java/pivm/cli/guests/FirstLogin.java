@@ -9,15 +9,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
+import pivm.engine.answers.GuestDetails;
+import pivm.engine.answers.GuestQuery;
+import pivm.engine.answers.GuestQuery.Part;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.model.boot.Logins;
 import pivm.engine.model.boot.SystemImage;
 import pivm.engine.model.inventory.GuestAgent;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.FileRole;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Origin;
-import pivm.engine.observe.AddressReader;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.text.SpelledTime;
 import pivm.proxmox.GuestType;
@@ -32,7 +36,7 @@ record FirstLogin(CommandCall call, ClusterManager manager, DesiredGuest entry) 
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   void print(Instant began) throws InterruptedException {
-    ObservedGuest guest = GuestShowCommand.guest(manager.connection(), entry.vmid());
+    ObservedGuest guest = read().guest();
     String address = address(guest);
     if (call.output().json()) {
       call.output()
@@ -44,6 +48,11 @@ record FirstLogin(CommandCall call, ClusterManager manager, DesiredGuest entry) 
     call.output()
         .line(separator + entry.hostname() + " is running after " + SpelledTime.passed(took) + ".");
     call.output().line(advice(guest, address));
+  }
+
+  private GuestDetails read(Part... parts) throws InterruptedException {
+    Inventory seen = manager.ask(InventoryQuery.of(List.of(entry.vmid())));
+    return manager.ask(new GuestQuery(entry.vmid(), seen, parts));
   }
 
   private String advice(ObservedGuest guest, @Nullable String address) {
@@ -121,12 +130,11 @@ record FirstLogin(CommandCall call, ClusterManager manager, DesiredGuest entry) 
     if (fixed != null) {
       return fixed;
     }
-    var reader = new AddressReader(manager.connection().proxmox());
+
     Instant end = TimeSource.system().now().plus(TIMEOUT);
     while (reportsAddress(guest) && TimeSource.system().now().isBefore(end)) {
-      ObservedGuest now = GuestShowCommand.guest(manager.connection(), entry.vmid());
-      List<String> addresses = reader.read(List.of(now)).get(entry.vmid());
-      if (addresses != null) {
+      List<String> addresses = read(Part.ADDRESSES).addresses();
+      if (!addresses.isEmpty()) {
         return addresses.getFirst();
       }
       TimeSource.system().sleep(Duration.ofSeconds(2));

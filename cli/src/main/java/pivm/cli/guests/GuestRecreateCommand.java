@@ -32,11 +32,7 @@ public final class GuestRecreateCommand implements Command {
       var flow = new ApplyFlow(call, manager, new Request.Recreate(vmid));
       ExitCode exit = flow.apply();
       if (exit == ExitCode.DONE) {
-        KeptBackups.print(
-            call,
-            manager.connection().observer(),
-            vmid,
-            flow.outcome().prepared().planned().inventory());
+        KeptBackups.print(call, manager, vmid, flow.outcome().prepared().planned().inventory());
       }
       return exit;
     }

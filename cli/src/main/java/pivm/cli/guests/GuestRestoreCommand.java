@@ -81,11 +81,7 @@ public final class GuestRestoreCommand implements Command {
                 + "; to remove the copy: pivm undo.");
       } else if (exit == ExitCode.DONE) {
 
-        KeptBackups.print(
-            call,
-            manager.connection().observer(),
-            vmid,
-            flow.outcome().prepared().planned().inventory());
+        KeptBackups.print(call, manager, vmid, flow.outcome().prepared().planned().inventory());
         boolean declared = manager.declared().guests().guest(vmid) != null;
         call.printProgress(
             "Guest "

@@ -4,50 +4,41 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.FollowedCluster;
-import pivm.cli.plan.PlanPrinter;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
-import pivm.engine.PivmException;
-import pivm.engine.answers.ClusterQueries;
-import pivm.engine.connect.ClusterConnection;
+import pivm.engine.answers.GuestDetails;
+import pivm.engine.answers.GuestDetails.Cores;
+import pivm.engine.answers.GuestQuery;
+import pivm.engine.answers.GuestQuery.Part;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
-import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.load.GuestLoad;
 import pivm.engine.model.outage.ReplicaStart;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
-import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.model.plan.StoredChanges;
-import pivm.engine.observe.AddressReader;
-import pivm.engine.observe.LoadReader;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.plan.edit.NamedGuest;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.report.DateText;
 import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.GuestState;
-import pivm.engine.report.GuestStates;
 import pivm.engine.report.LoadJson;
 import pivm.engine.report.LoadText;
 import pivm.engine.report.PrintableText;
@@ -77,29 +68,32 @@ public final class GuestShowCommand implements Command {
     try (ClusterManager manager = followed.manager(call)) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
       boolean declared = GuestListCommand.declared(followed.workspace(call)).contains(vmid);
-      ClusterConnection connection = manager.connection();
-      if (call.output().json()) {
-        ObservedGuest guest = guest(connection, vmid);
-        GuestLoad load = new LoadReader(connection.proxmox()).guest(guest);
+      var one = new TreeSet<>(Set.of(vmid));
+      boolean json = call.output().json();
+      PlanningResult planned =
+          declared && !json ? GuestListCommand.planned(call, manager, one) : null;
+      Inventory seen = planned != null ? planned.inventory() : manager.ask(InventoryQuery.of(one));
+      if (json) {
         call.output()
             .json(
-                form(guest, declared)
-                    .with("load", LoadJson.of(load, new LoadText(call.output().dates()))));
+                form(
+                    manager.ask(new GuestQuery(vmid, seen, Part.LOAD)),
+                    declared,
+                    call.output().dates()));
         return ExitCode.DONE;
       }
-      var one = new TreeSet<>(Set.of(vmid));
-      PlanningResult planned = declared ? GuestListCommand.planned(call, manager, one) : null;
-      Inventory seen =
-          planned != null
-              ? planned.inventory()
-              : connection.observer().observe(ObservationRequest.of(one));
-      ObservedGuest guest = NamedGuest.in(seen, vmid, connection.place());
-      Inventory detailed = connection.observer().details(seen, needs(guest, seen));
-      List<String> addresses =
-          new AddressReader(connection.proxmox())
-              .read(List.of(guest))
-              .getOrDefault(vmid, List.of());
-      head(call.output(), guest, addresses, state(call, planned, vmid, declared));
+      GuestDetails details =
+          manager.ask(
+              new GuestQuery(
+                  vmid,
+                  seen,
+                  Part.ADDRESSES,
+                  Part.LOAD,
+                  Part.TROUBLES,
+                  Part.SNAPSHOTS,
+                  Part.BACKUPS));
+      ObservedGuest guest = details.guest();
+      head(call.output(), guest, details.addresses(), state(call, planned, vmid, declared));
       if (!seen.online(guest.node())) {
         call.output()
             .line(guest.node() + " is offline, so the settings, load and snapshots can't be read.");
@@ -117,53 +111,25 @@ public final class GuestShowCommand implements Command {
       List<String> remarks =
           new ArrayList<>(
               new TroubleText(call.output().dates())
-                  .of(
-                      guest,
-                      new ClusterQueries(manager).troubles(guest, seen),
-                      ClusterHealth.Risk::next));
+                  .of(guest, details.troubles(), ClusterHealth.Risk::next));
       Hold hold = planned == null ? null : planned.request().activeHold(vmid);
       if (hold != null) {
         remarks.add("It " + call.output().dates().moments(hold.explanation()));
       }
       remarks.forEach(line -> call.output().line(PrintableText.line(line) + "\n"));
-      fields(call.output(), guest, planned);
+      fields(call.output(), details, planned);
       boolean byPivm =
           declared
               && followed.repository(call) == null
               && followed.proposals(call) == null
               && seen.rights().has("/vms/" + vmid, "VM.GuestAgent.Unrestricted");
-      load(
-          call.output(),
-          guest,
-          declared,
-          byPivm,
-          new LoadReader(connection.proxmox()).guest(guest));
-      printRestorePoints(
-          call.output(), Objects.requireNonNullElse(detailed.guest(vmid), guest), detailed);
+      load(call.output(), guest, declared, byPivm, details.load());
+      printRestorePoints(call.output(), details);
       if (planned != null && changes(planned, vmid).findAny().isPresent()) {
         call.printProgress("\nNext: pivm plan " + vmid);
       }
     }
     return ExitCode.DONE;
-  }
-
-  /**
-   * Requests the guest's snapshots, and the storages on the guest's node that could hold its
-   * backups.
-   */
-  private static PlanningNeeds needs(ObservedGuest guest, Inventory seen) {
-    var storages = new TreeSet<String>();
-    for (Storage storage : seen.storages().values()) {
-      if (storage.onNode(guest.node()) && storage.content().contains("backup")) {
-        storages.add(storage.id());
-      }
-    }
-    var volumes = new TreeMap<String, SortedSet<String>>();
-    if (seen.online(guest.node()) && !storages.isEmpty()) {
-      volumes.put(guest.node(), storages);
-    }
-    var one = new TreeSet<>(Set.of(guest.vmid()));
-    return new PlanningNeeds(one, new TreeSet<>(), volumes, new TreeSet<>());
   }
 
   private String state(
@@ -176,10 +142,8 @@ public final class GuestShowCommand implements Command {
       return "declared, not compared";
     }
     GuestState state =
-        GuestStates.of(
-                PlanPrinter.report(planned), planned.request().activeHolds(), call.output().dates())
-            .get(vmid);
-    return state == null ? "in sync with " + source.words() : source.text(state, 1);
+        planned.guestStates(call.output().dates()).getOrDefault(vmid, GuestState.SYNC);
+    return state == GuestState.SYNC ? "in sync with " + source.words() : source.text(state, 1);
   }
 
   private static void head(
@@ -205,7 +169,8 @@ public final class GuestShowCommand implements Command {
 
   /** Shows all settings. If a setting differs from git, the declared value is shown too. */
   private static void fields(
-      CommandOutput output, ObservedGuest guest, @Nullable PlanningResult planned) {
+      CommandOutput output, GuestDetails details, @Nullable PlanningResult planned) {
+    ObservedGuest guest = details.guest();
     var rows = new TreeMap<String, String[]>();
     GuestConfig config = guest.config();
     if (config != null) {
@@ -214,16 +179,19 @@ public final class GuestShowCommand implements Command {
         row(rows, key)[1] = counted(key, Objects.requireNonNullElse(config.next(key), "none"));
       }
     }
+    if (details.cores() instanceof Cores.Unlimited) {
+      row(rows, "cores")[0] = "no limit";
+    }
+    for (FieldChange field : details.stored()) {
+      String[] row = row(rows, FieldSelection.key(field.path()));
+      String now = field.path().contains(".") ? field.path() + " " : "";
+      row[0] = now.isEmpty() ? field.counted(Objects.toString(field.from(), "")) : row[0];
+      row[1] +=
+          (row[1].isEmpty() ? "" : ", ")
+              + now
+              + field.counted(Objects.toString(field.to(), "none"));
+    }
     if (planned != null) {
-      for (FieldChange field : StoredChanges.lackedBy(guest.vmid(), planned.inventory())) {
-        String[] row = row(rows, FieldSelection.key(field.path()));
-        String now = field.path().contains(".") ? field.path() + " " : "";
-        row[0] = now.isEmpty() ? field.counted(Objects.toString(field.from(), "")) : row[0];
-        row[1] +=
-            (row[1].isEmpty() ? "" : ", ")
-                + now
-                + field.counted(Objects.toString(field.to(), "none"));
-      }
       changes(planned, guest.vmid())
           .forEach(field -> {
             String key = field.path().replaceFirst("\\..*", "");
@@ -300,11 +268,10 @@ public final class GuestShowCommand implements Command {
   }
 
   /** Shows the snapshots and backups from which the guest can be restored. */
-  private static void printRestorePoints(
-      CommandOutput output, ObservedGuest guest, Inventory seen) {
+  private static void printRestorePoints(CommandOutput output, GuestDetails details) {
     List<String> lines = new ArrayList<>();
     DateText dates = output.dates();
-    List<Snapshot> snapshots = guest.snapshots();
+    List<Snapshot> snapshots = details.guest().snapshots();
     if (snapshots == null) {
       lines.add("Snapshots could not be read.");
     } else {
@@ -313,11 +280,8 @@ public final class GuestShowCommand implements Command {
         lines.add("Snapshot  " + (taken == null ? "" : dates.moment(taken) + ", ") + one.name());
       }
     }
-    seen.storages().values().stream()
-        .flatMap(storage -> storage.volumes().values().stream())
-        .flatMap(held -> held.values().stream())
-        .filter(one -> one.content().equals("backup") && Objects.equals(one.owner(), guest.vmid()))
-        .max(Comparator.comparingLong(Storage.Volume::created))
+    details.backups().usable().stream()
+        .findFirst()
         .ifPresent(one ->
             lines.add(
                 "Backup    "
@@ -330,17 +294,8 @@ public final class GuestShowCommand implements Command {
     }
   }
 
-  /**
-   * @throws PivmException if the guest doesn't exist
-   */
-  public static ObservedGuest guest(ClusterConnection connection, int vmid) {
-    var wanted = new TreeSet<Integer>();
-    wanted.add(vmid);
-    Inventory inventory = connection.observer().observe(ObservationRequest.of(wanted));
-    return NamedGuest.in(inventory, vmid, connection.place());
-  }
-
-  private static Json.Obj form(ObservedGuest guest, boolean declared) {
+  private static Json.Obj form(GuestDetails details, boolean declared, DateText dates) {
+    ObservedGuest guest = details.guest();
     Json.Builder values = Json.object();
     Json.Builder pending = Json.object();
     GuestConfig config = guest.config();
@@ -351,8 +306,9 @@ public final class GuestShowCommand implements Command {
         pending.put(entry.getKey(), value == null ? null : RedactedValue.of(entry.getKey(), value));
       }
     }
-    Json.Builder form = Json.object();
-    GuestListCommand.form(guest, declared).members().forEach(form::put);
-    return form.put("config", values.build()).put("pending", pending.build()).build();
+    return GuestListCommand.form(guest, declared)
+        .with("config", values.build())
+        .with("pending", pending.build())
+        .with("load", LoadJson.of(details.load(), new LoadText(dates)));
   }
 }

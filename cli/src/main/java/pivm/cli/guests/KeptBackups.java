@@ -1,19 +1,17 @@
 package pivm.cli.guests;
 
 import java.util.List;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.DisplayUnits;
+import pivm.engine.answers.BackupList;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.kinds.guest.restore.RestoreAdvice;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.observe.ObservationRequest;
-import pivm.engine.observe.Observer;
-import pivm.engine.rails.backup.LastBackup;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.rails.backup.BackupPurpose;
 import pivm.proxmox.ProxmoxException;
 
 /**
@@ -28,32 +26,24 @@ final class KeptBackups {
   /**
    * @param before the cluster before the run, whose guest is the one to go back to
    */
-  static void print(CommandCall call, Observer observer, int vmid, Inventory before) {
+  static void print(CommandCall call, ClusterManager manager, int vmid, Inventory before)
+      throws InterruptedException {
     try {
-      Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>(List.of(vmid))));
+      Inventory seen = manager.ask(InventoryQuery.OUTLINE);
       ObservedGuest guest = seen.guest(vmid);
       if (guest != null) {
+        List<Storage.Volume> all = manager.ask(new BackupList.Of(vmid, seen, guest.node())).all();
         print(
             call,
             guest,
-            LastBackup.findAll(vmid, observer.details(seen, backups(guest, seen))),
+            all.reversed().stream()
+                .filter(one -> BackupPurpose.of(one.notes()).precedesLoss())
+                .toList(),
             before.guest(vmid));
       }
     } catch (ProxmoxException silent) {
       call.printProgress("Its backups can't be listed: " + silent.getMessage());
     }
-  }
-
-  private static PlanningNeeds backups(ObservedGuest guest, Inventory seen) {
-    var storages = new TreeSet<String>();
-    for (Storage storage : seen.storages().values()) {
-      if (storage.onNode(guest.node()) && storage.content().contains("backup")) {
-        storages.add(storage.id());
-      }
-    }
-    var volumes = new TreeMap<String, java.util.SortedSet<String>>();
-    volumes.put(guest.node(), storages);
-    return PlanningNeeds.listed(volumes);
   }
 
   private static void print(

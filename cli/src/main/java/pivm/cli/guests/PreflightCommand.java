@@ -7,7 +7,7 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.PreflightQuery;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.review.PreflightText;
@@ -30,14 +30,14 @@ public final class PreflightCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     try (ClusterManager manager = followed.acting(call)) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
-      show(call, manager, new ClusterQueries(manager).preflight(vmid));
+      show(call, manager.ask(new PreflightQuery(vmid)));
       return ExitCode.DONE;
     }
   }
 
-  private static void show(CommandCall call, ClusterManager manager, Preflight check) {
+  private static void show(CommandCall call, Preflight check) {
     if (call.output().json()) {
-      var lines = PreflightText.lines(check, manager.context().time().now());
+      var lines = PreflightText.lines(check, check.at());
       call.output()
           .json(
               Json.object()

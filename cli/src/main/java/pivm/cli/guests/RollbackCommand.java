@@ -57,11 +57,7 @@ public final class RollbackCommand implements Command {
       var flow = new ApplyFlow(call, manager, request);
       ExitCode exit = flow.apply();
       if (exit == ExitCode.DONE && request instanceof Request.Restore) {
-        KeptBackups.print(
-            call,
-            manager.connection().observer(),
-            vmid,
-            flow.outcome().prepared().planned().inventory());
+        KeptBackups.print(call, manager, vmid, flow.outcome().prepared().planned().inventory());
       }
       ObservedGuest now =
           exit == ExitCode.DONE && call.parsed().has("--start")

@@ -10,25 +10,19 @@ import pivm.engine.PivmException;
 import pivm.engine.answers.timeline.PrecedingChanges;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.ClusterConnection;
-import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.datacenter.system.SystemRows;
-import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.manifest.read.ManifestContext;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.reach.ReachAnswer;
 import pivm.engine.model.reach.ReachQuestion;
 import pivm.engine.model.settings.Settings;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.trouble.TroubleReader;
 import pivm.engine.plan.ClusterSession;
-import pivm.engine.plan.edit.NamedGuest;
 import pivm.engine.plan.observed.Readings;
-import pivm.engine.rails.Preflight;
 import pivm.engine.report.StorageContent;
 import pivm.engine.run.workers.system.SystemReading;
 import pivm.engine.store.Store;
@@ -76,33 +70,12 @@ public record ClusterQueries(ClusterSession manager) {
         .answer();
   }
 
-  /** Reads the facts that PIVM shows before it destroys a guest. */
-  public Preflight preflight(int vmid) throws InterruptedException {
-    var wanted = new TreeSet<>(List.of(vmid));
-    Observer observer = manager.connection().observer();
-    Inventory inventory = observer.observe(ObservationRequest.of(wanted));
-    ObservedGuest guest = NamedGuest.in(inventory, vmid, manager.connection().place());
-    inventory =
-        observer.withUses(observer.details(inventory, PlanningNeeds.forReview(wanted, inventory)));
-    ObservedGuest detailed = inventory.guest(vmid);
-    return manager.context().preflights().of(detailed == null ? guest : detailed, inventory);
-  }
-
   public AccessQueries access(Inventory seen) {
     return new AccessQueries(
         manager.connection().proxmox(),
         manager.connection().user(),
         seen,
         manager.context().time().now());
-  }
-
-  /**
-   * Returns the troubles of one guest.
-   *
-   * @param guest includes its configuration
-   */
-  public List<ClusterHealth.Risk> troubles(ObservedGuest guest, Inventory seen) {
-    return troubles().of(guest, seen, manager.declared().ifValid(ResourceKinds.GUESTS));
   }
 
   public TroubleReader troubles() {

@@ -57,7 +57,7 @@ public final class BackupReader {
   public BackupStatus read(Inventory seen, Instant now, Listings listings) {
     List<UnreadPart> unread = Collections.synchronizedList(new ArrayList<>());
     List<JobContent> jobs = jobs(unread);
-    List<Backup> all = backups(seen, null, unread, listings);
+    List<Backup> all = backups(seen, unread, listings);
     List<Backup> backups = new ArrayList<>(own(all, seen));
     all.stream().filter(one -> seen.guest(one.vmid()) == null).forEach(backups::add);
     return BackupStatus.of(withDefaults(seen, jobs), jobs, backups, unread, now);
@@ -71,7 +71,7 @@ public final class BackupReader {
             places,
             place ->
                 Optional.ofNullable(
-                    listings.of(place.storage(), () -> of(place, null, new ArrayList<>()))));
+                    listings.of(place.storage(), () -> of(place, new ArrayList<>()))));
     Set<Backup> own =
         Set.copyOf(
             own(listed.stream().flatMap(Optional::stream).flatMap(List::stream).toList(), seen));
@@ -149,24 +149,29 @@ public final class BackupReader {
         .toList();
   }
 
-  /** Reads the usable backups of one guest, newest first. */
-  public List<Backup> of(int vmid, Inventory seen, List<UnreadPart> unread) {
-    return backups(seen, vmid, unread, (_, listing) -> listing.get()).stream()
-        .filter(one -> one.vmid() == vmid && !one.damaged())
-        .sorted(Comparator.comparing(Backup::at).reversed())
-        .toList();
-  }
-
-  /** Reads the usable backups of one guest with their notes, newest first. */
-  public List<Storage.Volume> volumes(int vmid, Inventory seen, List<UnreadPart> unread) {
-    List<UnreadPart> shared = Collections.synchronizedList(unread);
+  /**
+   * Reads the backups of one guest with their notes, newest first.
+   *
+   * @param node only reads the storages of this node; null for all
+   * @param unread is filled by several threads
+   */
+  public List<Storage.Volume> volumes(
+      int vmid, Inventory seen, @Nullable String node, List<UnreadPart> unread) {
+    if (node == null) {
+      noteOffline(seen, unread);
+    }
     return ParallelReads.mapSlow(
-            places(seen),
+            places(seen).stream()
+                .filter(one ->
+                    node == null
+                        || one.node().equals(node)
+                        || (one.storage().shared() && one.storage().onNode(node)))
+                .toList(),
             place ->
-                Objects.requireNonNullElse(list(place, vmid, shared), List.<Storage.Volume>of()))
+                Objects.requireNonNullElse(list(place, vmid, unread), List.<Storage.Volume>of()))
         .stream()
         .flatMap(List::stream)
-        .filter(one -> one.usableBackup() && Objects.equals(one.owner(), vmid))
+        .filter(one -> Objects.equals(one.owner(), vmid))
         .sorted(Comparator.comparingLong(Storage.Volume::created).reversed())
         .toList();
   }
@@ -225,11 +230,7 @@ public final class BackupReader {
         || name.contains("cloudinit");
   }
 
-  /**
-   * @param vmid null for all guests
-   */
-  private List<Backup> backups(
-      Inventory seen, @Nullable Integer vmid, List<UnreadPart> unread, Listings listings) {
+  private static void noteOffline(Inventory seen, List<UnreadPart> unread) {
     seen.nodes()
         .values()
         .forEach(node -> {
@@ -242,13 +243,16 @@ public final class BackupReader {
                 UnreadPart.offline(Subject.plain("backups on " + node.name()), "it is offline"));
           }
         });
+  }
+
+  private List<Backup> backups(Inventory seen, List<UnreadPart> unread, Listings listings) {
+    noteOffline(seen, unread);
     List<List<Backup>> found =
         ParallelReads.mapSlow(
             places(seen),
             place ->
                 Objects.requireNonNullElse(
-                    listings.of(place.storage(), () -> of(place, vmid, unread)),
-                    List.<Backup>of()));
+                    listings.of(place.storage(), () -> of(place, unread)), List.<Backup>of()));
     return found.stream().flatMap(List::stream).toList();
   }
 
@@ -258,9 +262,8 @@ public final class BackupReader {
         .toList();
   }
 
-  private @Nullable List<Backup> of(
-      StoragePlace place, @Nullable Integer vmid, List<UnreadPart> unread) {
-    List<Storage.Volume> volumes = list(place, vmid, unread);
+  private @Nullable List<Backup> of(StoragePlace place, List<UnreadPart> unread) {
+    List<Storage.Volume> volumes = list(place, null, unread);
     return volumes == null ? null : volumes.stream().map(BackupReader::backup).toList();
   }
 

@@ -3,17 +3,15 @@ package pivm.server.manager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import pivm.engine.answers.BackupList;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.Storage;
-import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.observe.BackupReader;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.plan.GuestOffers;
 import pivm.server.service.DestroyedGuest;
@@ -24,8 +22,6 @@ record DestroyedGuests(ClusterCache cache, AccessRights rights) {
   /** The notes, which usually name the guest, take further listings. */
   private static final int MOST_WITH_NOTES = 4;
 
-  private record Listing(List<Storage.Volume> volumes, boolean complete) {}
-
   DestroyedGuest of(int vmid) {
     ClusterCache.View view = cache.view();
     Inventory seen = view.planned().inventory();
@@ -33,24 +29,18 @@ record DestroyedGuests(ClusterCache cache, AccessRights rights) {
     if (seen.guest(vmid) != null || !seen.wouldShow(vmid) || !visibility.seesGuest(vmid)) {
       return new DestroyedGuest(vmid, "", List.of(), true, false, "");
     }
-    Listing listing =
-        cache.get(
-            "backups of " + vmid,
-            BackupsApi.FRESH,
-            manager -> {
-              List<UnreadPart> unread = new ArrayList<>();
-              return new Listing(
-                  new BackupReader(manager.connection().proxmox()).volumes(vmid, seen, unread),
-                  unread.isEmpty());
-            });
+    BackupList backups =
+        cache
+            .get(
+                "backups of " + vmid,
+                BackupsApi.FRESH,
+                manager -> manager.ask(new BackupList.Of(vmid, seen, null)))
+            .seenBy(visibility);
     return guest(
         view,
         vmid,
-        listing.complete(),
-        listing.volumes().stream()
-            .filter(one -> visibility.seesBackup(vmid, one.id()))
-            .map(RestorePoint::of)
-            .toList());
+        backups.unread().isEmpty(),
+        backups.usable().stream().map(RestorePoint::of).toList());
   }
 
   /** Returns each guest with at least its newest backup. */

@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.PivmException;
+import pivm.engine.answers.GuestDetails;
+import pivm.engine.answers.GuestQuery;
+import pivm.engine.answers.GuestQuery.Part;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.memory.Run;
 import pivm.engine.model.action.Action;
@@ -31,14 +31,10 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.load.GuestLoad;
-import pivm.engine.model.load.LoadSeries;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.StepStatus;
-import pivm.engine.observe.AddressReader;
-import pivm.engine.observe.LoadReader;
 import pivm.engine.observe.SlowGuestReader;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.plan.books.ClusterBooks;
@@ -101,14 +97,6 @@ final class GuestApi implements GuestService {
   private final URI proxmox;
   private final TimeSource time;
 
-  /** Details that are only needed on a guest's own page. */
-  private record Details(
-      ObservedGuest guest,
-      List<String> addresses,
-      List<RestorePoint> saved,
-      @Nullable GuestLoad load,
-      @Nullable LoadSeries week) {}
-
   GuestApi(
       ManagerFactory managers,
       UserLookup visitors,
@@ -132,15 +120,15 @@ final class GuestApi implements GuestService {
     GuestOverview overview = index.guests();
     GuestLine line = line(overview, rights, vmid);
     ClusterCache.View view = overview.last().getOrDefault(vmid, overview.view());
-    Details details = details(view, line);
+    GuestDetails details = details(view, line).seenBy(new Visibility(rights));
+    List<RestorePoint> saved = saved(details);
     DesiredGuest entry = view.planned().desired().guest(vmid);
     List<RunLine> history = RunIndex.forGuest(view.store(), vmid, MOST_RUNS).seenBy(rights);
     List<GuestView.Field> fields = GuestFields.of(details.guest(), entry, view.report());
     RehearsalResult rehearsal = new RehearsalRecords(view.store()).of(details.guest());
     var offers = new GuestOffers(view, rights);
     boolean template = details.guest().template();
-    GuestLoad load =
-        details.load() == null ? null : LoadCharts.visible(details.load(), details.guest(), rights);
+
     List<GuestLine> others = others(overview, rights);
     var risks = new ClusterRisks(cache, overview, rights);
     return new GuestView(
@@ -168,23 +156,17 @@ final class GuestApi implements GuestService {
                     vmid,
                     new OutputMedium(WIDTH, ScreenStyle.PLAIN, false, view.dates()))),
         held(view, entry),
-        details.saved().stream()
-            .filter(one -> one.snapshot() || new Visibility(rights).seesBackup(vmid, one.name()))
-            .toList(),
+        saved,
         rehearsal != null && rehearsal.isListedFor(rights) ? rehearsal : null,
         history,
         line.unseen() == null ? offers.on(vmid) : List.of(),
         offers.permits(Action.REHEARSE, vmid) ? offers.obstacle(Action.REHEARSE) : "",
         line.unseen() == null ? new ActionForms(rights).of(details.guest(), view) : List.of(),
         new ActionForms(rights)
-            .ofBackups(
-                details.saved().stream()
-                    .filter(one -> !one.snapshot())
-                    .map(RestorePoint::name)
-                    .toList()),
+            .ofBackups(details.backups().all().stream().map(Storage.Volume::id).toList()),
         !template && rights.has("/vms/" + vmid, "VM.Console") ? console(details.guest()) : "",
         template,
-        HardwareRows.of(details.guest(), load, view.limits()),
+        HardwareRows.of(details, view.limits()),
         new BackupScopes(details.guest(), entry, rights)
             .of(view.planned().inventory().cluster().backups()),
         others,
@@ -198,7 +180,7 @@ final class GuestApi implements GuestService {
             : null,
         ProposalApi.may(rights, vmid),
         proposals.followed(),
-        load == null ? null : charts(load, details, entry, rights, view),
+        details.wasAsked() ? charts(details, entry, rights, view) : null,
         risks.broken(risk -> risk.guests().contains(vmid)));
   }
 
@@ -225,7 +207,7 @@ final class GuestApi implements GuestService {
   }
 
   /** If the guest can't be read now, the last observation of the cluster is used. */
-  private Details details(ClusterCache.View view, GuestLine line) {
+  private GuestDetails details(ClusterCache.View view, GuestLine line) {
     Inventory seen = view.planned().inventory();
     ObservedGuest known = seen.guest(line.vmid());
     if (line.unseen() == null || known == null) {
@@ -240,7 +222,7 @@ final class GuestApi implements GuestService {
         }
       }
     }
-    return new Details(known, List.of(), saved(known, seen), null, null);
+    return GuestDetails.lastSeen(known);
   }
 
   private List<Integer> troubled(
@@ -269,12 +251,12 @@ final class GuestApi implements GuestService {
   }
 
   private static @Nullable LoadView charts(
-      GuestLoad load,
-      Details details,
+      GuestDetails details,
       @Nullable DesiredGuest entry,
       AccessRights rights,
       ClusterCache.View view) {
     ObservedGuest guest = details.guest();
+    GuestLoad load = details.load();
     return LoadCharts.of(
         load,
         details.week(),
@@ -357,60 +339,31 @@ final class GuestApi implements GuestService {
         : new HoldView(Actor.withUserNames(hold.reason()), hold.until(), hold.isManualChange());
   }
 
-  private static Details details(ClusterManager manager, Inventory seen, int vmid) {
-    var observer = manager.connection().observer();
-    ObservedGuest known = seen.guest(vmid);
-    ObservedGuest fresh = observer.guest(vmid);
-    if (fresh == null || known == null) {
+  private static GuestDetails details(ClusterManager manager, Inventory seen, int vmid)
+      throws InterruptedException {
+    try {
+      return manager.ask(
+          new GuestQuery(
+              vmid,
+              seen,
+              Part.AGAIN,
+              Part.ADDRESSES,
+              Part.LOAD,
+              Part.WEEK,
+              Part.SNAPSHOTS,
+              Part.BACKUPS));
+    } catch (PivmException gone) {
       throw new AccessRefused(false, "Guest " + vmid + " no longer exists.");
     }
-    var one = new TreeSet<>(List.of(vmid));
-    Inventory detailed =
-        observer.details(seen, new PlanningNeeds(one, one, backups(known, seen), none()));
-    ObservedGuest guest = Objects.requireNonNullElse(detailed.guest(vmid), known);
-    var loads = new LoadReader(manager.connection().proxmox());
-    return new Details(
-        guest.withConfig(fresh.config()),
-        new AddressReader(manager.connection().proxmox())
-            .read(List.of(fresh))
-            .getOrDefault(vmid, List.of()),
-        saved(guest, detailed),
-        loads.guest(fresh),
-        fresh.running() ? loads.week(fresh) : null);
   }
 
-  private static SortedSet<String> none() {
-    return new TreeSet<>();
-  }
-
-  /** Returns the storages on the guest's node that may hold its backups. */
-  private static SortedMap<String, SortedSet<String>> backups(ObservedGuest guest, Inventory seen) {
-    var storages = new TreeSet<String>();
-    for (Storage storage : seen.storages().values()) {
-      if (storage.onNode(guest.node()) && storage.content().contains("backup")) {
-        storages.add(storage.id());
-      }
-    }
-    var volumes = new TreeMap<String, SortedSet<String>>();
-    if (seen.online(guest.node()) && !storages.isEmpty()) {
-      volumes.put(guest.node(), storages);
-    }
-    return volumes;
-  }
-
-  private static List<RestorePoint> saved(ObservedGuest guest, Inventory seen) {
+  private static List<RestorePoint> saved(GuestDetails details) {
     List<RestorePoint> saved = new ArrayList<>();
-    for (Snapshot one : Objects.requireNonNullElse(guest.snapshots(), List.<Snapshot>of())) {
+    for (Snapshot one :
+        Objects.requireNonNullElse(details.guest().snapshots(), List.<Snapshot>of())) {
       saved.add(new RestorePoint(true, one.name(), one.taken(), one.description().strip(), 0));
     }
-    seen.storages().values().stream()
-        .flatMap(storage -> storage.volumes().values().stream())
-        .flatMap(held -> held.values().stream())
-        .filter(one -> one.content().equals("backup") && Objects.equals(one.owner(), guest.vmid()))
-        .map(RestorePoint::of)
-        // Every node lists the backups of a shared storage.
-        .distinct()
-        .forEach(saved::add);
+    details.backups().all().forEach(one -> saved.add(RestorePoint.of(one)));
     saved.sort(
         Comparator.comparing(RestorePoint::at, Comparator.nullsLast(Comparator.reverseOrder())));
     return saved;

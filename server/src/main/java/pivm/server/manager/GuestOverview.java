@@ -140,10 +140,7 @@ public record GuestOverview(
     if (guest == null || !guest.template()) {
       return null;
     }
-    GuestState state =
-        view.planned().desired().guest(vmid) == null
-            ? GuestState.FOREIGN
-            : GuestStates.of(view.report(), view.dates()).getOrDefault(vmid, GuestState.SYNC);
+    GuestState state = view.planned().guestStates(view.dates()).getOrDefault(vmid, GuestState.SYNC);
     GuestLine line = line(guest, state, StateReason.NONE);
     return view.planned().inventory().online(guest.node())
         ? line

@@ -8,6 +8,8 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.GuestDetails;
+import pivm.engine.answers.GuestDetails.Cores;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.model.inventory.FileSystemUse;
 import pivm.engine.model.inventory.GuestDisk;
@@ -16,6 +18,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.load.GuestLoad;
 import pivm.engine.model.load.LoadFigure;
 import pivm.engine.model.manifest.DiskSetting.CdRom;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
@@ -25,17 +28,15 @@ import pivm.server.service.HardwareRow.Use;
 
 /** Puts a guest's hardware into words. */
 record HardwareRows(
-    ObservedGuest guest, GuestConfig config, @Nullable GuestLoad load, HealthLimits limits) {
+    ObservedGuest guest, GuestConfig config, Cores cores, GuestLoad load, HealthLimits limits) {
   private static final String DEFAULT_MEMORY = "512";
 
-  /**
-   * Returns no rows if the configuration wasn't read.
-   *
-   * @param load what the user may see of it; null if it wasn't read
-   */
-  static List<HardwareRow> of(ObservedGuest guest, @Nullable GuestLoad load, HealthLimits limits) {
-    GuestConfig config = guest.config();
-    return config == null ? List.of() : new HardwareRows(guest, config, load, limits).all();
+  /** Returns no rows if the configuration wasn't read. */
+  static List<HardwareRow> of(GuestDetails details, HealthLimits limits) {
+    GuestConfig config = details.guest().config();
+    return config == null
+        ? List.of()
+        : new HardwareRows(details.guest(), config, details.cores(), details.load(), limits).all();
   }
 
   private List<HardwareRow> all() {
@@ -70,13 +71,11 @@ record HardwareRows(
   }
 
   private HardwareRow cpu() {
-    String cores = config.values().getOrDefault("cores", isContainer() ? "All the node’s" : "1");
-    String sockets = config.values().getOrDefault("sockets", "1");
     return new HardwareRow(
         "CPU",
-        (sockets.equals("1") ? "" : sockets + " × ")
-            + cores
-            + (cores.equals("1") ? " core" : " cores"),
+        cores instanceof Cores.Limited(int each, int sockets)
+            ? (sockets == 1 ? "" : sockets + " × ") + CountedNouns.of(each, "core")
+            : "All the node’s cores",
         first(CollectionField.parts(config.values().getOrDefault("cpu", "")), "", "cputype"),
         pending("cores", "sockets", "cpu"),
         guest.running() ? Use.of(now(LoadFigure.CPU), isShort(LoadFigure.CPU)) : null);
@@ -87,9 +86,7 @@ record HardwareRows(
     String memory = config.values().getOrDefault("memory", DEFAULT_MEMORY);
     Double used = now(LoadFigure.MEMORY);
     Double share =
-        used == null || load == null || load.maxMemory() == 0
-            ? null
-            : Math.min(1, used / load.maxMemory());
+        used == null || load.maxMemory() == 0 ? null : Math.min(1, used / load.maxMemory());
     return new HardwareRow(
         "Memory",
         GuestFields.shown("memory", first(CollectionField.parts(memory), "", "current")),
@@ -101,11 +98,11 @@ record HardwareRows(
   }
 
   private @Nullable Double now(LoadFigure figure) {
-    return load == null || load.series() == null ? null : load.series().now(figure);
+    return load.series() == null ? null : load.series().now(figure);
   }
 
   private boolean isShort(LoadFigure figure) {
-    return load != null && load.shortages().stream().anyMatch(one -> one.figure() == figure);
+    return load.shortages().stream().anyMatch(one -> one.figure() == figure);
   }
 
   private HardwareRow disk(GuestDisk disk) {
@@ -138,10 +135,10 @@ record HardwareRows(
 
   /** Of several file systems on a disk, the fullest counts. */
   private @Nullable Use use(String key, boolean isRoot) {
-    List<FileSystemUse> known = load == null ? List.of() : load.fileSystems();
+
     return !guest.running()
         ? null
-        : known.stream()
+        : load.fileSystems().stream()
             .filter(one -> isRoot ? one.path().equals("/") : one.disk().equals(key))
             .max(Comparator.comparingInt(FileSystemUse::percent))
             .map(one -> new Use(one.percent(), one.full()))

@@ -10,7 +10,6 @@ import java.util.function.DoubleFunction;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.FileSystemUse;
 import pivm.engine.model.inventory.NodeConditions.RunningTask;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -25,7 +24,6 @@ import pivm.engine.report.DateText;
 import pivm.engine.report.LoadText;
 import pivm.engine.report.plan.DiskGrowth;
 import pivm.engine.text.SpelledNumbers;
-import pivm.proxmox.GuestType;
 import pivm.server.service.LoadView;
 import pivm.server.service.LoadView.Chart;
 import pivm.server.service.LoadView.Span;
@@ -46,25 +44,6 @@ final class LoadCharts {
     this.series = series;
     this.week = week == null ? new LoadSeries(List.of()) : week;
     this.end = series.points().getLast().time();
-  }
-
-  /**
-   * Omits whatever the user isn't allowed to see: the node's load, or the file systems that a VM's
-   * guest agent reports.
-   */
-  static GuestLoad visible(GuestLoad load, ObservedGuest guest, AccessRights rights) {
-    String path = "/vms/" + guest.vmid();
-    boolean files =
-        guest.type() == GuestType.LXC
-            || rights.has(path, "VM.GuestAgent.Audit")
-            || rights.has(path, "VM.GuestAgent.Unrestricted");
-    boolean node = rights.has("/nodes/" + guest.node(), "Sys.Audit");
-    return new GuestLoad(
-        load.series(),
-        load.maxMemory(),
-        files ? load.fileSystems() : List.of(),
-        node ? load.node() : null,
-        load.unread());
   }
 
   /**

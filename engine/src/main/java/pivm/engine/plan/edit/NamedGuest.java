@@ -1,6 +1,7 @@
 package pivm.engine.plan.edit;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.model.inventory.Inventory;
@@ -13,7 +14,7 @@ public final class NamedGuest {
    * @throws PivmException if there is none
    */
   public static ObservedGuest in(Inventory inventory, int vmid) {
-    return find(inventory, vmid, "");
+    return find(inventory.guest(vmid), vmid, "");
   }
 
   /**
@@ -21,7 +22,11 @@ public final class NamedGuest {
    * @throws PivmException if there is none
    */
   public static ObservedGuest in(Inventory inventory, int vmid, String place) {
-    return find(inventory, vmid, " at " + place);
+    return existing(inventory.guest(vmid), vmid, place);
+  }
+
+  public static ObservedGuest existing(@Nullable ObservedGuest guest, int vmid, String place) {
+    return find(guest, vmid, " at " + place);
   }
 
   /** Returns the message for a guest that isn't in the inventory. */
@@ -33,8 +38,7 @@ public final class NamedGuest {
     return "There is no guest " + vmid + where + ", or PIVM can't see it.";
   }
 
-  private static ObservedGuest find(Inventory inventory, int vmid, String where) {
-    ObservedGuest guest = inventory.guest(vmid);
+  private static ObservedGuest find(@Nullable ObservedGuest guest, int vmid, String where) {
     if (guest == null) {
       throw new PivmException(
           ExitCode.FAILED,
