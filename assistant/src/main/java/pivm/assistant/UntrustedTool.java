@@ -21,8 +21,8 @@ import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.observe.TaskLists;
-import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.orders.assistant.UserRights;
+import pivm.engine.orders.records.PolicyChange;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecords;
@@ -90,13 +90,13 @@ record UntrustedTool(ToolContext context, ManagerCaller caller, UserRights user)
   }
 
   private Found recorded(Found found) {
-    AssistantPolicy.read(context.store(), true);
+    context.manager().carryOut(PolicyChange.READ_UNTRUSTED);
     return found;
   }
 
   /** For a source whose errors may quote its text. */
   private Found recordedFirst(Source source) throws InterruptedException {
-    AssistantPolicy.read(context.store(), true);
+    context.manager().carryOut(PolicyChange.READ_UNTRUSTED);
     return new Found(SecretText.masked(source.text()), List.of());
   }
 

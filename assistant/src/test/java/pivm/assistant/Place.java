@@ -27,7 +27,6 @@ import pivm.engine.orders.PlanRun;
 import pivm.engine.orders.RunObserver;
 import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.plan.ManagerCaller;
-import pivm.engine.plan.PlanApprovals;
 import pivm.engine.plan.stored.OrderForm;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecords;
@@ -273,7 +272,7 @@ final class Place implements AutoCloseable {
 
   private static List<Answer> answers(PlanDraft draft, boolean backup) {
     return draft.prepared().stream()
-        .flatMap(one -> PlanApprovals.questions(one.planned()).stream())
+        .flatMap(one -> one.planned().questions().stream())
         .map(one -> Answer.typed(one, Answer.When.NOW, one.word()).withBackup(backup))
         .toList();
   }

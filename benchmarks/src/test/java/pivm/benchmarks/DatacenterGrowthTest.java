@@ -20,7 +20,6 @@ import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.apply.ApplyClient;
 import pivm.engine.orders.apply.PlanDecision;
 import pivm.engine.plan.ManagerCaller;
-import pivm.engine.plan.PlanApprovals;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
@@ -72,7 +71,7 @@ class DatacenterGrowthTest {
     @Override
     public PlanDecision decide(PreparedPlan prepared) {
       return new PlanDecision.Run(
-          PlanApprovals.questions(prepared.planned()).stream()
+          prepared.planned().questions().stream()
               .map(one -> Answer.typed(one, Answer.When.NOW, one.word()))
               .toList(),
           new TreeSet<>());

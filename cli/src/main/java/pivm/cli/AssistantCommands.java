@@ -12,10 +12,8 @@ import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.orders.ShellEdits;
 import pivm.engine.orders.assistant.AssistantGate;
-import pivm.engine.plan.books.ClusterBooks;
-import pivm.engine.plan.edit.ManifestTexts;
+import pivm.engine.orders.records.EmergencyStop;
 import pivm.engine.rails.Actor;
-import pivm.engine.store.Store;
 
 /**
  * Extends the {@link AssistantGate} to the commands that change something without a run: manifests,
@@ -94,9 +92,7 @@ final class AssistantCommands {
       Actors.needPerson(call, "do this");
     }
     List<ReadOnlyStore> known = ReadOnlyStore.orAll(call);
-    known.forEach(one ->
-        AssistantGate.check(one.store(), one.withBooks(call, ClusterBooks::shareEmergencyStop)));
-    List<Store> stores = known.stream().map(ReadOnlyStore::store).toList();
+    known.forEach(one -> AssistantGate.check(one.shared(call).carryOut(EmergencyStop.SHARE)));
     if (FOR_PEOPLE.contains(name)) {
       Actors.needPerson(call, "do this");
     }
@@ -112,7 +108,8 @@ final class AssistantCommands {
     }
     // A timer must never find an edit that isn't recorded yet, even if this process is killed.
     ScopedValue.Carrier recording =
-        ManifestTexts.watchedBy(new ShellEdits(call.workspace(), call.caller(), stores));
+        ShellEdits.watching(
+            call.workspace(), call.caller(), known.stream().map(ReadOnlyStore::records).toList());
     try {
       return recording.call(() -> command.run(call));
     } catch (IOException | InterruptedException | RuntimeException failed) {

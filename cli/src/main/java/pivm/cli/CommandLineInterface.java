@@ -19,7 +19,7 @@ import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manifests.Workspace;
-import pivm.engine.orders.assistant.AssistantPolicy;
+import pivm.engine.orders.records.PolicyChange;
 import pivm.engine.rails.Actor;
 
 /**
@@ -222,7 +222,8 @@ public final class CommandLineInterface {
     var call = new CommandCall(shell, parser.parse(args));
     if (assistant != null) {
       var silent = new CommandCall(shell.silent(), call.parsed());
-      assistant.recordWith(() -> AssistantPolicy.read(ReadOnlyStore.of(silent).store(), true));
+      assistant.recordWith(
+          () -> ReadOnlyStore.of(silent).records().carryOut(PolicyChange.READ_UNTRUSTED));
     }
     if (!call.parsed().has(CommandOptions.ALL_CLUSTERS)) {
       try {

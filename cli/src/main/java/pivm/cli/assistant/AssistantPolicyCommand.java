@@ -10,14 +10,13 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.orders.ScheduledPlans;
+import pivm.engine.orders.ClusterRecords;
 import pivm.engine.orders.assistant.AssistantLimits;
 import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.orders.assistant.AssistantPolicy.Mode;
-import pivm.engine.plan.books.ClusterBooks;
+import pivm.engine.orders.records.EmergencyStop;
+import pivm.engine.orders.records.PolicyChange;
 import pivm.engine.plan.books.Reach;
-import pivm.engine.store.Store;
-import pivm.proxmox.TimeSource;
 
 /**
  * {@code pivm assistant allow}, {@code stop} and {@code resume}: control the permissions of AI
@@ -83,33 +82,33 @@ public final class AssistantPolicyCommand implements Command {
     if (verb == Verb.ALLOW) {
       allow(call, words);
     }
-    ReadOnlyStore stored = ReadOnlyStore.of(call);
-    Store store = stored.store();
+    ClusterRecords records = ReadOnlyStore.of(call).shared(call);
 
     if (verb == Verb.STOP) {
-      Reach reach = stored.withBooks(call, books -> books.stopAssistants(true));
+      Reach reach = records.carryOut(new EmergencyStop(true)).reach();
       call.output()
           .line(
               "Stopped: assistants can't start plans, and any active runs will end once their current steps have finished. To allow them again: pivm assistant resume");
       reach.warning("the stop").ifPresent(text -> call.printReason("warning: " + text));
       return ExitCode.DONE;
     }
-    boolean stopped = stored.withBooks(call, ClusterBooks::shareEmergencyStop);
+    AssistantPolicy policy = records.carryOut(EmergencyStop.SHARE);
     if (verb == Verb.RESUME) {
-      new ScheduledPlans(store)
-          .expireMissed(TimeSource.system().now())
+      EmergencyStop.Result ended = records.carryOut(new EmergencyStop(false));
+      ended
+          .missed()
           .forEach(plan ->
               call.output()
                   .line(
                       "Not started, because assistants were stopped at its time: " + plan.words()));
-      stored
-          .withBooks(call, books -> books.stopAssistants(false))
+      ended
+          .reach()
           .warning("the end of the stop")
           .ifPresent(text -> call.printReason("warning: " + text));
-      stopped = stored.withBooks(call, ClusterBooks::shareEmergencyStop);
+      policy = records.carryOut(EmergencyStop.SHARE);
     }
-    printPolicy(call, AssistantPolicy.of(store));
-    return verb == Verb.RESUME && stopped ? ExitCode.NOT_PERMITTED : ExitCode.DONE;
+    printPolicy(call, policy);
+    return verb == Verb.RESUME && policy.stopped() ? ExitCode.NOT_PERMITTED : ExitCode.DONE;
   }
 
   private static void allow(CommandCall call, List<String> words) {
@@ -119,14 +118,10 @@ public final class AssistantPolicyCommand implements Command {
       return;
     }
     Actors.needPerson(call, "change what assistants may do");
-    Store store = ReadOnlyStore.of(call).store();
-    if (limits) {
-      AssistantPolicy.limit(store, limits(call, AssistantPolicy.of(store).limits()));
-    }
-    if (mode != null) {
-      AssistantPolicy.allow(store, mode);
-      AssistantPolicy.read(store, false);
-    }
+    ClusterRecords records = ReadOnlyStore.of(call).records();
+    AssistantLimits changed =
+        limits ? limits(call, records.ask(AssistantPolicy.STORED).limits()) : null;
+    records.carryOut(new PolicyChange(mode, changed, mode == null ? null : false));
   }
 
   /**

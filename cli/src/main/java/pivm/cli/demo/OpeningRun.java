@@ -12,7 +12,6 @@ import pivm.engine.manifests.Workspace;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.orders.PlanDraft;
 import pivm.engine.plan.ManagerCaller;
-import pivm.engine.plan.PlanApprovals;
 import pivm.engine.plan.stored.Order;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecords;
@@ -46,8 +45,7 @@ record OpeningRun(DemoStage stage) implements Runnable {
       PlanRecord plan =
           PlanRecord.of(draft.id(""), order, List.of(order), workspace, ANNA, "", now).anywhere();
       List<Answer> answers =
-          PlanApprovals.questions(Objects.requireNonNull(draft.next().prepared()).planned())
-              .stream()
+          Objects.requireNonNull(draft.next().prepared()).planned().questions().stream()
               .map(Answer::now)
               .toList();
       draft.approve(new PlanRecords(connection.store(workspace)).keep(plan), ANNA, answers);

@@ -19,6 +19,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Decision;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
@@ -66,7 +67,7 @@ public final class GuestApproveCommand implements Command {
           "From the next apply on, should PIVM remove these values from the guests?")) {
         return ExitCode.UNCONFIRMED;
       }
-      manager.approvals().approveOmissions(vmids);
+      manager.carryOut(new Decision.ApproveOmissions(vmids));
     }
     call.output().line("Approved. Next: pivm plan");
     return ExitCode.DONE;

@@ -1,10 +1,10 @@
 package pivm.cli.guests;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import pivm.cli.plan.FollowedCluster;
@@ -13,12 +13,10 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.PivmException;
-import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.answers.records.HoldsQuery;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.plan.books.ClusterBooks;
-import pivm.engine.plan.books.Reach;
-import pivm.engine.rails.Actor;
+import pivm.engine.orders.records.HoldGuests;
+import pivm.engine.orders.records.ReleaseGuests;
 import pivm.engine.rails.Hold;
 import pivm.engine.report.NameList;
 import pivm.proxmox.TimeSource;
@@ -46,7 +44,7 @@ public final class HoldCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) throws InterruptedException {
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     if (!hold) {
       Actors.needPerson(call, "release a guest from its hold");
     }
@@ -57,13 +55,13 @@ public final class HoldCommand implements Command {
               + (guests.isEmpty()
                   ? "nothing"
                   : NameList.of(guests.stream().map(String::valueOf).toList())));
-      return hold ? hold(call, manager, guests) : release(call, manager.books(), guests);
+      return hold ? hold(call, manager, guests) : release(call, manager, guests);
     }
   }
 
-  private static ExitCode release(CommandCall call, ClusterBooks books, SortedSet<Integer> guests) {
-    ClusterBooks.Release release =
-        books.releaseIf(one -> isAll(call) || guests.contains(one.vmid()));
+  private static ExitCode release(
+      CommandCall call, ClusterManager manager, SortedSet<Integer> guests) {
+    var release = manager.carryOut(new ReleaseGuests(isAll(call) ? null : guests));
     SortedSet<Integer> told = isAll(call) ? release.found() : guests;
     if (told.isEmpty()) {
       call.output()
@@ -73,7 +71,7 @@ public final class HoldCommand implements Command {
                   : "No guest has a hold that this machine can see.");
     }
     told.forEach(vmid -> call.output().line(release.sentence(vmid, "Guest " + vmid)));
-    books.explain(release.reach(), "the release");
+
     return release.stillHeld().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
   }
 
@@ -81,68 +79,41 @@ public final class HoldCommand implements Command {
     return call.parsed().parameters().equals(List.of("all"));
   }
 
-  private SortedSet<Integer> guests(CommandCall call, ClusterManager manager) {
+  private SortedSet<Integer> guests(CommandCall call, ClusterManager manager)
+      throws InterruptedException {
     if (!isAll(call)) {
       return manager.guests(call.parsed().parameters());
     }
     if (!hold) {
-      return new TreeSet<>(manager.books().holds().keySet());
+      return new TreeSet<>(manager.ask(new HoldsQuery()).keySet());
     }
     var all = new TreeSet<Integer>();
     manager.declared().guests().guests().forEach(guest -> all.add(guest.vmid()));
     return all;
   }
 
-  private static ExitCode hold(
-      CommandCall call, ClusterManager manager, SortedSet<Integer> guests) {
+  private static ExitCode hold(CommandCall call, ClusterManager manager, SortedSet<Integer> guests)
+      throws IOException, InterruptedException {
     if (guests.isEmpty()) {
       call.output().line("No guest is declared.");
       return ExitCode.DONE;
     }
-    Actor actor = Actors.of(call.shell());
+
     Instant now = TimeSource.system().now();
     Duration time = call.parsed().time("--for");
     Instant until = time == null ? null : now.plus(time);
-    Map<Integer, Hold> known = manager.books().holds();
-    List<Hold> holds = new ArrayList<>();
-    List<String> lines = new ArrayList<>();
+    HoldGuests.Result result =
+        manager.carryOut(
+            new HoldGuests(
+                guests, manager.declared().guests(), call.caller().actor().label(), now, until));
     for (int vmid : guests) {
-      DesiredGuest entry = manager.declared().guests().guest(vmid);
-      Hold before = known.get(vmid);
-      if (before != null
-          && (entry == null ? before.hasExpired(now) : !before.isActive(entry, now))) {
-        before = null;
-      }
-      // Another machine's manifests may declare a guest that these don't.
-      if (entry == null && manager.connection().observer().guest(vmid) == null) {
-        lines.add("Guest " + vmid + " doesn't exist, and is not in any manifest.");
-        if (guests.size() == 1) {
-          throw new PivmException(ExitCode.FAILED, lines, null);
-        }
-      } else if (before != null && actor instanceof Actor.Assistant) {
-        lines.add(
-            "Guest %d already has a hold, which only a person can change: %s."
-                .formatted(vmid, before.reason()));
-      } else if (before != null
-          && guests.size() > 1
-          && until != null
-          && !before.hasExpired(until)) {
-        lines.add("Guest " + vmid + " already has a longer hold: " + before.reason() + ".");
-      } else {
-        holds.add(
-            new Hold(
-                vmid,
-                now,
-                Hold.Cause.HELD,
-                "held by " + actor.label(),
-                entry == null ? Hold.ANY_ENTRY : Hold.entry(entry),
-                until));
-        lines.add(sentence(call, holds.getLast()));
-      }
+      Hold held = result.held().get(vmid);
+      call.output()
+          .line(
+              held == null
+                  ? Objects.requireNonNull(result.left().get(vmid))
+                  : sentence(call, held));
     }
-    Reach reach = manager.books().hold(holds);
-    lines.forEach(call.output()::line);
-    manager.books().explain(reach, "the hold");
     return ExitCode.DONE;
   }
 

@@ -19,6 +19,7 @@ import pivm.engine.answers.MaintenanceQueries;
 import pivm.engine.answers.MaintenanceQueries.Waiting;
 import pivm.engine.answers.Query;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Decision;
 import pivm.engine.orders.ScheduleMaintenance;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.stored.ScheduledMaintenance;
@@ -149,7 +150,7 @@ public final class NodeMaintenanceCommand implements Command {
         call.printReason("Nothing was changed.");
         return ExitCode.UNCONFIRMED;
       }
-      manager.approvals().approve(shown, answers);
+      manager.carryOut(new Decision.Approve(shown, answers));
     }
     call.printProgress(
         "Waiting for the maintenance window, "

@@ -13,7 +13,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.cli.terminal.Schedulers;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.timeline.CatchUp;
+import pivm.engine.answers.CatchUp;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.SafeFile;

@@ -18,6 +18,7 @@ import pivm.engine.PivmException;
 import pivm.engine.connect.OwnLogin;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Decision;
 import pivm.engine.orders.RunObserver;
 import pivm.engine.orders.ScheduledPlans;
 import pivm.engine.orders.apply.ApplyClient;
@@ -169,7 +170,7 @@ public final class ApplyFlow implements ApplyClient {
    */
   void keepRefusal() {
     if (drafted != null && !declined.isEmpty()) {
-      manager.approvals().decline(drafted.reviewed(), declined);
+      manager.carryOut(new Decision.DeclineSteps(drafted.reviewed(), declined));
     }
   }
 

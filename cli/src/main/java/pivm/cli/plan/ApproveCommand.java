@@ -24,6 +24,7 @@ import pivm.engine.manifests.Stores;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.plan.Step;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Decision;
 import pivm.engine.orders.apply.LoginNeed;
 import pivm.engine.orders.edit.FileDiffs;
 import pivm.engine.plan.ManagerCaller;
@@ -189,7 +190,7 @@ public final class ApproveCommand implements Command {
   }
 
   private static ExitCode decline(CommandCall call, ClusterManager manager, PreparedPlan prepared) {
-    List<Answer> declines = manager.approvals().decline(prepared);
+    List<Answer> declines = manager.carryOut(new Decision.DeclinePlan(prepared));
     if (declines.isEmpty()) {
       call.output().line("This plan has nothing to decline.");
       return ExitCode.DONE;
@@ -197,7 +198,7 @@ public final class ApproveCommand implements Command {
     declines.forEach(one -> call.output().line("Declined: " + one.question().question()));
     String id = declines.getFirst().question().id();
     if (declines.size() > 1) {
-      manager.approvals().keep(prepared);
+      manager.carryOut(new Decision.AskLater(prepared));
       id = prepared.planned().plan().id();
     }
     call.output()
@@ -284,7 +285,7 @@ public final class ApproveCommand implements Command {
                 "To list them all: pivm approve"),
             null);
       }
-      manager.approvals().withdraw(found);
+      manager.carryOut(new Decision.Withdraw(found));
       found.forEach(one -> call.output().line("Withdrawn: " + one.question().question()));
       return ExitCode.DONE;
     }
@@ -366,14 +367,14 @@ public final class ApproveCommand implements Command {
       return ExitCode.UNCONFIRMED;
     }
     if (!need.exists()) {
-      manager.approvals().approve(prepared, answers);
+      manager.carryOut(new Decision.Approve(prepared, answers));
       return approvedForLater(call);
     }
     OwnLogin login = need.checked(PersonalLogin.find(call, need));
     var caller =
         new ManagerCaller(login.person(), CommandCall.version(), call.caller().confirmation());
     try (ClusterManager own = ClusterManager.open(manager.workspace(), caller)) {
-      own.approvals().approve(prepared, answers);
+      own.carryOut(new Decision.Approve(prepared, answers));
     }
     return need.sendsChanges()
         ? applyAccess(call, manager, prepared, answers, login)

@@ -16,6 +16,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manifests.SafeFile;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Decision;
 import pivm.engine.orders.edit.FileDiffs;
 import pivm.engine.plan.books.GitSource;
 import pivm.engine.plan.result.PlanningResult;
@@ -66,7 +67,7 @@ public final class PlanCommand implements Command {
   /** If the plan can't be saved, it is still shown, but its ids can't be used. */
   public static void keep(CommandCall call, ClusterManager manager, PreparedPlan prepared) {
     try {
-      manager.approvals().keep(prepared);
+      manager.carryOut(new Decision.AskLater(prepared));
     } catch (UncheckedIOException unwritable) {
       if (!prepared.planned().reviewed().openConfirmations().isEmpty()) {
         call.printProgress(

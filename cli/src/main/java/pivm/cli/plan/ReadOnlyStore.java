@@ -1,18 +1,12 @@
 package pivm.cli.plan;
 
 import java.util.List;
-import java.util.function.Function;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.ProxmoxFailure;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.connect.ClusterConnection;
-import pivm.engine.manifests.StateFolder;
-import pivm.engine.manifests.Stores;
 import pivm.engine.manifests.Workspace;
-import pivm.engine.migration.MigratingStore;
-import pivm.engine.plan.books.ClusterBooks;
-import pivm.engine.store.FileStore;
+import pivm.engine.orders.ClusterRecords;
 import pivm.engine.store.Store;
 import pivm.gitops.cluster.ManagedClusters;
 import pivm.proxmox.ProxmoxException;
@@ -24,9 +18,13 @@ import pivm.proxmox.ProxmoxException;
  *     didn't answer, since the data may belong to another cluster
  * @param identified true if the cluster has shown that this store is its own
  */
-public record ReadOnlyStore(Store store, ExitCode end, boolean identified) {
-  private ReadOnlyStore(Store store, ExitCode end) {
-    this(store, end, false);
+public record ReadOnlyStore(ClusterRecords records, ExitCode end, boolean identified) {
+  private ReadOnlyStore(ClusterRecords records, ExitCode end) {
+    this(records, end, false);
+  }
+
+  public Store store() {
+    return records.store();
   }
 
   /**
@@ -36,8 +34,8 @@ public record ReadOnlyStore(Store store, ExitCode end, boolean identified) {
    * @throws PivmException if several clusters have stored data
    */
   public static ReadOnlyStore of(CommandCall call) {
-    try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
-      return new ReadOnlyStore(connection.store(call.workspace()), ExitCode.DONE, true);
+    try {
+      return new ReadOnlyStore(ClusterRecords.of(call.workspace()), ExitCode.DONE, true);
     } catch (PivmException unnamed) {
       return new ReadOnlyStore(only(call, unnamed), ExitCode.DONE);
     } catch (ProxmoxException silent) {
@@ -74,21 +72,13 @@ public record ReadOnlyStore(Store store, ExitCode end, boolean identified) {
   }
 
   /** Uses the cluster's books, or this machine's copy if the cluster is away or isn't named. */
-  public <T> T withBooks(CommandCall call, Function<ClusterBooks, T> use) {
-    try (ClusterConnection connection =
-        identified ? ClusterConnection.open(call.workspace()) : null) {
-      if (connection != null) {
-        return use.apply(ClusterBooks.of(connection, store, null, call::printReason));
-      }
-    } catch (ProxmoxException away) {
-      call.printReason("warning: " + String.valueOf(away.getMessage()).strip());
-    }
-    return use.apply(ClusterBooks.offline(store));
+  public ClusterRecords shared(CommandCall call) {
+    return identified ? records.sharedWith(call.workspace(), call::printReason) : records;
   }
 
   private static List<ReadOnlyStore> all(
       CommandCall call, RuntimeException outOfReach, ExitCode end) {
-    List<Store> known = Stores.clusters(call.workspace());
+    List<ClusterRecords> known = ClusterRecords.known(call.workspace());
     if (known.size() < 2 || isNamed(call)) {
       throw outOfReach;
     }
@@ -96,23 +86,21 @@ public record ReadOnlyStore(Store store, ExitCode end, boolean identified) {
         "The output covers all "
             + known.size()
             + " clusters that PIVM has managed from this machine.");
-    return known.stream().map(store -> new ReadOnlyStore(store, end)).toList();
+    return known.stream().map(one -> new ReadOnlyStore(one, end)).toList();
   }
 
   private static boolean isNamed(CommandCall call) {
     return call.workspace().option(Workspace.CLUSTER) != null;
   }
 
-  private static Store only(CommandCall call, RuntimeException outOfReach) {
+  private static ClusterRecords only(CommandCall call, RuntimeException outOfReach) {
     if (isNamed(call)) {
-      return new ManagedClusters(call.workspace()).one().store();
+      return new ClusterRecords(new ManagedClusters(call.workspace()).one().store());
     }
-    List<Store> known = Stores.clusters(call.workspace());
+    List<ClusterRecords> known = ClusterRecords.known(call.workspace());
     if (known.size() > 1) {
       throw outOfReach;
     }
-    return known.isEmpty()
-        ? new MigratingStore(new FileStore(StateFolder.of(call.workspace())))
-        : known.getFirst();
+    return known.isEmpty() ? ClusterRecords.beforeAnyCluster(call.workspace()) : known.getFirst();
   }
 }

@@ -14,7 +14,7 @@ import pivm.engine.orders.PlanDraft;
 import pivm.engine.orders.apply.LoginNeed;
 import pivm.engine.orders.assistant.ApprovalNeed;
 import pivm.engine.orders.assistant.AssistantGate;
-import pivm.engine.plan.PlanApprovals;
+import pivm.engine.orders.records.EmergencyStop;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.stored.LaterStart;
 import pivm.engine.plan.stored.Order;
@@ -83,10 +83,10 @@ record ScheduleFlow(CommandCall call, ClusterManager manager, boolean followsGit
     if (known.isScheduled()) {
       return scheduled(prompt, known);
     }
-    boolean plain = call.parsed().has("--yes") && PlanApprovals.questions(planned).isEmpty();
+    boolean plain = call.parsed().has("--yes") && planned.questions().isEmpty();
     if (!(plan.actor() instanceof Actor.Human) || !(plain || prompt.present())) {
       if (plan.actor() instanceof Actor.Assistant) {
-        AssistantGate.check(manager.context());
+        AssistantGate.check(manager.carryOut(EmergencyStop.SHARE));
       }
       call.printReason(
           "\nNothing is scheduled yet: this needs a person's approval: pivm approve "

@@ -15,7 +15,6 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.apply.LoginNeed;
 import pivm.engine.orders.apply.PlanDecision;
-import pivm.engine.plan.PlanApprovals;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
@@ -293,7 +292,7 @@ public final class Prompt {
     int questions = 0;
     List<Answer> answers = new ArrayList<>();
     for (PlanningResult one : planned) {
-      for (Question question : PlanApprovals.questions(one)) {
+      for (Question question : one.questions()) {
         questions++;
         if (question.takesName()) {
           call.shell().err().println();

@@ -188,7 +188,7 @@ class SameQuestionsTest {
     try (ClusterManager assistant = manager(new Actor.Assistant("gemini"));
         ClusterManager person = manager(new Actor.Human("mara"))) {
       PreparedPlan shown = person.plan(Request.Reconcile.of(ResourceKinds.GUESTS));
-      List<Question> asked = PlanApprovals.questions(shown.planned());
+      List<Question> asked = shown.planned().questions();
       List<Answer> named =
           asked.stream()
               .map(question -> Answer.typed(question, Answer.When.NOW, question.word()))

@@ -21,7 +21,6 @@ import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.PlanDraft;
 import pivm.engine.orders.RunObserver;
 import pivm.engine.orders.ScheduledPlans;
-import pivm.engine.plan.PlanApprovals;
 import pivm.engine.plan.books.AnswerStore;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.stored.PlanRecord;
@@ -181,7 +180,7 @@ class ScheduledPlansTest extends ScheduleScene {
     try (ClusterManager manager = manager();
         PlanDraft draft = PlanDraft.toApprove(manager, find(manager, id))) {
       PreparedPlan shown = draft.prepared().getFirst();
-      manager.approvals().decline(PlanApprovals.questions(shown.planned()));
+      manager.approvals().decline(shown.planned().questions());
     }
     assertThat(run("assistant", "run-scheduled").out()).contains("Not started: shut down 100");
     assertThat(runs()).isTrue();

@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import pivm.cli.fixture.CollectionsFixture;
-import pivm.engine.answers.timeline.ChangesQuery;
+import pivm.engine.answers.ChangesQuery;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.rails.Actor;
 

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.Query;
+import pivm.engine.answers.RecordQuery;
 import pivm.engine.answers.UpdateQueries;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.ClusterConnection;
@@ -36,6 +37,7 @@ import pivm.engine.plan.result.Finished;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
 import pivm.engine.request.Request;
 import pivm.engine.run.workers.health.HealthDiagnosis;
 import pivm.engine.store.Store;
@@ -286,6 +288,24 @@ public final class ClusterManager extends ClusterSession {
   /** Answers a question with what a viewer may see. */
   public <R> R ask(Query<R> query, Visibility viewer) throws InterruptedException {
     return query.answer(this, viewer);
+  }
+
+  public <R> R ask(RecordQuery<R> query) {
+    return records().ask(query);
+  }
+
+  /** Returns the records, which can still be used once this manager is closed. */
+  public ClusterRecords records() {
+    return new ClusterRecords(context().store());
+  }
+
+  public <R> R carryOut(RecordChange<R> change) {
+    return change.write(context().store(), books());
+  }
+
+  /** Returns the declines that it has stored. */
+  public List<Answer> carryOut(Decision decision) {
+    return decision.recordIn(approvals());
   }
 
   /** Changes PIVM's own records or the manifests. */

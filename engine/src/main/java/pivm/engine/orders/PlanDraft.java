@@ -142,7 +142,7 @@ public final class PlanDraft implements AutoCloseable {
 
   private List<String> questions() {
     return prepared().stream()
-        .flatMap(one -> PlanApprovals.questions(one.planned()).stream())
+        .flatMap(one -> one.planned().questions().stream())
         .map(Question::key)
         .toList();
   }
@@ -425,8 +425,7 @@ public final class PlanDraft implements AutoCloseable {
           new Grant(
               order.effect(),
               shown != null
-                  ? PlanApprovals.approvals(
-                      PlanApprovals.questions(shown.planned()), answers, actor, from)
+                  ? PlanApprovals.approvals(shown.planned().questions(), answers, actor, from)
                   : List.of()));
     }
     if (!records().approve(plan, actor, grants)) {

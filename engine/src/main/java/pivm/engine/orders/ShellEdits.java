@@ -37,6 +37,12 @@ import pivm.engine.store.Store;
  */
 public record ShellEdits(Workspace workspace, ManagerCaller caller, List<Store> stores)
     implements ManifestTexts.Watcher {
+  /** Returns a scope in which each write to the manifests is checked and recorded. */
+  public static ScopedValue.Carrier watching(
+      Workspace workspace, ManagerCaller caller, List<ClusterRecords> records) {
+    return ManifestTexts.watchedBy(
+        new ShellEdits(workspace, caller, records.stream().map(ClusterRecords::store).toList()));
+  }
 
   @Override
   public void beforeWrite(DesiredState before, ManifestTexts edited) throws IOException {

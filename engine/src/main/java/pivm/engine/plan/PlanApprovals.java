@@ -108,7 +108,7 @@ public final class PlanApprovals {
   public void approve(PreparedPlan shown, List<Answer> answers) {
     PersonalSteps personal = shown.planned().reviewed().personal();
     approve(
-        questions(shown.planned()).stream()
+        shown.planned().questions().stream()
             .filter(one -> one.isAboutWholePlan() || !personal.runsAtOnce(one))
             .toList(),
         answers,
@@ -122,7 +122,7 @@ public final class PlanApprovals {
    * approved.
    */
   public void approveReserved(PreparedPlan shown, Actor person) {
-    List<Question> approved = questions(shown.planned());
+    List<Question> approved = shown.planned().questions();
     store.remove(one ->
         one.isRefusal()
             && approved.stream()
@@ -140,7 +140,7 @@ public final class PlanApprovals {
     // A permission would remove its steps from the question about a guest's data, and the
     // approval that was just stored would no longer match that question.
     List<String> losing =
-        questions(planned).stream().filter(Question::takesName).map(Question::subject).toList();
+        planned.questions().stream().filter(Question::takesName).map(Question::subject).toList();
     List<Question> permissions =
         Rails.permissions(planned.request()).stream()
             .filter(one -> !losing.contains(one.subject()))
@@ -379,13 +379,6 @@ public final class PlanApprovals {
         && ResourceKinds.planned().stream()
             .noneMatch(
                 one -> one.object().word().equals(kind) && !request.resources().contains(one));
-  }
-
-  /** Returns the questions that a person can answer, now or for the next maintenance window. */
-  public static List<Question> questions(PlanningResult planned) {
-    var questions = new ArrayList<>(planned.reviewed().openConfirmations());
-    questions.addAll(planned.reviewed().laterConfirmations());
-    return questions;
   }
 
   /**

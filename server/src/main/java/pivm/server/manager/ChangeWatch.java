@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.answers.timeline.CatchUp;
+import pivm.engine.answers.CatchUp;
 import pivm.server.manager.cache.ClusterCache;
 
 /** Keeps the record of observed changes current, whether or not a page is open. */

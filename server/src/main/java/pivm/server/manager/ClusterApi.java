@@ -11,15 +11,12 @@ import pivm.engine.PivmException;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.orders.ClusterManager;
-import pivm.engine.plan.books.ClusterBooks;
-import pivm.engine.rails.Actor;
+import pivm.engine.orders.ClusterRecords;
 import pivm.engine.report.StorageContent;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.notice.NoticeSender;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunEventListener;
-import pivm.engine.store.Store;
 import pivm.engine.store.StoreUnavailable;
 import pivm.gitops.proposal.Proposals;
 import pivm.proxmox.ClusterStatus;
@@ -486,17 +483,17 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   @Override
   public RequestResult stopAssistants(LoggedInUser visitor, boolean stopped) {
     AccessRights rights = visitors.rightsNow(visitor);
-    Store store = cache.view().store();
+    ClusterRecords records = cache.view().records();
     RequestResult answered;
-    try (ClusterManager manager = managers.open(new Actor.Human(visitor.user()))) {
+    try {
       answered =
-          Assistants.stop(
-              store, ClusterBooks.of(manager.connection(), store, null, _ -> {}), rights, stopped);
+          managers.as(
+              visitor,
+              manager ->
+                  Assistants.stop(
+                      records.sharedWith(manager.workspace(), _ -> {}), rights, stopped));
     } catch (PivmException | ProxmoxException away) {
-      answered = Assistants.stop(store, ClusterBooks.offline(store), rights, stopped);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", interrupted);
+      answered = Assistants.stop(records, rights, stopped);
     }
     changes.note();
     return answered;

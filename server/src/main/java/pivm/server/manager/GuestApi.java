@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
@@ -32,12 +32,14 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.load.GuestLoad;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.SlowGuestReader;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.plan.books.ClusterBooks;
+import pivm.engine.orders.records.HoldGuests;
+import pivm.engine.orders.records.ReleaseGuests;
 import pivm.engine.plan.books.GitSource;
 import pivm.engine.plan.books.Reach;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
@@ -411,25 +413,16 @@ final class GuestApi implements GuestService {
     GuestOverview overview = index.guests();
     GuestLine line = line(overview, rights, vmid);
     may(rights, line);
-    DesiredGuest entry = overview.view().planned().desired().guest(vmid);
-    if (entry == null) {
+    DesiredState entries = overview.view().planned().desired();
+    if (entries.guest(vmid) == null) {
       return new RequestResult(
           false, line.name() + " is not in any manifest, so PIVM doesn't change it anyway.");
     }
     Instant now = time.now();
     Instant end = until.isEmpty() ? null : PageRequests.until(until, now);
-    Reach reach =
-        withBooks(
-            visitor,
-            books ->
-                books.hold(
-                    new Hold(
-                        vmid,
-                        now,
-                        Hold.Cause.HELD,
-                        "held by " + visitor.user(),
-                        Hold.entry(entry),
-                        end)));
+    var hold = new HoldGuests(new TreeSet<>(Set.of(vmid)), entries, visitor.user(), now, end);
+    Reach reach = managers.as(visitor, manager -> manager.carryOut(hold)).reach();
+    cache.forget();
     return new RequestResult(
         true, reach.warning(line.name() + " is held, but that").orElse(line.name() + " is held."));
   }
@@ -439,16 +432,12 @@ final class GuestApi implements GuestService {
     AccessRights rights = visitors.rightsNow(visitor);
     GuestLine line = line(index.guests(), rights, vmid);
     may(rights, line);
-    ClusterBooks.Release release = withBooks(visitor, books -> books.release(vmid));
+    var release =
+        managers.as(visitor, manager -> manager.carryOut(new ReleaseGuests(Set.of(vmid))));
+    cache.forget();
     return new RequestResult(
         release.stillHeld().isEmpty(),
         release.sentence(vmid, line.name()) + release.reach().warning(" The release").orElse(""));
-  }
-
-  private <T> T withBooks(LoggedInUser visitor, Function<ClusterBooks, T> change) {
-    List<T> result = new ArrayList<>();
-    withManager(visitor, manager -> result.add(change.apply(manager.books())));
-    return result.getFirst();
   }
 
   /** Same effect as {@code pivm gitops suspend} and {@code resume}. */

@@ -91,16 +91,8 @@ public final class AssistantGate {
    *
    * @throws PivmException in the mode {@code observe}, and after the emergency stop
    */
-  public static void check(PipelineContext context) {
-    check(context.store(), context.books().shareEmergencyStop());
-  }
-
-  /** Variant for a caller that has read the emergency stop. */
-  public static void check(Store store, boolean stopped) {
-    AssistantPolicy policy = AssistantPolicy.of(store);
-    ApprovalNeed need =
-        ApprovalNeed.ofAnyChange(
-            new AssistantPolicy(policy.mode(), stopped, policy.hasRead(), policy.limits()));
+  public static void check(AssistantPolicy policy) {
+    ApprovalNeed need = ApprovalNeed.ofAnyChange(policy);
     if (need != null) {
       throw refusal(need, "");
     }
@@ -128,7 +120,7 @@ public final class AssistantGate {
   /** Refuses the run before it does anything, such as finishing an interrupted run. */
   public void enter() {
     if (isAssistant()) {
-      check(context);
+      check(AssistantPolicy.shared(context.store(), context.books()));
     }
   }
 

@@ -1,6 +1,8 @@
 package pivm.engine.orders.assistant;
 
 import java.util.Locale;
+import pivm.engine.answers.RecordQuery;
+import pivm.engine.plan.books.ClusterBooks;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.RecordCodec.Adapter;
 import pivm.engine.store.Store;
@@ -40,8 +42,18 @@ public record AssistantPolicy(Mode mode, boolean stopped, boolean hasRead, Assis
     }
   }
 
+  /** Asks for the rules as they are stored. */
+  public static final RecordQuery<AssistantPolicy> STORED = (store, _) -> of(store);
+
   public static AssistantPolicy of(Store store) {
     return CODEC.read(USUAL, store.read(DOCUMENT).asObject());
+  }
+
+  /** First reads the emergency stop from the cluster, and passes on what only a copy has. */
+  public static AssistantPolicy shared(Store store, ClusterBooks books) {
+    boolean stopped = books.shareEmergencyStop();
+    AssistantPolicy stored = of(store);
+    return new AssistantPolicy(stored.mode, stopped, stored.hasRead, stored.limits);
   }
 
   /** An unknown mode, written by a later version, is treated as the most restrictive mode. */

@@ -15,6 +15,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Preflight;
+import pivm.engine.rails.Question;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.consequence.ConnectionComparison;
 import pivm.engine.rails.review.Rails;
@@ -54,6 +55,13 @@ public record PlanningResult(
       SortedMap<Integer, Preflight> preflights,
       Duration took) {
     this(desired, inventory, request, reviewed, preflights, took, Map.of());
+  }
+
+  /** Returns the questions that a person can answer, now or for the next maintenance window. */
+  public List<Question> questions() {
+    return Stream.concat(
+            reviewed.openConfirmations().stream(), reviewed.laterConfirmations().stream())
+        .toList();
   }
 
   public PlanningResult withTexts(Map<String, byte[]> read) {

@@ -209,7 +209,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
         groups.addAll(filter.of(PlanGroup.of(report(planned), dates)));
         consequences.addAll(filter.consequences(planned));
         asRoot.addAll(filter.rootEffects(planned));
-        PlanApprovals.questions(planned).forEach(one -> questions.add(filter.text(one.question())));
+        planned.questions().forEach(one -> questions.add(filter.text(one.question())));
         own.addAll(0, prepared.settled().stream().map(one -> one + ".").toList());
         own.replaceAll(filter::text);
       }
@@ -288,7 +288,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
   }
 
   private static Stream<Question> questions(List<PreparedPlan> prepared) {
-    return prepared.stream().flatMap(one -> PlanApprovals.questions(one.planned()).stream());
+    return prepared.stream().flatMap(one -> one.planned().questions().stream());
   }
 
   /** Returns the backup offer. The user's answer applies to all data that the plan destroys. */
@@ -309,7 +309,8 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
   private static Map<Question, BackupFirst.Offer> offers(List<PreparedPlan> prepared) {
     var offers = new LinkedHashMap<Question, BackupFirst.Offer>();
     for (PreparedPlan one : prepared) {
-      PlanApprovals.questions(one.planned())
+      one.planned()
+          .questions()
           .forEach(question ->
               offers.computeIfAbsent(
                   question, _ -> BackupFirst.offer(question, one.planned().request())));

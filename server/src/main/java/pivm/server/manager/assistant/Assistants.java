@@ -3,14 +3,13 @@ package pivm.server.manager.assistant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.orders.ScheduledPlans;
+import pivm.engine.orders.ClusterRecords;
 import pivm.engine.orders.assistant.AssistantPolicy;
-import pivm.engine.plan.books.ClusterBooks;
+import pivm.engine.orders.records.EmergencyStop;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.plan.stored.PlanTopic;
 import pivm.engine.store.Store;
-import pivm.proxmox.TimeSource;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.Overview;
 import pivm.server.service.Overview.PendingPlan;
@@ -62,20 +61,18 @@ public final class Assistants {
    * Stopping assistants is harmless, so anyone may do it; resuming them needs the same permissions
    * as a run.
    */
-  public static RequestResult stop(
-      Store store, ClusterBooks books, AccessRights rights, boolean stopped) {
+  public static RequestResult stop(ClusterRecords records, AccessRights rights, boolean stopped) {
     if (!stopped && !rights.has(PATH, PRIVILEGE)) {
       throw new AccessRefused(
           false,
           "You don't have permission to resume assistants: this requires " + PRIVILEGE + ".");
     }
-    if (!stopped) {
-      new ScheduledPlans(store).expireMissed(TimeSource.system().now());
-    }
+
     return new RequestResult(
         true,
-        books
-            .stopAssistants(stopped)
+        records
+            .carryOut(new EmergencyStop(stopped))
+            .reach()
             .warning(stopped ? "Assistants are stopped here, but that" : "The end of the stop")
             .orElse(stopped ? "All assistants are stopped." : "Assistants can continue."));
   }

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.answers.timeline.DriftAuthors;
+import pivm.engine.answers.DriftAuthors;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.connect.SimulatedNodes;
 import pivm.engine.model.inventory.HealthLimits;
@@ -21,6 +21,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.EarlierObservation;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.ClusterRecords;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.rails.Actor;
@@ -128,6 +129,10 @@ public final class ClusterCache {
       boolean growsFileSystems,
       boolean hasRoot,
       DeclaredResources declared) {
+    public ClusterRecords records() {
+      return new ClusterRecords(store);
+    }
+
     public PlanningResult planned() {
       return prepared.planned();
     }

@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.viewer.Visibility;
@@ -12,11 +11,9 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.Step;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Decision;
 import pivm.engine.plan.PermissionCheck;
-import pivm.engine.plan.PlanApprovals;
 import pivm.engine.plan.result.PlanningResult;
-import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Verdict;
@@ -147,7 +144,7 @@ public final class PlanApi implements PlanService {
     PlanningResult chosen = userPlan.planned().without(choice.leftOut(userPlan.planned()));
     List<Question> leftOut = rest || plan.isEmpty() ? List.of() : userPlan.unanswered(answers);
     if (!leftOut.isEmpty()) {
-      keep(new Actor.Human(visitor.user()), approvals -> approvals.leaveOut(leftOut), "");
+      keep(visitor, new Decision.LeaveOut(leftOut), "");
     }
     return starter.start(
         new RunStarter.RunOrder(
@@ -283,7 +280,7 @@ public final class PlanApi implements PlanService {
     if (!wrong.isEmpty()) {
       return new RequestResult(false, wrong);
     }
-    var person = new Actor.Human(visitor.user());
+
     List<Question> approved = new ArrayList<>();
     List<Answer> approvals = new ArrayList<>();
     for (Submission submission : answers) {
@@ -294,20 +291,16 @@ public final class PlanApi implements PlanService {
                 .withBackup(submission.backup()));
       }
     }
+    List<Question> leftOut = plan.isEmpty() ? List.of() : userPlan.unanswered(answers);
     return keep(
-        person,
-        all -> {
-          all.leaveOut(plan.isEmpty() ? List.of() : userPlan.unanswered(answers));
-          all.approve(approved, approvals, time.now());
-        },
-        "Approved.");
+        visitor, new Decision.ApproveSome(approved, approvals, leftOut, time.now()), "Approved.");
   }
 
   @Override
   public RequestResult decline(LoggedInUser visitor, List<String> questions) {
     AccessRights rights = visitors.rightsNow(visitor);
     var userPlan = new UserPlan(visitor, PageRequest.ALL, cache.plan(ClusterCache.ALL), rights);
-    var person = new Actor.Human(visitor.user());
+
     List<Question> declined = new ArrayList<>();
     for (Part part : userPlan.parts()) {
       for (PlanView.Row row : part.rows()) {
@@ -324,14 +317,14 @@ public final class PlanApi implements PlanService {
     }
     return declined.isEmpty()
         ? new RequestResult(false, CHANGED)
-        : keep(person, approvals -> approvals.decline(declined), "Declined.");
+        : keep(visitor, new Decision.Decline(declined), "Declined.");
   }
 
   @Override
   public RequestResult withdraw(LoggedInUser visitor, String question) {
     AccessRights rights = visitors.rightsNow(visitor);
     var userPlan = new UserPlan(visitor, PageRequest.ALL, cache.plan(ClusterCache.ALL), rights);
-    var person = new Actor.Human(visitor.user());
+
     List<String> keys = List.of(question.split(","));
     List<Answer> answered =
         Stream.concat(
@@ -362,17 +355,12 @@ public final class PlanApi implements PlanService {
                     .flatMap(one -> PermissionCheck.steps(userPlan.planned().plan(), one).stream())
                     .toList());
     return against.isEmpty()
-        ? keep(person, approvals -> approvals.withdraw(answered), "Withdrawn.")
+        ? keep(visitor, new Decision.Withdraw(answered), "Withdrawn.")
         : new RequestResult(false, against + " Nothing was withdrawn.");
   }
 
-  private RequestResult keep(Actor person, Consumer<PlanApprovals> action, String done) {
-    try (ClusterManager manager = managers.open(person)) {
-      action.accept(manager.approvals());
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", interrupted);
-    }
+  private RequestResult keep(LoggedInUser visitor, Decision decision, String done) {
+    managers.as(visitor, manager -> manager.carryOut(decision));
     cache.forget();
     return new RequestResult(true, done);
   }

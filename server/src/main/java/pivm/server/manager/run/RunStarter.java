@@ -18,6 +18,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.connect.OwnLogin;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Decision;
 import pivm.engine.orders.PlanRun;
 import pivm.engine.orders.RunObserver;
 import pivm.engine.plan.result.Finished;
@@ -184,7 +185,7 @@ public final class RunStarter {
   /** Keeps other runs from making the changes of one that was cancelled. */
   void cancel(WaitingRun run, Actor.Human person) {
     try (ClusterManager manager = managers.open(person)) {
-      manager.approvals().leaveOut(run.questions());
+      manager.carryOut(new Decision.LeaveOut(run.questions()));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }

@@ -1,7 +1,8 @@
-package pivm.engine.answers.timeline;
+package pivm.engine.answers;
 
 import java.util.SortedMap;
-import pivm.engine.answers.Query;
+import pivm.engine.answers.timeline.Timeline;
+import pivm.engine.answers.timeline.TimelineReader;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.memory.observed.ObjectKey;
 import pivm.engine.model.inventory.Inventory;

@@ -1,10 +1,12 @@
-package pivm.engine.answers.timeline;
+package pivm.engine.answers;
 
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.answers.Query;
+import pivm.engine.answers.timeline.Timeline;
+import pivm.engine.answers.timeline.TimelineReader;
+import pivm.engine.answers.timeline.TimelineUndos;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ObservationRequest;

@@ -1,8 +1,8 @@
-package pivm.engine.answers.timeline;
+package pivm.engine.answers;
 
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.answers.Query;
+import pivm.engine.answers.timeline.TimelineReader;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.model.access.AccessState;
