@@ -1,10 +1,7 @@
 package pivm.cli.guests;
 
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -15,11 +12,9 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.Rehearsals;
 import pivm.engine.model.backup.RehearsalResult;
-import pivm.engine.observe.ObservationRequest;
-import pivm.engine.observe.Observer;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.report.RehearsalText;
 import pivm.engine.report.SameReasons;
 import pivm.engine.request.Request;
@@ -62,7 +57,7 @@ public final class RehearseCommand implements Command {
     try (ClusterManager manager = followed.acting(call)) {
       SortedSet<Integer> vmids = manager.guests(call.parsed().parameters());
       if (call.parsed().has("--last")) {
-        return last(call, manager, vmids);
+        return last(call, manager.ask(Rehearsals.of(vmids)));
       }
       var flow =
           new ApplyFlow(
@@ -71,72 +66,45 @@ public final class RehearseCommand implements Command {
         printSkipped(call, flow.show().leftOut());
         return flow.shown();
       }
-      Instant began = manager.context().time().now();
+      Instant began = manager.time().now();
       ExitCode exit = flow.silentOnSuccess().apply();
-      List<RehearsalResult> results = records(manager).since(began);
-      show(call, manager, results, flow.outcome().prepared().leftOut());
+      show(call, manager.ask(Rehearsals.since(began)), flow.outcome().prepared().leftOut());
       return exit;
     }
   }
 
-  private static RehearsalRecords records(ClusterManager manager) {
-    return new RehearsalRecords(manager.context().store());
-  }
-
-  /** Shows only guests that exist and that the user may see. */
-  private static ExitCode last(CommandCall call, ClusterManager manager, SortedSet<Integer> vmids) {
-    Map<Integer, String> names = names(manager);
-    Observer observer = manager.connection().observer();
-    List<RehearsalResult> results =
-        List.copyOf(
-            records(manager)
-                .of(
-                    vmids.isEmpty() ? names.keySet() : vmids,
-                    observer.observe(ObservationRequest.of(vmids)),
-                    observer,
-                    manager.connection().proxmox())
-                .values());
+  private static ExitCode last(CommandCall call, Rehearsals last) {
+    List<RehearsalResult> results = last.results();
     if (results.isEmpty()) {
       call.printProgress("No backup has been rehearsed yet. Next: pivm rehearse");
     }
-    show(call, manager, results, new TreeMap<>());
+    show(call, last, new TreeMap<>());
     if (!call.output().json()) {
-      RehearsalText.output(results, names).forEach(call.output()::line);
+      RehearsalText.output(results, last.names()).forEach(call.output()::line);
     }
     return results.stream().anyMatch(RehearsalResult::failed)
         ? ExitCode.DIFFERENCES
         : ExitCode.DONE;
   }
 
-  private static Map<Integer, String> names(ClusterManager manager) {
-    var names = new HashMap<Integer, String>();
-    manager.connection().observer().listed().forEach(one -> names.put(one.vmid(), one.name()));
-    return names;
-  }
-
-  private static void show(
-      CommandCall call,
-      ClusterManager manager,
-      List<RehearsalResult> results,
-      SortedMap<Integer, String> left) {
+  private static void show(CommandCall call, Rehearsals last, SortedMap<Integer, String> left) {
+    List<RehearsalResult> results = last.results();
     CommandOutput output = call.output();
     if (output.json()) {
-      List<Json> out = new ArrayList<>();
-      left.forEach(
-          (vmid, why) -> out.add(Json.object().put("vmid", vmid).put("reason", why).build()));
+
       output.json(
           Json.object()
               .put(
                   "rehearsals",
                   Json.array(results.stream().map(one -> (Json) RehearsalText.json(one)).toList()))
-              .put("leftOut", Json.array(out))
+              .put("leftOut", SameReasons.json(left))
               .build());
       return;
     }
     if (!results.isEmpty()) {
       output.line(RehearsalText.summary(results));
       output.line("");
-      output.table(RehearsalText.table(results, names(manager), output.dates()));
+      output.table(RehearsalText.table(results, last.names(), output.dates()));
     }
     printSkipped(call, left);
   }

@@ -12,6 +12,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.ClusterCopies;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.orders.ClusterManager;
@@ -61,7 +62,7 @@ public final class RollbackCommand implements Command {
       }
       ObservedGuest now =
           exit == ExitCode.DONE && call.parsed().has("--start")
-              ? manager.connection().observer().guest(vmid)
+              ? manager.ask(new InventoryQuery.One(vmid)).orElse(null)
               : null;
       if (now != null && !now.running()) {
         exit =
@@ -85,11 +86,12 @@ public final class RollbackCommand implements Command {
     }
   }
 
-  private static Request request(CommandCall call, ClusterManager manager, int vmid, String named) {
+  private static Request request(CommandCall call, ClusterManager manager, int vmid, String named)
+      throws InterruptedException {
     var vmids = new TreeSet<>(Set.of(vmid));
     String target = named;
     if (named.isEmpty()) {
-      var copies = ClusterCopies.read(manager.connection().observer(), vmids);
+      var copies = manager.ask(ClusterCopies.of(vmids));
       SameReasons.unread(copies.unread()).forEach(call::printProgress);
       SafetyCopy copy = copies.wayBack(vmid);
       target = copy == null ? OwnSnapshot.NAME : copy.id();

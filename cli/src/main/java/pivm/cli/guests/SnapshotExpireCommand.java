@@ -13,10 +13,8 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.ClusterCopies;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.model.inventory.Inventory;
-import pivm.engine.observe.ObservationRequest;
-import pivm.engine.observe.Observer;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.request.Request;
 
@@ -46,12 +44,12 @@ record SnapshotExpireCommand(FollowedCluster followed) implements Command {
     List<String> named = call.parsed().texts("--guest");
     try (ClusterManager manager = followed.acting(call)) {
       Instant before = given != null ? given : CopyExpiry.cutOff(call, manager);
-      Observer observer = manager.connection().observer();
-      Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
       var copies =
-          ClusterCopies.read(
-              observer,
-              named.isEmpty() ? new TreeSet<>(seen.guests().keySet()) : manager.guests(named));
+          manager.ask(
+              ClusterCopies.of(
+                  named.isEmpty()
+                      ? new TreeSet<>(manager.ask(InventoryQuery.OUTLINE).guests().keySet())
+                      : manager.guests(named)));
       ExitCode read = call.printUnread(copies.unread());
       SortedSet<Integer> guests = copies.withExpired(before);
       if (guests.isEmpty()) {

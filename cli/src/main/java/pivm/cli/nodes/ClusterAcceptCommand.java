@@ -1,13 +1,15 @@
 package pivm.cli.nodes;
 
+import java.io.IOException;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.ConnectedCluster;
+import pivm.engine.orders.AcceptCluster;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.plan.identity.IdentityCheck;
 import pivm.engine.plan.identity.IdentityFile;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.proxmox.json.Json;
@@ -24,16 +26,17 @@ final class ClusterAcceptCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) {
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     Actors.needPerson(call, "accept a cluster");
     try (ClusterManager manager = call.manager()) {
-      IdentityCheck identity = manager.identityCheck();
+      ConnectedCluster identity = manager.ask(ConnectedCluster.QUERY);
       call.stopIfDryRun(
           "accept the cluster whose certificate authority is " + identity.fingerprint());
-      if (!identity.problem().isEmpty()) {
+      var manifests = manager.ask(ConnectedCluster.OfManifests.QUERY);
+      if (!manifests.fits()) {
         call.printProgress(
             "The certificate authority of "
-                + manager.connection().place()
+                + identity.place()
                 + " is "
                 + identity.fingerprint()
                 + ". An apply may then create its missing guests empty; "
@@ -42,39 +45,39 @@ final class ClusterAcceptCommand implements Command {
         if (!new Prompt(call).confirmPlan("Accept this cluster as it is?")) {
           return ExitCode.UNCONFIRMED;
         }
-        identity.accept();
       }
-      String done = record(call, manager);
+      boolean named = manifests.recorded().equals(manifests.wanted());
+      boolean names = !named && hasOwnFolder(call);
+      boolean recorded = manager.carryOut(new AcceptCluster(!manifests.fits(), names));
       if (call.format() == CommandCall.Format.JSON) {
         call.output()
             .json(
                 Json.object()
                     .put("format", 1)
                     .put("fingerprint", identity.fingerprint())
-                    .put("recorded", identity.recorded().contains(identity.fingerprint()))
+                    .put("recorded", recorded)
                     .build());
+      } else if (named) {
+        call.output().text(IdentityFile.PATH + " already names this cluster.\n");
+      } else if (names) {
+        call.output()
+            .text(IdentityFile.PATH + " now names this cluster. Commit it with the manifests.\n");
       } else {
-        call.output().text(done);
+        call.output()
+            .text(
+                "Add this cluster to the repository's "
+                    + IdentityFile.PATH
+                    + ":\n"
+                    + IdentityFile.text(manifests.wanted()));
       }
       return ExitCode.DONE;
     }
   }
 
-  private static String record(CommandCall call, ClusterManager manager) {
-    IdentityCheck identity = manager.identityCheck();
-    if (identity.recorded().equals(identity.toRecord())) {
-      return IdentityFile.PATH + " already names this cluster.\n";
-    }
-    if ((call.workspace().tree() == null
-            && !call.parsed().has("--manifest")
-            && FollowedManifests.settings(call.workspace()) != null)
-        || call.workspace().borrowsSources()) {
-      return "Add this cluster to the repository's "
-          + IdentityFile.PATH
-          + ":\n"
-          + IdentityFile.text(identity.toRecord());
-    }
-    identity.record();
-    return IdentityFile.PATH + " now names this cluster. Commit it with the manifests.\n";
+  private static boolean hasOwnFolder(CommandCall call) {
+    return (call.workspace().tree() != null
+            || call.parsed().has("--manifest")
+            || FollowedManifests.settings(call.workspace()) == null)
+        && !call.workspace().borrowsSources();
   }
 }

@@ -9,9 +9,9 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.ClusterShutdown;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.request.Request;
-import pivm.engine.store.postgres.PowerStore;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 
@@ -37,8 +37,9 @@ final class ClusterStartCommand implements Command {
     awaitNodes(call, TimeSource.system().now().plusSeconds(seconds));
 
     try (ClusterManager manager = PowerManager.open(call)) {
-      if (manager.power().unfinished() == null) {
-        if (manager.context().store().plain() instanceof PowerStore store && store.isAlone()) {
+      ClusterShutdown shutdown = manager.ask(ClusterShutdown.QUERY);
+      if (shutdown.left() == null) {
+        if (shutdown.alone()) {
           throw new PivmException(
               ExitCode.FAILED,
               "Nothing was started: this machine knows of no shutdown, and can't ask the database. Run this on the machine that shut the cluster down, or start the database first.");
@@ -53,7 +54,7 @@ final class ClusterStartCommand implements Command {
       }
       boolean now = seconds == 0 && call.parsed().has("--wait");
       ExitCode exit = (now ? flow.impatient() : flow).apply();
-      String left = flow.outcome().run() == null ? null : manager.power().unfinished();
+      String left = flow.outcome().run() == null ? null : manager.ask(ClusterShutdown.QUERY).left();
       if (left != null) {
         call.printProgress("Not finished: " + left);
       }
@@ -65,8 +66,8 @@ final class ClusterStartCommand implements Command {
     String lastMessage = "";
     while (TimeSource.system().now().isBefore(until)) {
       String awaited;
-      try (ClusterManager manager = PowerManager.open(call, call.workspace())) {
-        awaited = manager.power().awaited();
+      try (ClusterManager manager = ClusterManager.openForPower(call.workspace(), call.caller())) {
+        awaited = manager.ask(ClusterShutdown.AWAITED).orElse(null);
       } catch (ProxmoxException.Unreachable | ProxmoxException.NodeUnreachable booting) {
         awaited = "Proxmox to answer";
       }

@@ -7,16 +7,13 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.NetworkDiff;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.model.operation.NetworkOperation;
-import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
-import pivm.engine.run.workers.network.NetworkPreview;
-import pivm.proxmox.ProxmoxException;
 
 /** {@code pivm network apply}. */
 final class NetworkApplyCommand implements Command {
@@ -55,27 +52,16 @@ final class NetworkApplyCommand implements Command {
   /** Shows the changes to each node's interfaces file, without writing anything. */
   static void diffs(CommandCall call, ClusterManager manager, PlanningResult planned)
       throws InterruptedException {
-    for (Step step : planned.plan().steps()) {
-      if (step.operation() instanceof NetworkOperation.Stage stage && !stage.calls().isEmpty()) {
-        try {
-          show(
-              call,
-              "Changes to /etc/network/interfaces on " + stage.node(),
-              NetworkPreview.of(manager.networkWorker(), stage));
-        } catch (ProxmoxException | NetworkPreview.UnavailableException cannot) {
-          call.printProgress("warning: no diff for " + stage.node() + ": " + cannot.getMessage());
-        }
+    for (NetworkDiff diff : manager.ask(NetworkDiff.of(planned.plan()))) {
+      if (diff.problem() != null) {
+        call.printProgress("warning: no diff for " + diff.node() + ": " + diff.problem());
+      } else if (!call.output().json()) {
+        call.output().line("");
+        call.output().line("Changes to /etc/network/interfaces on " + diff.node());
+        diff.lines()
+            .forEach(line ->
+                call.output().line("    " + PrintableText.line(line.replace("\t", "        "))));
       }
     }
-  }
-
-  private static void show(CommandCall call, String title, List<String> diff) {
-    if (call.output().json()) {
-      return;
-    }
-    call.output().line("");
-    call.output().line(title);
-    diff.forEach(
-        line -> call.output().line("    " + PrintableText.line(line.replace("\t", "        "))));
   }
 }

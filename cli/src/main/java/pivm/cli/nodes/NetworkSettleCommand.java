@@ -1,19 +1,16 @@
 package pivm.cli.nodes;
 
-import java.util.List;
+import java.io.IOException;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.SelectedResources;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.network.NetworkRollback;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.plan.NetworkParts;
+import pivm.engine.orders.SettleNetwork;
 import pivm.engine.request.Request;
-import pivm.engine.run.workers.network.NodeRollback;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm network confirm} and {@code pivm network rollback}. */
@@ -46,26 +43,27 @@ final class NetworkSettleCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) throws InterruptedException {
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     String node = call.parsed().parameters().getFirst();
     try (ClusterManager manager = call.manager()) {
-      if (!manager.context().shell().reaches(node)) {
-        throw new PivmException(
-            ExitCode.NOT_PERMITTED,
-            List.of(
-                "This requires a root shell on " + node + ", which isn't available from here.",
-                "Run it as root on a node of the cluster: pivm network "
-                    + (keep ? "confirm " : "rollback ")
-                    + node),
-            null);
-      }
-      NetworkRollback.Status status = status(node, manager.networks());
-      if (!keep && status.endsWithConfirmedChange()) {
+      var settled = manager.carryOut(new SettleNetwork(node, keep, call.isDryRun()));
+      if (settled.revertsConfirmed()) {
         return goBackTo(call, manager, node);
       }
       call.stopIfDryRun(
           (keep ? "keep" : "revert") + " any unconfirmed change of the network of " + node);
-      return settle(call, node, status, manager.networks());
+      if (call.output().json()) {
+        call.output()
+            .json(
+                Json.object()
+                    .put("node", node)
+                    .put("state", settled.status().state().word())
+                    .putIfPresent("change", settled.status().id())
+                    .build());
+      } else {
+        call.output().line(settled.sentence());
+      }
+      return settled.done() ? ExitCode.DONE : ExitCode.FAILED;
     }
   }
 
@@ -80,108 +78,6 @@ final class NetworkSettleCommand implements Command {
               + " apply it again. Change "
               + ResourceKinds.NETWORK.path()
               + " first.");
-    }
-    return exit;
-  }
-
-  private NetworkRollback.Status status(String node, NetworkParts parts)
-      throws InterruptedException {
-    try {
-      return parts.back().status(node);
-    } catch (NodeRollback.CommandFailedException refused) {
-      throw failed(node, refused);
-    }
-  }
-
-  private ExitCode settle(
-      CommandCall call, String node, NetworkRollback.Status status, NetworkParts parts)
-      throws InterruptedException {
-    try {
-      String id = status.id();
-      if (status.state() != NetworkRollback.State.ARMED || id == null) {
-        return printResult(call, node, status, over(node, status), ExitCode.FAILED);
-      }
-      return keep ? confirm(call, node, id, parts) : rollBack(call, node, parts);
-    } catch (NodeRollback.CommandFailedException refused) {
-      throw failed(node, refused);
-    }
-  }
-
-  private PivmException failed(String node, NodeRollback.CommandFailedException refused) {
-    return new PivmException(
-        ExitCode.FAILED,
-        List.of(
-            "The network of "
-                + node
-                + " could not be "
-                + (keep ? "kept: " : "reverted: ")
-                + refused.getMessage()
-                + ".",
-            "Check on the node: cat /etc/network/interfaces"),
-        refused);
-  }
-
-  private static ExitCode confirm(CommandCall call, String node, String id, NetworkParts parts)
-      throws NodeRollback.CommandFailedException, InterruptedException {
-    String problem = parts.reach().problem(node);
-    if (problem != null) {
-      throw new PivmException(
-          ExitCode.FAILED,
-          List.of(
-              "The network of "
-                  + node
-                  + " was not confirmed, because the node can't be reached over a new connection: "
-                  + problem
-                  + ".",
-              "The node reverts the change automatically when the time is up."),
-          null);
-    }
-    parts.back().confirm(node, id);
-    parts.store().forget(node);
-    NetworkRollback.Status now = parts.back().status(node);
-    return printResult(
-        call, node, now, "The new network of " + node + " is confirmed.", ExitCode.DONE);
-  }
-
-  private static ExitCode rollBack(CommandCall call, String node, NetworkParts parts)
-      throws NodeRollback.CommandFailedException, InterruptedException {
-    parts.back().back(node);
-    parts.store().forget(node);
-    NetworkRollback.Status now = parts.back().status(node);
-    return printResult(
-        call,
-        node,
-        now,
-        "The network of " + node + " is back to its state before the change.",
-        now.state() == NetworkRollback.State.REVERTED ? ExitCode.DONE : ExitCode.FAILED);
-  }
-
-  private static String over(String node, NetworkRollback.Status status) {
-    return switch (status.state()) {
-      case REVERTED -> "Nothing is pending on " + node + ": the last change was already reverted.";
-      case REVERTING -> "Too late: the network of " + node + " is being reverted right now.";
-      case CONFIRMED ->
-          "Nothing is pending on " + node + ": the last change was already confirmed.";
-      case NONE, ARMED -> "No network change is pending on " + node + ".";
-    };
-  }
-
-  private static ExitCode printResult(
-      CommandCall call,
-      String node,
-      NetworkRollback.Status status,
-      String sentence,
-      ExitCode exit) {
-    if (call.output().json()) {
-      call.output()
-          .json(
-              Json.object()
-                  .put("node", node)
-                  .put("state", status.state().word())
-                  .putIfPresent("change", status.id())
-                  .build());
-    } else {
-      call.output().line(sentence);
     }
     return exit;
   }

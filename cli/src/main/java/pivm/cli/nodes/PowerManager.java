@@ -1,11 +1,9 @@
 package pivm.cli.nodes;
 
 import java.io.UncheckedIOException;
-import java.util.HashMap;
 import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.PivmException;
-import pivm.engine.connect.ClusterConnection;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.orders.ClusterManager;
 
@@ -22,22 +20,7 @@ public final class PowerManager {
           "The manifests from git can't be read, so PIVM uses the manifests in this folder.");
       workspace = call.workspace();
     }
-    return open(call, workspace);
-  }
-
-  /**
-   * Root on one of the cluster's nodes uses Proxmox's commands, unless {@code --via} says
-   * otherwise. The timers' token then needs no right to power off nodes, and a UPS doesn't depend
-   * on it.
-   */
-  static ClusterManager open(CommandCall call, Workspace workspace) {
-    if (workspace.option("--via") != null || !ClusterConnection.isOwnNode(workspace)) {
-      return ClusterManager.openForPower(workspace, call.caller());
-    }
-    var options = new HashMap<>(workspace.options());
-    options.put("--via", "cli");
-    return ClusterManager.openForPower(
-        workspace.with(workspace.directory(), workspace.environment(), options), call.caller());
+    return ClusterManager.openForPower(workspace, call.caller());
   }
 
   private PowerManager() {}

@@ -30,6 +30,13 @@ import pivm.engine.text.SpelledNumbers;
 public record ClusterCopies(
     Inventory inventory, List<ObservedGuest> guests, List<UnreadPart> unread) {
 
+  public static Query<ClusterCopies> of(SortedSet<Integer> vmids) {
+    return (cluster, viewer) ->
+        read(
+            cluster.connection().observer(),
+            new TreeSet<>(vmids.stream().filter(viewer::seesGuest).toList()));
+  }
+
   /** Reads the guests' snapshots and backups. */
   public static ClusterCopies read(Observer observer, SortedSet<Integer> vmids) {
     Inventory seen = observer.observe(ObservationRequest.of(vmids));

@@ -3,6 +3,7 @@ package pivm.engine.connect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -179,6 +180,16 @@ public record ClusterConnection(
     return workspace.settings().text(SettingKeys.ENDPOINT) != null
         || workspace.settings().text(SettingKeys.PMXCFS) != null
         || NodeAccess.here() != null;
+  }
+
+  /** Lets root on one of the cluster's nodes use Proxmox's commands in place of a token. */
+  public static Workspace asRootOnOwnNode(Workspace workspace) {
+    if (!isOwnNode(workspace)) {
+      return workspace;
+    }
+    var options = new HashMap<>(workspace.options());
+    options.put("--via", "cli");
+    return workspace.with(workspace.directory(), workspace.environment(), options);
   }
 
   /**

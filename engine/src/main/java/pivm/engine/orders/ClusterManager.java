@@ -93,8 +93,13 @@ public final class ClusterManager extends ClusterSession {
   /**
    * Opens a manager that shuts down or starts the cluster even without the managers' database. An
    * assistant still needs it, because its limits are stored there.
+   *
+   * <p>Root on a node uses Proxmox's commands, unless {@code --via} says otherwise. The timers'
+   * token then needs no right to power off nodes, and a UPS doesn't depend on it.
    */
-  public static ClusterManager openForPower(Workspace workspace, ManagerCaller caller) {
+  public static ClusterManager openForPower(Workspace given, ManagerCaller caller) {
+    Workspace workspace =
+        given.option("--via") == null ? ClusterConnection.asRootOnOwnNode(given) : given;
     return open(workspace, caller, caller.rebuilds(), !(caller.actor() instanceof Actor.Assistant));
   }
 

@@ -1,5 +1,6 @@
 package pivm.server.manager;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -8,9 +9,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.network.NetworkRollback;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
@@ -23,12 +24,12 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.SettleNetwork;
 import pivm.engine.plan.NetworkParts;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.plan.PlanReport.StepState;
-import pivm.engine.run.workers.network.NodeRollback;
 import pivm.engine.run.workers.network.StagedStore;
 import pivm.engine.run.workers.network.UnfinishedNetworkChange;
 import pivm.proxmox.InterfaceEntry;
@@ -216,50 +217,16 @@ final class NetworkApi implements ManagedKinds.Source {
           "You don't have permission to change that node's network: this requires " + MODIFY + ".");
     }
     try (ClusterManager manager = managers.open(new Actor.Human(visitor.user()))) {
-      NetworkParts parts = manager.networks();
-      NetworkRollback.Status status = parts.back().status(node);
-      String id = status.id();
-      if (status.state() != NetworkRollback.State.ARMED || id == null) {
-        return new RequestResult(false, "No network change is pending on " + node + " any more.");
-      }
-      return keep ? confirm(parts, node, id) : revert(parts, node);
-    } catch (NodeRollback.CommandFailedException refused) {
-      return new RequestResult(
-          false,
-          "The network of "
-              + node
-              + " can't be confirmed or reverted: "
-              + refused.getMessage()
-              + ".");
+      var settled = manager.carryOut(new SettleNetwork(node, keep, false));
+      return new RequestResult(settled.done(), settled.sentence());
+    } catch (PivmException | IOException refused) {
+      return new RequestResult(false, String.valueOf(refused.getMessage()).replace('\n', ' '));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", interrupted);
     } finally {
       cache.forget();
     }
-  }
-
-  private static RequestResult confirm(NetworkParts parts, String node, String id)
-      throws NodeRollback.CommandFailedException, InterruptedException {
-    @Nullable String problem = parts.reach().problem(node);
-    if (problem != null) {
-      return new RequestResult(
-          false,
-          node
-              + " can't be reached over a new connection, so its network was not confirmed: "
-              + problem
-              + ". It reverts automatically.");
-    }
-    parts.back().confirm(node, id);
-    parts.store().forget(node);
-    return new RequestResult(true, "The new network of " + node + " is confirmed.");
-  }
-
-  private static RequestResult revert(NetworkParts parts, String node)
-      throws NodeRollback.CommandFailedException, InterruptedException {
-    parts.back().back(node);
-    parts.store().forget(node);
-    return new RequestResult(true, "The network of " + node + " is back to its previous state.");
   }
 
   /** Returns the first unconfirmed change that the user may confirm. */
