@@ -15,7 +15,6 @@ import pivm.engine.model.manifest.NetworkQuery;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.GuestAspect;
 import pivm.engine.report.GuestState;
-import pivm.engine.report.GuestStates;
 import pivm.proxmox.json.Json;
 
 /** {@code list_guests}. */
@@ -23,9 +22,7 @@ record GuestListTool(ToolContext context) {
   private static final int MOST_NAMED = 8;
 
   ToolAnswer list(Json.Obj asked) throws InterruptedException {
-    SortedMap<Integer, GuestState> states =
-        GuestStates.of(
-            context.report(), context.guests().planned().request().activeHolds(), context.dates());
+    SortedMap<Integer, GuestState> states = context.guests().planned().guestStates(context.dates());
     Inventory seen = context.seen();
     String find = asked.text("find", "").strip();
     List<String> words =
@@ -34,12 +31,16 @@ record GuestListTool(ToolContext context) {
     words.add(asked.has("node") ? "node:" + asked.text("node", "") : "");
     words.removeAll(List.of("", "node:"));
     GuestSearch.Listing listing =
-        new GuestSearch(context.manager()).list(seen, words, asked.text("show", ""));
-    List<ObservedGuest> found =
-        listing.guests().stream()
-            .filter(
-                guest -> matches(guest, asked, states.getOrDefault(guest.vmid(), GuestState.SYNC)))
-            .toList();
+        context
+            .manager()
+            .ask(
+                new GuestSearch(
+                    seen,
+                    words,
+                    asked.text("show", ""),
+                    guest ->
+                        matches(guest, asked, states.getOrDefault(guest.vmid(), GuestState.SYNC))));
+    List<ObservedGuest> found = listing.guests();
     List<String> lines = new ArrayList<>();
     long running = found.stream().filter(ObservedGuest::running).count();
     lines.add(
@@ -67,10 +68,9 @@ record GuestListTool(ToolContext context) {
     guestsByState.forEach((state, guests) ->
         lines.add(state.text() + ": " + (guests.size() == found.size() ? "all" : few(guests))));
     listing
-        .found()
         .nodes()
         .forEach(one -> lines.add("A node has this address: " + UntrustedText.value(one)));
-    lines.addAll(UntrustedText.unread(listing.found().unread(), seen));
+    lines.addAll(UntrustedText.unread(listing.unread(), seen));
     GuestAspect aspect = listing.aspect();
     if (aspect instanceof GuestAspect.Snapshots snapshots) {
       List<ObservedGuest> some = found.stream().filter(guest -> !snapshots.none(guest)).toList();

@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.ClusterHealth;
@@ -154,7 +155,7 @@ final class ToolContext implements AutoCloseable {
   /** Returns a guest's snapshots, the oldest first; null if they can't be read. */
   @Nullable List<Snapshot> snapshots(int vmid) throws InterruptedException {
     PlanningNeeds needs = PlanningNeeds.snapshotsOf(new TreeSet<>(List.of(vmid)));
-    ObservedGuest guest = manager.connection().observer().details(seen(), needs).guest(vmid);
+    ObservedGuest guest = manager.ask(new InventoryQuery.Details(seen(), needs)).guest(vmid);
     List<Snapshot> all = guest == null ? null : guest.snapshots();
     return all == null
         ? null

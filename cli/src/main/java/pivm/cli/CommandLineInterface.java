@@ -165,7 +165,8 @@ public final class CommandLineInterface {
     return new GuessedTargets(shell, parser.parseKnown(line), parser.options()).kindOf(names);
   }
 
-  private boolean hasGuest(String name, List<String> line) throws IOException {
+  private boolean hasGuest(String name, List<String> line)
+      throws IOException, InterruptedException {
     CommandEntry entry = Objects.requireNonNull(catalogue.find(line));
     var parser = new CommandParser(entry);
     try {

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeSet;
 import java.util.stream.IntStream;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEnvironment;
@@ -12,9 +11,9 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.VolumeName;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.ClusterManager;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
@@ -30,7 +29,7 @@ record GuessedTargets(CommandEnvironment shell, ParsedArguments parsed, CommandO
   /**
    * @throws PivmException if an argument is of another kind than the noun
    */
-  void check(String noun) throws IOException {
+  void check(String noun) throws IOException, InterruptedException {
     if (noun.equals("backup") && parsed.command().equals("volume delete")) {
       for (String volume : parsed.parameters()) {
         if (!new VolumeName(volume, "").isBackup()) {
@@ -42,7 +41,7 @@ record GuessedTargets(CommandEnvironment shell, ParsedArguments parsed, CommandO
     }
   }
 
-  boolean hasGuest(String name) throws IOException {
+  boolean hasGuest(String name) throws IOException, InterruptedException {
     return namesAll(known(List.of(name)), List.of(name));
   }
 
@@ -53,8 +52,7 @@ record GuessedTargets(CommandEnvironment shell, ParsedArguments parsed, CommandO
    */
   String kindOf(List<String> words) {
     try (ClusterManager manager = new CommandCall(shell.silent(), parsed).manager()) {
-      Inventory seen =
-          manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
+      Inventory seen = manager.ask(InventoryQuery.OUTLINE);
       List<KnownGuest> named =
           seen.guests().values().stream()
               .map(one -> new KnownGuest(one.vmid(), one.name(), one.type()))
@@ -69,10 +67,13 @@ record GuessedTargets(CommandEnvironment shell, ParsedArguments parsed, CommandO
           .orElse("");
     } catch (PivmException unconfigured) {
       return "";
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return "";
     }
   }
 
-  private void checkGuests(GuestType type) throws IOException {
+  private void checkGuests(GuestType type) throws IOException, InterruptedException {
     List<String> words =
         IntStream.range(0, parsed.parameters().size())
             .filter(this::isGuest)
@@ -102,14 +103,12 @@ record GuessedTargets(CommandEnvironment shell, ParsedArguments parsed, CommandO
    * Manifests can be edited without a cluster, so their entries count for the guests that it
    * doesn't list.
    */
-  private List<KnownGuest> known(List<String> words) throws IOException {
+  private List<KnownGuest> known(List<String> words) throws IOException, InterruptedException {
     var call = new CommandCall(shell.silent(), parsed);
     List<KnownGuest> known = new ArrayList<>();
     try (ClusterManager manager = call.manager()) {
       manager
-          .connection()
-          .observer()
-          .listed()
+          .ask(new InventoryQuery.Listed())
           .forEach(one -> known.add(new KnownGuest(one.vmid(), one.name(), one.type())));
     } catch (PivmException | ProxmoxException unreachable) {
       List<KnownGuest> declared = declared(call);

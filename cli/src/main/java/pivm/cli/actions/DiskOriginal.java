@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import pivm.cli.plan.ActionFlow;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.GuestDisk;
@@ -58,12 +58,11 @@ record DiskOriginal(ActionFlow flow, SortedSet<Integer> vmids, String disk) {
     return ExitCode.PARTLY_DONE;
   }
 
-  private List<String> volumes() {
-    return vmids.stream()
-        .flatMap(vmid -> Stream.ofNullable(flow.manager().connection().observer().guest(vmid)))
-        .flatMap(guest -> GuestDisk.of(guest).stream())
-        .filter(one -> one.key().equals(disk))
-        .map(GuestDisk::volume)
-        .toList();
+  private List<String> volumes() throws InterruptedException {
+    List<GuestDisk> disks = new ArrayList<>();
+    for (int vmid : vmids) {
+      flow.manager().ask(new InventoryQuery.One(vmid)).map(GuestDisk::of).ifPresent(disks::addAll);
+    }
+    return disks.stream().filter(one -> one.key().equals(disk)).map(GuestDisk::volume).toList();
   }
 }

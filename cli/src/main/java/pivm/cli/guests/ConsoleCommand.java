@@ -7,10 +7,10 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.ConnectionQuery;
 import pivm.engine.answers.GuestQuery;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.connect.ConfiguredEndpoints;
-import pivm.engine.connect.NodeAccess;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.orders.ClusterManager;
 import pivm.proxmox.GuestType;
@@ -30,13 +30,13 @@ public final class ConsoleCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     int vmid;
     ObservedGuest guest;
-    NodeAccess node;
+    String node;
     try (ClusterManager manager = call.manager()) {
       vmid = manager.guest(call.parsed().parameters().getFirst());
       guest = manager.ask(new GuestQuery(vmid, manager.ask(InventoryQuery.OUTLINE))).guest();
-      node = manager.connection().node();
+      node = manager.ask(new ConnectionQuery()).node();
     }
-    if (node != null && node.node().equals(guest.node()) && call.shell().terminal().in()) {
+    if (guest.node().equals(node) && call.shell().terminal().in()) {
       List<String> command =
           guest.type() == GuestType.QEMU
               ? List.of("qm", "terminal", Integer.toString(vmid))

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -12,7 +13,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.FollowedCluster;
-import pivm.cli.plan.PlanPrinter;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -22,7 +22,7 @@ import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.GuestSearch;
-import pivm.engine.connect.ClusterConnection;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.connect.NewerKeys;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.GuestManifests;
@@ -31,8 +31,6 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.observe.AddressReader;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
@@ -89,53 +87,48 @@ public final class GuestListCommand implements Command {
     }
     List<ObservedGuest> guests;
     GuestAspect aspect;
-    SortedMap<Integer, List<String>> addresses;
+    Map<Integer, List<String>> addresses = Map.of();
     SortedMap<Integer, GuestState> states = new TreeMap<>();
     try (ClusterManager manager = followed.manager(call)) {
       PlanningResult planned =
           call.output().json() || !show.isEmpty() ? null : planned(call, manager, new TreeSet<>());
-      ClusterConnection connection = manager.connection();
       Inventory inventory =
-          planned != null
-              ? planned.inventory()
-              : connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
-      VisibilityNote.warn(call, inventory, connection.user());
-      manager.openRestarts().forEach(one -> call.printProgress(one + "."));
+          planned != null ? planned.inventory() : manager.ask(InventoryQuery.OUTLINE);
+      VisibilityNote.warn(call, inventory, manager);
       GuestSearch.Listing listing =
-          new GuestSearch(manager).list(inventory, call.parsed().parameters(), show);
-      listing.found().nodes().forEach(one -> call.printProgress("A node has this address: " + one));
+          manager.ask(
+              new GuestSearch(
+                  inventory,
+                  call.parsed().parameters(),
+                  show,
+                  guest ->
+                      (type.isEmpty() || guest.type().manifestName().equals(type))
+                          && isAsked(call, declared.contains(guest.vmid()))));
+      listing.openRestarts().forEach(one -> call.printProgress(one + "."));
+      listing.nodes().forEach(one -> call.printProgress("A node has this address: " + one));
       listing
-          .found()
           .unread()
           .forEach(part ->
               call.printProgress("Not known: " + part.subject() + ": " + part.reason() + "."));
       aspect = listing.aspect();
-      guests =
-          listing.guests().stream()
-              .filter(guest -> type.isEmpty() || guest.type().manifestName().equals(type))
-              .filter(guest -> isAsked(call, declared.contains(guest.vmid())))
-              .toList();
-      addresses =
-          (call.output().json() ? show.equals("network") : aspect == null)
-              ? new AddressReader(connection.proxmox()).read(guests)
-              : new TreeMap<>();
-      if (!call.output().json() && aspect == null) {
-        states = states(call, manager, planned, inventory, declared);
+      guests = listing.guests();
+      if (aspect instanceof GuestAspect.Network network && show.equals("network")) {
+        addresses = network.reported();
+      } else if (aspect == null && !call.output().json()) {
+        addresses = manager.ask(new GuestSearch.Addresses(guests));
+        states = states(call, manager, planned);
+        for (ObservedGuest guest : guests) {
+          states.putIfAbsent(
+              guest.vmid(), declared.contains(guest.vmid()) ? GuestState.SYNC : GuestState.FOREIGN);
+        }
       }
     }
     if (call.output().json()) {
-      call.output()
-          .json(
-              Json.array(
-                  guests.stream()
-                      .map(one ->
-                          (Json)
-                              form(
-                                  one,
-                                  declared.contains(one.vmid()),
-                                  aspect,
-                                  addresses.get(one.vmid())))
-                      .toList()));
+      List<Json> forms = new ArrayList<>();
+      for (ObservedGuest one : guests) {
+        forms.add(form(one, declared.contains(one.vmid()), aspect, addresses.get(one.vmid())));
+      }
+      call.output().json(Json.array(forms));
     } else if (guests.isEmpty() && !call.parsed().parameters().isEmpty()) {
       call.output().line("No guest matches " + String.join(" ", call.parsed().parameters()) + ".");
     } else if (aspect != null) {
@@ -212,33 +205,19 @@ public final class GuestListCommand implements Command {
   }
 
   private SortedMap<Integer, GuestState> states(
-      CommandCall call,
-      ClusterManager manager,
-      @Nullable PlanningResult planned,
-      Inventory inventory,
-      Set<Integer> declared)
+      CommandCall call, ClusterManager manager, @Nullable PlanningResult planned)
       throws InterruptedException {
     var states = new TreeMap<Integer, GuestState>();
     if (planned != null) {
-      states.putAll(
-          GuestStates.of(
-              PlanPrinter.report(planned), planned.request().activeHolds(), call.output().dates()));
+      states.putAll(planned.guestStates(call.output().dates()));
       PreparedPlan open = manager.source() == null ? null : waitingCommit(call);
       if (open != null) {
-        GuestStates.of(PlanPrinter.report(open.planned()), call.output().dates())
+        GuestStates.of(open.planned().report(), call.output().dates())
             .forEach((vmid, state) -> {
               if (state == GuestState.APPROVAL || state == GuestState.DECLINED) {
                 states.put(vmid, state);
               }
             });
-      }
-    }
-    for (int vmid : inventory.guests().keySet()) {
-      if (!declared.contains(vmid)) {
-        states.putIfAbsent(vmid, GuestState.FOREIGN);
-        if (planned != null && planned.request().activeHold(vmid) != null) {
-          states.put(vmid, GuestState.HELD);
-        }
       }
     }
     return states;
@@ -248,7 +227,7 @@ public final class GuestListCommand implements Command {
       CommandOutput output,
       DeclaredIn source,
       List<ObservedGuest> guests,
-      SortedMap<Integer, List<String>> addresses,
+      Map<Integer, List<String>> addresses,
       SortedMap<Integer, GuestState> states) {
     TextTable.Builder table =
         TextTable.of("VMID", "Name", "Type", "Node", "Power", "Memory", "Address", "State")

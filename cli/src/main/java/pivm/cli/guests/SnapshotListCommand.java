@@ -11,13 +11,13 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.ConnectionQuery;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.observe.ObservationRequest;
-import pivm.engine.observe.Observer;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.plan.edit.NamedGuest;
 import pivm.engine.report.TextTable;
@@ -38,16 +38,17 @@ record SnapshotListCommand(FollowedCluster followed) implements Command {
             .noWrap("Taken");
     List<UnreadPart> unread = new ArrayList<>();
     try (ClusterManager manager = followed.acting(call)) {
-      Observer observer = manager.connection().observer();
-      Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
+      Inventory seen = manager.ask(InventoryQuery.OUTLINE);
       if (words.isEmpty()) {
-        VisibilityNote.warn(call, seen, manager.connection().user());
+        VisibilityNote.warn(call, seen, manager);
       }
       SortedSet<Integer> vmids =
           words.isEmpty() ? new TreeSet<>(seen.guests().keySet()) : manager.guests(words);
-      Inventory detailed = observer.details(seen, PlanningNeeds.snapshotsOf(vmids));
+      Inventory detailed =
+          manager.ask(new InventoryQuery.Details(seen, PlanningNeeds.snapshotsOf(vmids)));
+      String place = manager.ask(new ConnectionQuery()).place();
       for (int vmid : vmids) {
-        ObservedGuest guest = NamedGuest.in(detailed, vmid, manager.connection().place());
+        ObservedGuest guest = NamedGuest.in(detailed, vmid, place);
         List<Snapshot> snapshots = guest.snapshots();
         if (snapshots == null) {
           unread.add(

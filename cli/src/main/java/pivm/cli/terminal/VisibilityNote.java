@@ -4,7 +4,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.ConnectionQuery;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.rails.GrantCommands;
 
 /**
@@ -26,6 +28,11 @@ public final class VisibilityNote {
     if (gap != null) {
       call.shell().err().println("warning: " + gap + ". " + remedy(inventory, user));
     }
+  }
+
+  public static void warn(CommandCall call, Inventory inventory, ClusterManager manager)
+      throws InterruptedException {
+    warn(call, inventory, manager.ask(new ConnectionQuery()).user());
   }
 
   /**

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.ClusterSession;
 
@@ -26,13 +27,24 @@ public record InventoryQuery(ObservationRequest request) implements Query<Invent
 
   @Override
   public Inventory answer(ClusterSession cluster, Visibility viewer) {
-    Inventory seen = cluster.connection().observer().observe(request);
+    return seenBy(cluster.connection().observer().observe(request), viewer);
+  }
+
+  static Inventory seenBy(Inventory seen, Visibility viewer) {
     if (viewer.seesAllGuests()) {
       return seen;
     }
     var guests = new TreeMap<>(seen.guests());
     guests.keySet().removeIf(vmid -> !viewer.seesGuest(vmid));
     return seen.withGuests(guests);
+  }
+
+  /** Adds details, such as snapshots or free space, to an inventory. */
+  public record Details(Inventory seen, PlanningNeeds needs) implements Query<Inventory> {
+    @Override
+    public Inventory answer(ClusterSession cluster, Visibility viewer) {
+      return cluster.connection().observer().details(seenBy(seen, viewer), needs);
+    }
   }
 
   /** Every guest's name, node, tags and pool, which takes one call. */

@@ -18,11 +18,10 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import pivm.engine.answers.GuestSearch;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.load.GuestLoad;
-import pivm.engine.observe.AddressReader;
-import pivm.engine.observe.LoadReader;
 import pivm.engine.observe.SlowGuestReader;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.LoadText;
@@ -185,11 +184,7 @@ final class ClusterSearch {
   /** One call returns the CPU usage of all guests. It is repeated with each observation. */
   Map<Integer, Double> cpus(ClusterCache.View view) {
     return Objects.requireNonNullElse(
-        side.last(
-            view,
-            "cpus",
-            view.dates().now(),
-            manager -> new LoadReader(manager.connection().proxmox()).cpus()),
+        side.last(view, "cpus", view.dates().now(), manager -> manager.ask(new GuestSearch.Cpus())),
         Map.of());
   }
 
@@ -304,7 +299,7 @@ final class ClusterSearch {
           var all = new TreeMap<Integer, List<String>>();
           List<ObservedGuest> running = guests.stream().filter(ObservedGuest::running).toList();
           if (running.size() <= MOST_ASKED) {
-            all.putAll(new AddressReader(manager.connection().proxmox()).read(running));
+            all.putAll(manager.ask(new GuestSearch.Addresses(running)));
           }
           guests.forEach(guest -> all.merge(guest.vmid(), declared(guest), ClusterSearch::both));
           return all;
@@ -329,7 +324,7 @@ final class ClusterSearch {
                 List.of(
                     "addresses", new TreeSet<>(asked.stream().map(ObservedGuest::vmid).toList())),
                 view.dates().now().getEpochSecond() / ClusterCache.SLOWLY.toSeconds(),
-                manager -> new AddressReader(manager.connection().proxmox()).read(asked));
+                manager -> manager.ask(new GuestSearch.Addresses(asked)));
     return guests.stream()
         .flatMap(guest ->
             both(

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.BackupCoverage;
+import pivm.engine.answers.GuestSearch;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.BackupGap;
@@ -118,7 +119,7 @@ public final class GuestRisks {
         SlowGuestReader.class,
         period,
         timeout,
-        manager -> new SlowGuestReader(manager.connection().proxmox()).read(seen));
+        manager -> manager.ask(new GuestSearch.Slow(seen)));
   }
 
   static boolean areRecent(BackgroundReadings side) {

@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
@@ -105,12 +106,10 @@ record SelectionApi(ClusterCache cache, GuestOverview overview, AccessRights rig
         ClusterCache.FRESH,
         manager -> {
           Inventory seen =
-              manager
-                  .connection()
-                  .observer()
-                  .details(
+              manager.ask(
+                  new InventoryQuery.Details(
                       overview.view().planned().inventory(),
-                      PlanningNeeds.snapshotsOf(selected.vmids()));
+                      PlanningNeeds.snapshotsOf(selected.vmids())));
           return selected.vmids().stream()
               .flatMap(vmid -> Stream.ofNullable(seen.guest(vmid)))
               .toList();
