@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import pivm.engine.answers.BackupCoverage;
 import pivm.engine.answers.BackupList;
-import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.HealthQuery;
 import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
@@ -49,11 +49,10 @@ record BackupsText(ToolContext context) {
         new BackupServerText(context.dates(), status, servers.secondCopies(unread::add));
     var text = new BackupText(context.dates());
     List<String> lines = new ArrayList<>(List.of(text.summary(status)));
-    new ClusterQueries(context.manager())
-        .troubles().failedTasks(context.seen(), unread::add).stream()
-            .filter(one -> one.task() != null && one.task().isBackup())
-            .map(one -> "Broken: " + new TroubleText(context.dates()).line(one))
-            .forEach(one -> lines.add(UntrustedText.sentence(one, context.seen())));
+    HealthQuery.reader(context.manager()).failedTasks(context.seen(), unread::add).stream()
+        .filter(one -> one.task() != null && one.task().isBackup())
+        .map(one -> "Broken: " + new TroubleText(context.dates()).line(one))
+        .forEach(one -> lines.add(UntrustedText.sentence(one, context.seen())));
     for (State state : State.values()) {
       List<GuestBackup> guests = status.in(state).stream().filter(one -> !one.exempt()).toList();
       if (state != State.CURRENT && !guests.isEmpty()) {

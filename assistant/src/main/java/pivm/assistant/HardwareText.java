@@ -1,7 +1,5 @@
 package pivm.assistant;
 
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -22,35 +20,14 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * Describes a node's versions, processor, services and pools, and the disks and devices that guests
- * could be given.
+ * Describes a node's processor, services and pools, and the disks and devices that guests could be
+ * given.
  */
 record HardwareText(ToolContext context) {
   /** Bridges and the chipset's own parts, by the first byte of their PCI class. */
   private static final String BUILT_IN = "0x0[568].*|0x0c05.*|0x1[13].*";
 
   private static final String USB_HUB = "9";
-
-  /** {@code Proxmox VE 9.2.11, kernel 6.17.2-1-pve, up since …}; empty if that can't be read. */
-  List<String> versions(String node) {
-    try {
-      NodeStatus status = NodeStatus.read(proxmox(), node);
-      Instant booted =
-          context.dates().now().minus(Objects.requireNonNullElse(status.uptime(), Duration.ZERO));
-      return List.of(
-          "Proxmox VE "
-              + UntrustedText.value(
-                  Objects.toString(status.version(), "?")
-                      .replaceFirst("pve-manager/([^/]+).*", "$1"))
-              + ", kernel "
-              + UntrustedText.value(Objects.toString(status.kernel(), "?"))
-              + ", up since "
-              + context.dates().moment(booted)
-              + ". Its log: read_untrusted node_log.");
-    } catch (ProxmoxException unread) {
-      return List.of();
-    }
-  }
 
   /**
    * @param id a node; empty for all

@@ -10,6 +10,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.answers.ObjectStates;
+import pivm.engine.answers.cluster.ImageQuery;
+import pivm.engine.answers.cluster.NodeQuery;
+import pivm.engine.answers.cluster.NodeReport;
 import pivm.engine.answers.kind.ObjectListing;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.ResourceKinds;
@@ -32,7 +35,6 @@ import pivm.engine.report.plan.PlanReport;
 import pivm.engine.request.Request;
 import pivm.proxmox.GroupEntry;
 import pivm.proxmox.InterfaceEntry;
-import pivm.proxmox.NodeDns;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
@@ -237,7 +239,7 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
   private List<String> images(String id, List<Json.Obj> data) throws InterruptedException {
     context.guests();
     List<ImageState> states =
-        context.manager().imageStates(context.seen()).stream()
+        context.manager().ask(new ImageQuery(context.seen(), true)).stream()
             .filter(one -> id.isEmpty() || one.os().equals(id))
             .toList();
     List<String> lines = new ArrayList<>();
@@ -277,31 +279,40 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
       PreparedPlan planned = context.manager().plan(Request.Reconcile.of(ResourceKinds.NETWORK));
       report = ToolContext.report(planned);
     }
-    for (String node : seen.nodes().keySet()) {
-      if (id.isEmpty() || id.replaceFirst("/.*", "").equals(node)) {
-        List<Json.Obj> cards = cards(node);
-        String names = nameServers(node);
-        lines.add(node + ": " + words(cards) + (names.isEmpty() ? "" : "; dns.servers=" + names));
-        if (cards != null && id.contains("/")) {
-          lines.addAll(settings(node, id.substring(id.indexOf('/') + 1)));
-        }
-        data.add(
-            Json.object()
-                .put("node", node)
-                .put("interfaces", Json.array(cards == null ? List.of() : cards))
-                .build());
-        if (report != null) {
-          report.changes().stream()
-              .filter(change -> node.equals(change.node()))
-              .forEach(change ->
-                  lines.add(
-                      "  differs: "
-                          + UntrustedText.sentence(change.subject(), seen)
-                          + " "
-                          + change.fields().stream()
-                              .map(field -> ToolPlanText.field(field, " now, git says "))
-                              .collect(Collectors.joining(", "))));
-        }
+    List<String> named =
+        seen.nodes().keySet().stream()
+            .filter(node -> id.isEmpty() || id.replaceFirst("/.*", "").equals(node))
+            .toList();
+    for (NodeReport one :
+        context
+            .manager()
+            .ask(
+                new NodeQuery(
+                    seen, named, NodeQuery.Part.INTERFACES, NodeQuery.Part.NAME_SERVERS))) {
+      String node = one.name();
+      List<Json.Obj> cards = one.interfaces() == null ? null : cards(one.interfaces());
+      String names =
+          one.nameServers().stream().map(UntrustedText::value).collect(Collectors.joining(","));
+      lines.add(node + ": " + words(cards) + (names.isEmpty() ? "" : "; dns.servers=" + names));
+      if (one.interfaces() != null && id.contains("/")) {
+        lines.addAll(settings(one.interfaces(), id.substring(id.indexOf('/') + 1)));
+      }
+      data.add(
+          Json.object()
+              .put("node", node)
+              .put("interfaces", Json.array(cards == null ? List.of() : cards))
+              .build());
+      if (report != null) {
+        report.changes().stream()
+            .filter(change -> node.equals(change.node()))
+            .forEach(change ->
+                lines.add(
+                    "  differs: "
+                        + UntrustedText.sentence(change.subject(), seen)
+                        + " "
+                        + change.fields().stream()
+                            .map(field -> ToolPlanText.field(field, " now, git says "))
+                            .collect(Collectors.joining(", "))));
       }
     }
     lines.addAll(new NetworkSegments(context).lines());
@@ -311,32 +322,16 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
     return lines;
   }
 
-  /** Returns an empty string if there are no such objects, or if this account can't read them. */
-  private String nameServers(String node) {
-    try {
-      return NodeDns.read(proxmox(), node).servers().stream()
-          .map(UntrustedText::value)
-          .collect(Collectors.joining(","));
-    } catch (ProxmoxException unseen) {
-      return "";
-    }
-  }
-
-  /** Returns null if this account can't read them. */
-  private @Nullable List<Json.Obj> cards(String node) {
-    try {
-      return InterfaceEntry.read(proxmox(), node).stream()
-          .map(one ->
-              Json.object()
-                  .put("name", UntrustedText.name(one.name()))
-                  .put("type", UntrustedText.name(one.type()))
-                  .put("address", UntrustedText.value(one.address()))
-                  .putIfPresent("note", hasNoPort(one) ? "without a port" : null)
-                  .build())
-          .toList();
-    } catch (ProxmoxException unseen) {
-      return null;
-    }
+  private static List<Json.Obj> cards(List<InterfaceEntry> all) {
+    return all.stream()
+        .map(one ->
+            Json.object()
+                .put("name", UntrustedText.name(one.name()))
+                .put("type", UntrustedText.name(one.type()))
+                .put("address", UntrustedText.value(one.address()))
+                .putIfPresent("note", hasNoPort(one) ? "without a port" : null)
+                .build())
+        .toList();
   }
 
   private static boolean hasNoPort(InterfaceEntry card) {
@@ -345,8 +340,8 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
   }
 
   /** Describes one interface. Proxmox doesn't report the commands that its file runs. */
-  private List<String> settings(String node, String name) {
-    return InterfaceEntry.read(proxmox(), node).stream()
+  private static List<String> settings(List<InterfaceEntry> all, String name) {
+    return all.stream()
         .filter(one -> name.equals(one.name()))
         .map(InterfaceEntry::settings)
         .map(one ->

@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.connect.ClusterConnection;
+import pivm.engine.answers.cluster.NodeQuery;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.observe.trouble.NodeLog;
 import pivm.engine.orders.assistant.UserRights;
 
@@ -19,7 +20,7 @@ record NodeLogText(ToolContext context, UserRights user) {
       "After the node, id takes unit=SERVICE (or kernel), find=WORD|WORD, since= and until= (2h,"
           + " 2026-12-17 03:15), and boot=previous.";
 
-  UntrustedTool.Found read(String id) {
+  UntrustedTool.Found read(String id) throws InterruptedException {
     String[] words = id.strip().split("[\\s,]+(?=[a-z_]+=)", -1);
     if (words[0].matches("|.*[\\s=].*")) {
       throw new PivmException(ExitCode.WRONG_USAGE, "id begins with a node. " + USAGE);
@@ -34,26 +35,21 @@ record NodeLogText(ToolContext context, UserRights user) {
         throw new PivmException(ExitCode.WRONG_USAGE, USAGE);
       }
     }
-    String node =
-        context.seen().nodes().keySet().stream()
-            .filter(words[0]::equalsIgnoreCase)
-            .findFirst()
-            .orElse(words[0]);
-    if (context.seen().node(node) != null) {
-      NodeLog.requireRights(user.user(), user.rights(), node);
-    }
-    ClusterConnection connection = context.manager().connection();
+    var filter =
+        new NodeLog.Query(
+            words[0],
+            filters.getOrDefault("unit", ""),
+            filters.getOrDefault("find", ""),
+            filters.getOrDefault("since", ""),
+            filters.getOrDefault("until", ""),
+            filters.containsKey("boot"),
+            MOST_LINES);
     NodeLog.Excerpt log =
-        new NodeLog(connection.proxmox(), context.seen(), connection.user())
-            .read(
-                new NodeLog.Query(
-                    node,
-                    filters.getOrDefault("unit", ""),
-                    filters.getOrDefault("find", ""),
-                    filters.getOrDefault("since", ""),
-                    filters.getOrDefault("until", ""),
-                    filters.containsKey("boot"),
-                    MOST_LINES));
+        context
+            .manager()
+            .ask(
+                new NodeQuery.Log(context.seen(), filter, user.user()),
+                new Visibility(user.rights()));
     List<String> notes = new ArrayList<>(log.notes());
     notes.add("The newest line comes first.");
     if (filters.isEmpty()) {

@@ -2,11 +2,11 @@ package pivm.assistant;
 
 import java.util.ArrayList;
 import java.util.List;
+import pivm.engine.answers.cluster.OutageQuery;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.outage.Outage;
 import pivm.engine.model.outage.OutageForecast;
-import pivm.engine.observe.OutageReader;
 import pivm.engine.report.NameList;
 import pivm.engine.report.OutageText;
 import pivm.proxmox.json.Json;
@@ -21,11 +21,9 @@ record OutageTool(ToolContext context) {
   /**
    * @param down a node, or {@code all}
    */
-  ToolAnswer answer(String down) {
+  ToolAnswer answer(String down) throws InterruptedException {
     Inventory seen = context.seen();
-    var connection = context.manager().connection();
-    OutageForecast forecast =
-        OutageReader.forecast(connection.proxmox(), connection.observer(), seen);
+    OutageForecast forecast = context.manager().ask(new OutageQuery(seen));
     Outage outage = down.equalsIgnoreCase("all") ? forecast.powerCut() : forecast.failure(down);
     if (outage == null) {
       return ToolAnswer.error(

@@ -3,14 +3,13 @@ package pivm.assistant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import pivm.engine.answers.cluster.NodeQuery;
+import pivm.engine.answers.cluster.NodeReport;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.load.NodeLoad;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
-import pivm.engine.observe.LoadReader;
 import pivm.engine.plan.result.PlanningResult;
-import pivm.engine.report.LoadText;
 
 /**
  * Warns when a plan places guests on nodes that {@code cluster_status} shows as slow or at risk.
@@ -20,7 +19,7 @@ record PlacementWarnings(ToolContext context) {
    * Returns a warning for each slow or at-risk node. Makes no API calls if the plan doesn't place
    * any guests.
    */
-  List<String> of(PlanningResult planned) {
+  List<String> of(PlanningResult planned) throws InterruptedException {
     Inventory seen = planned.inventory();
     var nodes = new TreeSet<String>();
     for (Step step : planned.plan().steps()) {
@@ -36,21 +35,21 @@ record PlacementWarnings(ToolContext context) {
     }
     ClusterHealth health = context.health(seen);
     List<String> lines = new ArrayList<>();
-    for (NodeLoad load : new LoadReader(context.manager().connection().proxmox()).nodes(nodes)) {
+    for (NodeReport node : context.manager().ask(new NodeQuery(seen, nodes, NodeQuery.Part.HOUR))) {
       List<String> problems = new ArrayList<>();
-      String shortage = new LoadText(context.dates()).shortage(load);
+      String shortage = node.shortage(context.dates());
       if (shortage != null) {
         problems.add(shortage);
       }
       health.risks().stream()
-          .filter(risk -> load.node().equals(risk.node()))
+          .filter(risk -> node.name().equals(risk.node()))
           .filter(risk -> risk.cause() != ClusterHealth.Cause.DISK_FULL)
           .forEach(risk -> problems.add(risk.sentence()));
       if (!problems.isEmpty()) {
         lines.add(
             "warning: "
-                + load.node()
-                + (shortage != null || isStrained(health, load.node())
+                + node.name()
+                + (shortage != null || isStrained(health, node.name())
                     ? " is overloaded: "
                     : " is at risk: ")
                 + UntrustedText.sentence(String.join("; ", problems), seen)

@@ -3,9 +3,9 @@ package pivm.assistant;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.memory.RunChanges;
@@ -288,13 +288,16 @@ final class PlanStatus {
         .with(data(storedPlan, Needs.NOTHING));
   }
 
-  ToolAnswer shown(PlanDraft draft, PlanRecord storedPlan) {
+  ToolAnswer shown(PlanDraft draft, PlanRecord storedPlan) throws InterruptedException {
     if (waitsForItsTime(storedPlan)) {
       return scheduled(storedPlan);
     }
     ApprovalNeed verdict = reassessApproval(draft, storedPlan);
     records.recordNeeds(storedPlan, verdict.needs());
-    Function<OrderDraft, List<String>> notes = order -> notes(order, storedPlan, verdict.needs());
+    var notes = new IdentityHashMap<OrderDraft, List<String>>();
+    for (OrderDraft order : draft.orders()) {
+      notes.put(order, notes(order, storedPlan, verdict.needs()));
+    }
     String earlier =
         storedPlan.progress().done() == 0 ? "" : "Already done: " + storedPlan.resultText() + "\n";
     return new ToolAnswer(
@@ -302,7 +305,11 @@ final class PlanStatus {
             + String.join(
                 "\n",
                 ToolPlanText.of(
-                    draft, storedPlan.id(), verdict, callerRights.link(storedPlan), notes)),
+                    draft,
+                    storedPlan.id(),
+                    verdict,
+                    callerRights.link(storedPlan),
+                    order -> notes.getOrDefault(order, List.of()))),
         verdict.needs() == Needs.RETRY,
         PlanData.with(
             data(storedPlan, verdict.needs()),
@@ -312,7 +319,8 @@ final class PlanStatus {
                 .toList()));
   }
 
-  private List<String> notes(OrderDraft draft, PlanRecord storedPlan, Needs needs) {
+  private List<String> notes(OrderDraft draft, PlanRecord storedPlan, Needs needs)
+      throws InterruptedException {
     List<String> notes = new ArrayList<>();
     PreparedPlan prepared = draft.prepared();
     if (prepared != null) {

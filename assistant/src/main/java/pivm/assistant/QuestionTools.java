@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.AccessQueries;
+import pivm.engine.answers.ReachQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.reach.ReachQuestion;
 import pivm.engine.report.AccessAnswer;
@@ -16,7 +17,7 @@ record QuestionTools(ToolContext context, Visibility reader) {
   /**
    * @param words those of {@code pivm reach}
    */
-  List<String> reach(String words) {
+  List<String> reach(String words) throws InterruptedException {
     List<String> parts =
         List.of(words.replaceAll("-+>|→|\\s(to|on|port)(?=\\s)", " ").strip().split("\\s+", 3));
     if (parts.getFirst().isEmpty()) {
@@ -30,20 +31,14 @@ record QuestionTools(ToolContext context, Visibility reader) {
             parts.size() > 1 ? parts.get(1) : "",
             parts.size() > 2 ? parts.get(2) : "");
     return marked(
-        ReachText.lines(
-            ClusterQueries.reach(
-                context.manager().connection(), context.seen(), reader, question)));
+        ReachText.lines(context.manager().ask(new ReachQuery(context.seen(), question), reader)));
   }
 
   /**
    * @param words those of {@code pivm who-can}
    */
-  List<String> whoCan(String words) {
-    if (!reader.seesPermissions()) {
-      throw new PivmException(
-          ExitCode.FAILED,
-          "Your user may not see the permissions of others: that requires PVEAuditor on /.");
-    }
+  List<String> whoCan(String words) throws InterruptedException {
+
     if (words.isBlank()) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
@@ -51,9 +46,12 @@ record QuestionTools(ToolContext context, Visibility reader) {
     }
     String[] parts = words.split("--user[ =]", 2);
     AccessAnswer answer =
-        new ClusterQueries(context.manager())
-            .access(context.seen())
-            .whoCan(parts[0], parts.length > 1 ? parts[1] : null);
+        context
+            .manager()
+            .ask(
+                new AccessQueries.WhoCan(
+                    context.seen(), parts[0], parts.length > 1 ? parts[1] : null),
+                reader);
     List<String> lines = new ArrayList<>(List.of(answer.headline()));
     for (AccessAnswer.Row row : answer.rows()) {
       lines.add(

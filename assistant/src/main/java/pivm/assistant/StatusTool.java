@@ -1,17 +1,21 @@
 package pivm.assistant;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.PromiseReport;
+import pivm.engine.answers.cluster.NodeQuery;
+import pivm.engine.answers.cluster.NodeQuery.Part;
+import pivm.engine.answers.cluster.NodeReport;
+import pivm.engine.answers.cluster.StorageQuery;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.GuestJobs;
 import pivm.engine.model.inventory.ClusterHealth;
@@ -19,11 +23,8 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.NodeTask;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StoragePlace;
-import pivm.engine.model.load.NodeLoad;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.orders.ScheduledPlans;
 import pivm.engine.orders.assistant.AssistantPolicy;
@@ -35,10 +36,10 @@ import pivm.engine.report.ClusterHeadline;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.GuestStates;
 import pivm.engine.report.LoadJson;
-import pivm.engine.report.LoadText;
 import pivm.engine.report.NameList;
 import pivm.engine.report.TroubleText;
 import pivm.engine.text.SpelledNumbers;
+import pivm.proxmox.NodeStatus;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
@@ -63,20 +64,27 @@ record StatusTool(ToolContext context) {
       if (found == null) {
         return ToolAnswer.error("There is no node " + UntrustedText.name(node) + ".");
       }
-      Map<String, NodeLoad> load = loads(List.of(found));
-      return ToolAnswer.of(one(found, health, seen, load))
-          .with(data(health, seen, List.of(found), load));
+      List<NodeReport> one =
+          context
+              .manager()
+              .ask(
+                  new NodeQuery(
+                      seen,
+                      List.of(found.name()),
+                      Part.HOUR,
+                      Part.STATUS,
+                      Part.STORAGES,
+                      Part.MONTH));
+      return ToolAnswer.of(one(one.getFirst(), health, seen)).with(data(health, seen, one));
     }
-    Map<String, NodeLoad> loads = loads(seen.nodes().values());
-    Inventory withCapacity =
-        context
-            .manager()
-            .connection()
-            .observer()
-            .details(seen, PlanningNeeds.room(seen.nodes().keySet()));
+    List<NodeReport> nodes =
+        context.manager().ask(new NodeQuery(seen, seen.nodes().keySet(), Part.HOUR));
     List<String> lines = new ArrayList<>();
     List<String> slow =
-        seen.nodes().keySet().stream().filter(name -> hasShortage(loads.get(name))).toList();
+        nodes.stream()
+            .filter(one -> one.shortage(context.dates()) != null)
+            .map(NodeReport::name)
+            .toList();
     lines.add(
         head(health)
             + (health.broken().isEmpty()
@@ -87,7 +95,7 @@ record StatusTool(ToolContext context) {
                         .text())
             + (slow.isEmpty() ? "" : " Slow now: " + String.join(", ", slow) + "."));
     lines.add("");
-    lines.addAll(table(health, seen, seen.nodes().values(), loads));
+    lines.addAll(table(health, seen, nodes));
     lines.add("");
     health.risks().stream()
         .filter(risk -> risk.node() == null)
@@ -112,7 +120,9 @@ record StatusTool(ToolContext context) {
                         + ": "
                         + job.getValue(),
                     seen)));
-    PromiseReport.read(context.manager(), seen)
+    context
+        .manager()
+        .ask(new PromiseReport.Check(seen))
         .problems()
         .forEach(one ->
             lines.add(
@@ -127,11 +137,11 @@ record StatusTool(ToolContext context) {
                     + UntrustedText.name(name)
                     + ", until plan_task bring_back_node."));
     lines.addAll(busy(seen));
-    lines.addAll(storages(StoragePlace.of(withCapacity)));
+    lines.addAll(storages(context.manager().ask(new StorageQuery(seen))));
     lines.add(guests(seen, states));
     lines.addAll(new StateNotes(context).all());
     lines.addAll(waiting());
-    return ToolAnswer.of(lines).with(data(health, seen, seen.nodes().values(), loads));
+    return ToolAnswer.of(lines).with(data(health, seen, nodes));
   }
 
   private String risk(ClusterHealth.Risk risk, Inventory seen) {
@@ -171,19 +181,7 @@ record StatusTool(ToolContext context) {
     return busy.isEmpty() ? List.of() : List.of("Busy: " + NameList.some(busy, MOST_PLANS) + ".");
   }
 
-  /** Reads the load of each online node, keyed by node name. */
-  private Map<String, NodeLoad> loads(Collection<Node> nodes) {
-    List<String> online = nodes.stream().filter(Node::online).map(Node::name).toList();
-    return new LoadReader(context.manager().connection().proxmox())
-        .nodes(online).stream().collect(Collectors.toMap(NodeLoad::node, load -> load));
-  }
-
-  private boolean hasShortage(@Nullable NodeLoad load) {
-    return load != null && new LoadText(context.dates()).shortage(load) != null;
-  }
-
-  private Json.Obj data(
-      ClusterHealth health, Inventory seen, Collection<Node> nodes, Map<String, NodeLoad> loads) {
+  private Json.Obj data(ClusterHealth health, Inventory seen, List<NodeReport> nodes) {
     AssistantPolicy policy = AssistantPolicy.of(context.store());
     // The schema promises a text, so a standalone node stands for its cluster.
     String name =
@@ -200,7 +198,7 @@ record StatusTool(ToolContext context) {
                 .map(one -> Json.of(one.id()))
                 .toList();
     return form.put(
-            "nodes", Json.array(nodes.stream().map(one -> node(one, health, seen, loads)).toList()))
+            "nodes", Json.array(nodes.stream().map(one -> node(one, health, seen)).toList()))
         .put("guests", seen.guests().size())
         .put("waiting", Json.array(plans))
         .put("may", policy.mode().word())
@@ -208,14 +206,13 @@ record StatusTool(ToolContext context) {
         .build();
   }
 
-  private static Json.Obj node(
-      Node node, ClusterHealth health, Inventory seen, Map<String, NodeLoad> loads) {
-    Json.Builder form = Json.object().put("name", node.name()).put("online", node.online());
-    Double cpu = node.cpu();
+  private static Json.Obj node(NodeReport node, ClusterHealth health, Inventory seen) {
+    Json.Builder form = Json.object().put("name", node.name()).put("online", node.node().online());
+    Double cpu = node.node().cpu();
     if (cpu != null) {
       form.put("cpu_percent", Math.round(cpu * 100));
     }
-    NodeMemory.Known memory = NodeMemory.of(seen, node.name()).known();
+    NodeMemory.Known memory = node.memory();
     if (memory != null) {
       form.put("memory", memory.total())
           .put("memory_used", memory.used())
@@ -226,8 +223,7 @@ record StatusTool(ToolContext context) {
             .filter(risk -> node.name().equals(risk.node()))
             .map(risk -> Json.of(ofNode(risk, seen)))
             .toList();
-    NodeLoad load = loads.get(node.name());
-    Json.Obj figures = load == null ? null : LoadJson.of(load);
+    Json.Obj figures = node.load() == null ? null : LoadJson.of(node.load());
     if (figures != null) {
       form.put("load", figures);
     }
@@ -260,14 +256,12 @@ record StatusTool(ToolContext context) {
                 + ".");
   }
 
-  private List<String> table(
-      ClusterHealth health, Inventory seen, Collection<Node> nodes, Map<String, NodeLoad> loads) {
-    var text = new LoadText(context.dates());
+  private List<String> table(ClusterHealth health, Inventory seen, List<NodeReport> nodes) {
     List<String> rows =
         new ArrayList<>(
             List.of(
                 "| Node | CPU | Memory used | allocated | |", "| --- | --- | --- | --- | --- |"));
-    for (Node node : nodes) {
+    for (NodeReport node : nodes) {
       String risks =
           health.risks().stream()
               .filter(risk -> node.name().equals(risk.node()))
@@ -277,10 +271,9 @@ record StatusTool(ToolContext context) {
                               new TroubleText(context.dates()).before(risk), seen))
                       .replace('|', '/'))
               .collect(Collectors.joining("; "));
-      NodeLoad load = loads.get(node.name());
-      String shortage = load == null ? null : text.shortage(load);
-      NodeMemory.Known memory = NodeMemory.of(seen, node.name()).known();
-      Double cpu = node.cpu();
+      String shortage = node.shortage(context.dates());
+      NodeMemory.Known memory = node.memory();
+      Double cpu = node.node().cpu();
       rows.add(
           "| "
               + node.name()
@@ -291,7 +284,7 @@ record StatusTool(ToolContext context) {
               + " | "
               + (memory == null ? "?" : share(memory.committed(), memory.total()))
               + " | "
-              + (!node.online()
+              + (!node.node().online()
                   ? "**offline**"
                   : risks.isEmpty()
                       ? shortage == null ? memory == null ? "?" : "well" : "**" + shortage + "**"
@@ -401,15 +394,24 @@ record StatusTool(ToolContext context) {
     return lines;
   }
 
-  private List<String> one(
-      Node node, ClusterHealth health, Inventory seen, Map<String, NodeLoad> load)
+  private List<String> one(NodeReport node, ClusterHealth health, Inventory seen)
       throws InterruptedException {
-    List<String> lines = new ArrayList<>(table(health, seen, List.of(node), load));
+    List<String> lines = new ArrayList<>(table(health, seen, List.of(node)));
     lines.add("");
-    if (node.online()) {
-      lines.addAll(new HardwareText(context).versions(node.name()));
+    NodeStatus status = node.status();
+    if (status != null) {
+      Instant booted =
+          context.dates().now().minus(Objects.requireNonNullElse(status.uptime(), Duration.ZERO));
+      lines.add(
+          "Proxmox VE %s, kernel %s, up since %s. Its log: read_untrusted node_log."
+              .formatted(
+                  UntrustedText.value(
+                      Objects.toString(status.version(), "?")
+                          .replaceFirst("pve-manager/([^/]+).*", "$1")),
+                  UntrustedText.value(Objects.toString(status.kernel(), "?")),
+                  context.dates().moment(booted)));
     }
-    NodeMemory.Known memory = NodeMemory.of(seen, node.name()).known();
+    NodeMemory.Known memory = node.memory();
     if (memory != null) {
       lines.add(
           "Memory: "
@@ -418,32 +420,18 @@ record StatusTool(ToolContext context) {
               + SpelledNumbers.size(memory.committed())
               + " allocated.");
     }
-    Inventory withCapacity =
-        context
-            .manager()
-            .connection()
-            .observer()
-            .details(seen, PlanningNeeds.room(List.of(node.name())));
-    for (Storage storage : withCapacity.storages().values()) {
-      if (storage.onNode(node.name())) {
-        Storage.Use use = storage.use().get(node.name());
-        Long free = use == null ? null : use.available();
-        lines.add(
-            "storage "
-                + storage.id()
-                + ": "
-                + String.join(", ", storage.content())
-                + (free == null ? "" : "; " + SpelledNumbers.size(free) + " free"));
-      }
+    for (StoragePlace place : node.storages()) {
+      Long free = place.use() == null ? null : place.use().available();
+      lines.add(
+          "storage "
+              + place.storage().id()
+              + ": "
+              + String.join(", ", place.storage().content())
+              + (free == null ? "" : "; " + SpelledNumbers.size(free) + " free"));
     }
     lines.add("Pending updates: " + new UpdatesText(context).node(node.name(), false) + ".");
-    if (memory != null) {
-      lines.add(
-          "Last four weeks, the oldest first: "
-              + new LoadReader(context.manager().connection().proxmox())
-                  .weeksOfNode(node.name(), memory.total())
-                  .text()
-              + ".");
+    if (node.month() != null) {
+      lines.add("Last four weeks, the oldest first: " + node.month().text() + ".");
     }
     return lines;
   }

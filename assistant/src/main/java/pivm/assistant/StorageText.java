@@ -4,12 +4,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
-import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.cluster.StorageQuery;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.report.StorageContent;
 import pivm.engine.report.StorageContent.Item;
 import pivm.engine.text.SpelledNumbers;
@@ -21,12 +20,10 @@ record StorageText(ToolContext context) {
    * @param id empty for all storages
    * @param node empty for all nodes
    */
-  List<String> lines(String id, String node) {
-    var observer = context.manager().connection().observer();
-    Inventory seen =
-        observer.details(context.seen(), PlanningNeeds.room(context.seen().nodes().keySet()));
+  List<String> lines(String id, String node) throws InterruptedException {
+    Inventory seen = context.seen();
     var uses = new TreeMap<String, List<String>>();
-    for (StoragePlace place : StoragePlace.of(seen)) {
+    for (StoragePlace place : context.manager().ask(new StorageQuery(seen))) {
       if ((id.isEmpty() || id.equals(place.storage().id()))
           && (node.isEmpty() || place.storage().shared() || node.equals(place.node()))) {
         uses.computeIfAbsent(place.storage().id(), _ -> new ArrayList<>()).add(use(place));
@@ -39,7 +36,7 @@ record StorageText(ToolContext context) {
       lines.add(
           "With id STORAGE or NODE/STORAGE, this lists its volumes, orphaned and unused disks first.");
     } else if (!uses.isEmpty()) {
-      StorageContent content = ClusterQueries.storage(observer, seen, id);
+      StorageContent content = context.manager().ask(new StorageQuery.Content(seen, id));
       lines.addAll(volumes(node.isEmpty() ? content : content.on(node), seen));
     }
     return lines;

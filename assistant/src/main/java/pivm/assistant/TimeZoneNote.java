@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.regex.Pattern;
+import pivm.engine.answers.cluster.NodeQuery;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.observe.NodeDefaultsReading;
 import pivm.engine.report.DateText;
 
 /**
@@ -18,7 +18,7 @@ record TimeZoneNote(ToolContext context) {
       Pattern.compile("(?<![\\w:.])\\d\\d?:\\d\\d(:\\d\\d)?(?![\\w:])");
 
   /** Leaves the answer as it is if it has no times, or if no node is known to have another zone. */
-  ToolAnswer addedTo(ToolAnswer answer) {
+  ToolAnswer addedTo(ToolAnswer answer) throws InterruptedException {
     Inventory seen = context.seenSoFar();
     if (seen == null || !TIME.matcher(answer.text()).find()) {
       return answer;
@@ -26,7 +26,7 @@ record TimeZoneNote(ToolContext context) {
     DateText dates = context.dates();
     Instant now = dates.now();
     List<String> others =
-        NodeDefaultsReading.zones(context.manager().connection().proxmox(), seen).stream()
+        context.manager().ask(new NodeQuery.Zones(seen)).stream()
             .filter(
                 zone -> !now.atZone(zone).getOffset().equals(now.atZone(dates.zone()).getOffset()))
             .map(ZoneId::getId)

@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.HealthQuery;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.Workspace;
@@ -101,10 +101,9 @@ final class ToolContext implements AutoCloseable {
   }
 
   /** Reads the state of each node, and returns the risks that it finds. */
-  ClusterHealth health(Inventory inventory) {
-    return new ClusterQueries(manager)
-        .troubles()
-        .health(inventory, TroubleReader.Depth.FULL)
+  ClusterHealth health(Inventory inventory) throws InterruptedException {
+    return manager
+        .ask(new HealthQuery(inventory, TroubleReader.Depth.FULL))
         .pressing(workspace.settings().railPolicy());
   }
 

@@ -1,14 +1,12 @@
 package pivm.cli.guests;
 
-import java.util.TreeSet;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.ClusterQueries;
-import pivm.engine.model.inventory.Inventory;
-import pivm.engine.observe.ObservationRequest;
+import pivm.engine.answers.AccessQueries;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.AccessAnswer;
 import pivm.engine.report.PrintableText;
@@ -28,7 +26,7 @@ public final class WhoCanCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) {
+  public ExitCode run(CommandCall call) throws InterruptedException {
     String words = String.join(" ", call.parsed().parameters());
     String user = call.parsed().text("--user");
     if (words.isBlank() && user == null) {
@@ -37,9 +35,8 @@ public final class WhoCanCommand implements Command {
               "Say what to ask, such as: pivm who-can delete db-1, or pivm who-can --user anna@pve");
     }
     try (ClusterManager manager = call.manager()) {
-      Inventory seen =
-          manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
-      AccessAnswer answer = new ClusterQueries(manager).access(seen).whoCan(words, user);
+      AccessAnswer answer =
+          manager.ask(new AccessQueries.WhoCan(manager.ask(InventoryQuery.OUTLINE), words, user));
       if (call.output().json()) {
         call.output().json(answer.json());
       } else {

@@ -198,7 +198,8 @@ public final class SetupCommand implements Command {
   }
 
   /** A default storage has to be chosen only when a new manifest is created. */
-  private static @Nullable String storage(CommandCall call, InstallLayout layout) {
+  private static @Nullable String storage(CommandCall call, InstallLayout layout)
+      throws InterruptedException {
     boolean hasManifest = Files.exists(layout.at(layout.install() + "/" + ManifestTree.GUESTS));
     boolean asks = !hasManifest && !call.parsed().has("--dry-run");
     return asks ? new StorageQuestion(call).answer() : call.parsed().text("--storage");

@@ -1,18 +1,17 @@
 package pivm.cli.manifests;
 
-import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.connect.ClusterConnection;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.connect.NodeAccess;
 import pivm.engine.kinds.guest.create.DefaultStorage;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.observe.ObservationRequest;
+import pivm.engine.orders.ClusterManager;
 import pivm.proxmox.ProxmoxException;
 
 /**
@@ -33,7 +32,7 @@ public final class StorageQuestion {
    * @throws PivmException when the named storage can't hold disks
    */
   @Nullable
-  public String answer() {
+  public String answer() throws InterruptedException {
     String named = call.parsed().text("--storage");
     Inventory inventory = cluster();
     if (inventory == null) {
@@ -92,14 +91,14 @@ public final class StorageQuestion {
   /**
    * Returns null if no cluster is configured, since the manifest folder can be created without one.
    */
-  private @Nullable Inventory cluster() {
+  private @Nullable Inventory cluster() throws InterruptedException {
     if (call.settings().text(SettingKeys.ENDPOINT) == null
         && call.settings().text(SettingKeys.PMXCFS) == null
         && NodeAccess.here() == null) {
       return null;
     }
-    try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
-      return connection.observer().observe(ObservationRequest.of(Collections.emptySortedSet()));
+    try (ClusterManager manager = call.manager()) {
+      return manager.ask(InventoryQuery.OUTLINE);
     } catch (ProxmoxException unreachable) {
       call.printProgress("note: PIVM can't suggest a storage: " + unreachable.getMessage());
       return null;

@@ -14,7 +14,7 @@ import pivm.cli.terminal.CommandOutput;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.BackupCoverage;
-import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.HealthQuery;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.BackupStatus;
@@ -27,6 +27,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.backupserver.BackupServers;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.BackupServerText;
 import pivm.engine.report.BackupText;
 import pivm.engine.report.PrintableText;
@@ -57,19 +58,18 @@ public final class BackupsCommand implements Command {
     BackupStatus status;
     BackupServers servers;
     SecondCopies copies;
-    try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
+    try (ClusterManager manager = call.manager()) {
+      ClusterConnection connection = manager.connection();
       Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
       VisibilityNote.warn(call, seen, connection.user());
-      Store store = connection.store(call.workspace(), connection.cluster());
+      Store store = manager.context().store();
       Instant now = TimeSource.system().now();
       servers = new BackupServers(store, seen, now);
       servers.read(false, unread::add);
       copies = servers.secondCopies(unread::add);
       status = BackupCoverage.read(connection, store, seen, now);
       failed =
-          ClusterQueries.troubles(connection, store, call.settings(), now)
-              .failedTasks(seen, unread::add)
-              .stream()
+          HealthQuery.reader(manager).failedTasks(seen, unread::add).stream()
               .filter(one -> one.cause() == ClusterHealth.Cause.BACKUP_FAILED)
               .toList();
     }

@@ -3,7 +3,7 @@ package pivm.cli.nodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.CopyExpiry;
@@ -13,13 +13,11 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.BackupCoverage;
 import pivm.engine.answers.ClusterCopies;
-import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.PromiseReport;
-import pivm.engine.answers.forecast.RebuildForecasts;
-import pivm.engine.connect.ClusterConnection;
-import pivm.engine.manifests.Workspace;
+import pivm.engine.answers.cluster.HealthReport;
+import pivm.engine.answers.cluster.OutageQuery;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
@@ -29,9 +27,6 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.settings.StandingAdvice;
 import pivm.engine.model.trouble.PhysicalDisk;
 import pivm.engine.model.trouble.SectorCounts;
-import pivm.engine.observe.ObservationRequest;
-import pivm.engine.observe.OutageReader;
-import pivm.engine.observe.backupserver.BackupServers;
 import pivm.engine.observe.trouble.SmartReadings;
 import pivm.engine.observe.trouble.TroubleReader;
 import pivm.engine.orders.ClusterManager;
@@ -45,7 +40,6 @@ import pivm.engine.report.RebuildReport;
 import pivm.engine.report.SameReasons;
 import pivm.engine.report.TextTable;
 import pivm.engine.report.TroubleText;
-import pivm.engine.store.Store;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
@@ -77,62 +71,32 @@ public final class HealthCommand implements Command {
         > 1) {
       throw call.parsed().usage("--if-down, --power-cut and --no-outages can't be combined");
     }
-    ClusterHealth health;
     Inventory seen;
-    OutageOutput outages = null;
-    BackupStatus backups;
-    PromiseReport promises;
-    RebuildForecast rebuild = null;
-    ClusterCopies snapshots = null;
-    Store store;
-    try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
-      seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
-      Inventory configured = null;
-      if (!call.parsed().has("--no-outages")) {
-        configured = connection.observer().withAddresses(seen);
-        outages =
-            new OutageOutput(
-                call,
-                OutageReader.forecast(connection.proxmox(), connection.observer(), configured));
-        if (call.parsed().has("--if-down")) {
-          return outages.show(call.parsed().text("--if-down", ""), seen);
-        }
-        if (call.parsed().has("--power-cut")) {
-          return outages.show(null, seen);
-        }
+    HealthReport report;
+    try (ClusterManager manager = call.manager()) {
+      seen = manager.ask(InventoryQuery.OUTLINE);
+      if (call.parsed().has("--if-down") || call.parsed().has("--power-cut")) {
+        return new OutageOutput(call, manager.ask(new OutageQuery(seen)))
+            .show(call.parsed().text("--if-down"), seen);
       }
-      store = connection.store(call.workspace(), connection.cluster());
-      health =
-          ClusterQueries.troubles(connection, store, call.settings(), TimeSource.system().now())
-              .health(
-                  configured == null ? seen : seen.withGuests(configured.guests()),
+      report =
+          manager.ask(
+              new HealthReport.Check(
+                  seen,
+                  followed.actingWorkspace(call),
                   call.parsed().has("--disks")
                       ? TroubleReader.Depth.WITH_DISKS
-                      : TroubleReader.Depth.FULL);
-      Workspace manifests = followed.actingWorkspace(call);
-      promises = PromiseReport.read(manifests, connection, seen, TimeSource.system().now());
-      backups = BackupCoverage.read(connection, store, seen, TimeSource.system().now());
-      if (configured != null) {
-        snapshots =
-            ClusterCopies.snapshots(
-                connection.observer(),
-                configured,
-                configured.guests().values().stream()
-                    .filter(one -> one.config() != null)
-                    .map(ObservedGuest::vmid)
-                    .toList());
-        try (ClusterManager manager = ClusterManager.open(manifests, call.caller())) {
-          rebuild =
-              new RebuildForecasts(manager, RebuildForecasts.Depth.QUICK).ifReadable(configured);
-        }
-      }
+                      : TroubleReader.Depth.FULL,
+                  !call.parsed().has("--no-outages")));
     }
+    ClusterHealth health = report.health();
+    OutageOutput outages =
+        report.outages() == null || omits(call, StandingAdvice.OUTAGES)
+            ? null
+            : new OutageOutput(call, report.outages());
+    show(call, report, outages, omits(call, StandingAdvice.REBUILD) ? null : report.rebuild());
     if (!call.output().json()) {
-      outages = StandingAdvice.OUTAGES.isAccepted(call.settings()) ? null : outages;
-      rebuild = StandingAdvice.REBUILD.isAccepted(call.settings()) ? null : rebuild;
-    }
-    show(call, health, outages, backups, promises, rebuild);
-    if (!call.output().json()) {
+      ClusterCopies snapshots = report.snapshots();
       if (snapshots != null) {
         String cost = snapshots.cost(CopyExpiry.cutOff(call, TimeSource.system().now()));
         if (!cost.isEmpty()) {
@@ -140,7 +104,7 @@ public final class HealthCommand implements Command {
         }
         SameReasons.unread(snapshots.unread()).forEach(call::printProgress);
       }
-      footnotes(call, store, seen);
+      footnotes(call, report);
       if (health.risks().stream()
               .anyMatch(one -> one.cause() == ClusterHealth.Cause.MEMORY_PROMISED)
           && call.output().terminal()) {
@@ -165,21 +129,21 @@ public final class HealthCommand implements Command {
     } else if (details != null) {
       call.printProgress("\nNext: " + details + "     shows which guests are affected, and why");
     }
-    if (health.atRisk() || promises.isBroken()) {
-      return ExitCode.DIFFERENCES;
-    }
-    return health.unknown().isEmpty() && promises.isComplete()
-        ? ExitCode.DONE
-        : ExitCode.PARTLY_DONE;
+    return report.verdict();
+  }
+
+  private static boolean omits(CommandCall call, StandingAdvice advice) {
+    return !call.output().json() && advice.isAccepted(call.settings());
   }
 
   private static void show(
       CommandCall call,
-      ClusterHealth health,
+      HealthReport report,
       @Nullable OutageOutput outages,
-      BackupStatus backups,
-      PromiseReport promises,
       @Nullable RebuildForecast rebuild) {
+    ClusterHealth health = report.health();
+    BackupStatus backups = report.backups();
+    PromiseReport promises = report.promises();
     CommandOutput output = call.output();
     if (output.json()) {
       Json.Builder form =
@@ -270,13 +234,11 @@ public final class HealthCommand implements Command {
    * Says what the list leaves out: accepted advice, and disks that weren't asked just now or gave
    * no verdict.
    */
-  private static void footnotes(CommandCall call, Store store, Inventory seen) {
+  private static void footnotes(CommandCall call, HealthReport report) {
     DateText dates = call.output().dates();
-    for (String node : seen.nodes().keySet()) {
-      SmartReadings.Disks disks = seen.online(node) ? SmartReadings.last(store, node) : null;
-      if (disks != null
-          && !disks.all().isEmpty()
-          && disks.at().plus(Duration.ofMinutes(5)).isBefore(dates.now())) {
+    for (String node : report.disks().keySet()) {
+      SmartReadings.Disks disks = Objects.requireNonNull(report.disks().get(node));
+      if (!disks.all().isEmpty() && disks.at().plus(Duration.ofMinutes(5)).isBefore(dates.now())) {
         call.printProgress(
             "The disks of "
                 + node
@@ -285,16 +247,14 @@ public final class HealthCommand implements Command {
                 + "; --disks reads them now.");
       }
       List<String> silent =
-          disks == null
-              ? List.of()
-              : disks.all().stream()
-                  .filter(one -> !one.hasSmart() || one.lastAnswer() != null)
-                  .map(PhysicalDisk::path)
-                  .toList();
+          disks.all().stream()
+              .filter(one -> !one.hasSmart() || one.lastAnswer() != null)
+              .map(PhysicalDisk::path)
+              .toList();
       if (!silent.isEmpty()) {
         call.printProgress("No SMART verdict on " + node + " for " + NameList.of(silent) + ".");
       }
-      for (PhysicalDisk disk : disks == null ? List.<PhysicalDisk>of() : disks.all()) {
+      for (PhysicalDisk disk : disks.all()) {
         SectorCounts counts = disk.sectors();
         if (counts != null
             && !counts.words().isEmpty()
@@ -310,8 +270,7 @@ public final class HealthCommand implements Command {
         }
       }
     }
-    SameReasons.unread(new BackupServers(store, seen, dates.now()).unreadByChoice())
-        .forEach(call::printProgress);
+    SameReasons.unread(report.skippedServers()).forEach(call::printProgress);
     Stream.of(StandingAdvice.values())
         .filter(one -> one.isAccepted(call.settings()))
         .forEach(one ->

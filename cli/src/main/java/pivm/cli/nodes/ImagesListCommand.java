@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -13,10 +12,11 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.DisplayUnits;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.StoredFiles;
+import pivm.engine.answers.cluster.ImageQuery;
 import pivm.engine.kinds.image.ImageState;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
@@ -41,11 +41,12 @@ public final class ImagesListCommand implements Command {
     List<ImageState> states;
     StoredFiles stored;
     try (ClusterManager manager = new FollowedRepository().manager(call)) {
-      Inventory inventory =
-          manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
+      Inventory inventory = manager.ask(InventoryQuery.OUTLINE);
       VisibilityNote.warn(call, inventory, manager.connection().user());
       states =
-          manager.imageStates(inventory).stream().filter(one -> one.os().contains(name)).toList();
+          manager.ask(new ImageQuery(inventory, true)).stream()
+              .filter(one -> one.os().contains(name))
+              .toList();
       stored =
           call.output().json()
               ? new StoredFiles(List.of(), List.of())

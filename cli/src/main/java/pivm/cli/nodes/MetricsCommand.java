@@ -11,7 +11,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.BackupCoverage;
 import pivm.engine.answers.ClusterMetrics;
-import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.HealthQuery;
 import pivm.engine.answers.forecast.RebuildForecasts;
 import pivm.engine.manifests.SafeFile;
 import pivm.engine.manifests.Workspace;
@@ -84,10 +84,7 @@ public final class MetricsCommand implements Command {
           PlanPrinter.report(planned),
           manager.context().store(),
           TimeSource.system().now());
-      metrics.health(
-          new ClusterQueries(manager)
-              .troubles()
-              .health(planned.inventory(), TroubleReader.Depth.QUICK));
+      metrics.health(manager.ask(new HealthQuery(planned.inventory(), TroubleReader.Depth.QUICK)));
       metrics.backups(BackupCoverage.recent(manager, planned.inventory()));
       metrics.rebuild(
           new RebuildForecasts(manager, RebuildForecasts.Depth.SUMMARY)

@@ -1,16 +1,15 @@
 package pivm.cli.nodes;
 
 import java.util.List;
-import java.util.TreeSet;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
-import pivm.engine.connect.ClusterConnection;
-import pivm.engine.model.inventory.Inventory;
-import pivm.engine.observe.ObservationRequest;
+import pivm.engine.answers.InventoryQuery;
+import pivm.engine.answers.cluster.NodeQuery;
 import pivm.engine.observe.trouble.NodeLog;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.PrintableText;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.ReadValues;
@@ -37,7 +36,7 @@ final class NodeLogCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) {
+  public ExitCode run(CommandCall call) throws InterruptedException {
     ParsedArguments given = call.parsed();
     var query =
         new NodeLog.Query(
@@ -48,9 +47,9 @@ final class NodeLogCommand implements Command {
             given.text("--until", ""),
             given.has("--previous-boot"),
             given.number("--limit", USUAL, 1, MOST));
-    try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
-      Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
-      NodeLog.Excerpt log = new NodeLog(connection.proxmox(), seen, connection.user()).read(query);
+    try (ClusterManager manager = call.manager()) {
+      NodeLog.Excerpt log =
+          manager.ask(new NodeQuery.Log(manager.ask(InventoryQuery.OUTLINE), query, null));
       log.lines().forEach(line -> ReadValues.report("log", line));
       if (call.output().json()) {
         call.output()

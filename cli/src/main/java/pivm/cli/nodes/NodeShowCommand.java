@@ -7,7 +7,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -16,13 +15,15 @@ import pivm.cli.terminal.DisplayUnits;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.connect.ClusterConnection;
+import pivm.engine.answers.InventoryQuery;
+import pivm.engine.answers.cluster.NodeQuery;
+import pivm.engine.answers.cluster.NodeReport;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.manifest.schema.NearestName;
-import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.observe.ObservationRequest;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.PrintableText;
 import pivm.engine.text.SpelledTime;
 import pivm.proxmox.NodeStatus;
@@ -35,13 +36,12 @@ final class NodeShowCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) {
+  public ExitCode run(CommandCall call) throws InterruptedException {
     String name = call.parsed().parameters().getFirst();
-    SequencedMap<String, String> facts = new LinkedHashMap<>();
-    try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
-      Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
-      Node node = seen.node(name);
-      if (node == null) {
+    NodeReport report;
+    try (ClusterManager manager = call.manager()) {
+      Inventory seen = manager.ask(InventoryQuery.OUTLINE);
+      if (seen.node(name) == null) {
         throw new PivmException(
             ExitCode.FAILED,
             List.of(
@@ -50,32 +50,37 @@ final class NodeShowCommand implements Command {
                 "All: pivm nodes"),
             null);
       }
-      VisibilityNote.warn(call, seen, connection.user());
-      facts.put("node", name);
+      VisibilityNote.warn(call, seen, manager.connection().user());
+      report =
+          manager
+              .ask(
+                  new NodeQuery(
+                      seen, List.of(name), NodeQuery.Part.STATUS, NodeQuery.Part.STORAGES))
+              .getFirst();
+    }
+    Node node = report.node();
+    SequencedMap<String, String> facts = new LinkedHashMap<>();
+    facts.put("node", name);
+    facts.put(
+        "state",
+        (node.online() ? "online" : "offline") + (report.outOfService() ? ", out of service" : ""));
+    if (report.status() != null) {
+      addStatus(facts, node, report.status());
+    }
+    if (node.online()) {
       facts.put(
-          "state",
-          (node.online() ? "online" : "offline")
-              + (seen.cluster().isOutOfService(name) ? ", out of service" : ""));
-      if (node.online()) {
-        addStatus(facts, node, NodeStatus.read(connection.proxmox(), name));
-        facts.put(
-            "storages",
-            storages(connection.observer().details(seen, PlanningNeeds.room(List.of(name))), name));
-      }
-      seen.guests().values().stream()
-          .filter(guest -> guest.node().equals(name))
-          .forEach(guest ->
-              facts.merge(
-                  !node.online()
-                      ? "guests"
-                      : guest.template()
-                          ? "templates"
-                          : guest.power().name().toLowerCase(Locale.ROOT),
-                  guest.asSubject().shortName(),
-                  (some, more) -> some + ", " + more));
+          "storages",
+          report.storages().stream().map(NodeShowCommand::use).collect(Collectors.joining(", ")));
+    }
+    for (ObservedGuest guest : report.guests()) {
+      String state = guest.template() ? "templates" : guest.power().name().toLowerCase(Locale.ROOT);
+      facts.merge(
+          node.online() ? state : "guests",
+          guest.asSubject().shortName(),
+          (some, more) -> some + ", " + more);
     }
     call.output().fields(facts);
-    return ExitCode.DONE;
+    return call.printUnread(report.unread());
   }
 
   private static void addStatus(Map<String, String> facts, Node node, NodeStatus status) {
@@ -94,14 +99,9 @@ final class NodeShowCommand implements Command {
             + " in use");
   }
 
-  private static String storages(Inventory seen, String node) {
-    return seen.storages().values().stream()
-        .filter(storage -> storage.onNode(node))
-        .map(storage -> {
-          Double full = new StoragePlace(storage, node, storage.use().get(node)).full();
-          return storage.id()
-              + (full == null ? " (use unknown)" : " (" + DisplayUnits.percent(full) + " full)");
-        })
-        .collect(Collectors.joining(", "));
+  private static String use(StoragePlace place) {
+    Double full = place.full();
+    return place.storage().id()
+        + (full == null ? " (use unknown)" : " (" + DisplayUnits.percent(full) + " full)");
   }
 }

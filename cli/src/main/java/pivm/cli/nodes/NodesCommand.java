@@ -1,11 +1,9 @@
 package pivm.cli.nodes;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -13,18 +11,18 @@ import pivm.cli.terminal.CommandOutput;
 import pivm.cli.terminal.DisplayUnits;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
-import pivm.engine.connect.ClusterConnection;
+import pivm.engine.answers.InventoryQuery;
+import pivm.engine.answers.cluster.NodeQuery;
+import pivm.engine.answers.cluster.NodeReport;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.load.NodeLoad;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.settings.RailPolicy;
-import pivm.engine.observe.LoadReader;
-import pivm.engine.observe.MoveReading;
-import pivm.engine.observe.ObservationRequest;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.move.RebalancingMove;
+import pivm.engine.report.DateText;
 import pivm.engine.report.LoadJson;
 import pivm.engine.report.LoadText;
 import pivm.engine.report.TextTable;
@@ -38,57 +36,30 @@ public final class NodesCommand implements Command {
   /** The width of the bar; each cell represents 4 % of a node's memory. */
   private static final int CELLS = 25;
 
-  /**
-   * A node, and how much memory it has left for new guests.
-   *
-   * @param memory null if unknown
-   * @param room the room left, in bytes; negative if more is allocated than the rail allows
-   */
-  private record NodeCapacity(
-      Node node, NodeMemory.@Nullable Known memory, long allocated, long room) {
-
-    static NodeCapacity of(Inventory seen, Node node, RailPolicy policy) {
-      NodeMemory.Known memory = NodeMemory.of(seen, node.name()).known();
-      if (memory == null) {
-        return new NodeCapacity(node, null, 0, 0);
-      }
-      long allocated = memory.promised(policy.ramBasis());
-      return new NodeCapacity(node, memory, allocated, RebalancingMove.room(memory, policy));
-    }
-  }
-
   @Override
   public void declare(CommandOptions options) {
     options.allClusters().connection();
   }
 
   @Override
-  public ExitCode run(CommandCall call) {
-    RailPolicy policy = call.settings().railPolicy();
-    Inventory seen;
-    RebalancingMove relief;
-    Map<String, NodeLoad> loads = new TreeMap<>();
-    try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
-      seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
-      VisibilityNote.warn(call, seen, connection.user());
-      List<String> online =
-          seen.nodes().values().stream().filter(Node::online).map(Node::name).toList();
-      new LoadReader(connection.proxmox())
-          .nodes(online)
-          .forEach(load -> loads.put(load.node(), load));
-      relief =
-          call.output().json() ? null : MoveReading.relief(connection.observer(), seen, policy);
-    }
-    List<NodeCapacity> nodes = new ArrayList<>();
-    seen.nodes().values().forEach(node -> nodes.add(NodeCapacity.of(seen, node, policy)));
+  public ExitCode run(CommandCall call) throws InterruptedException {
     CommandOutput output = call.output();
+    Inventory seen;
+    List<NodeReport> nodes;
+    RebalancingMove relief;
+    try (ClusterManager manager = call.manager()) {
+      seen = manager.ask(InventoryQuery.OUTLINE);
+      VisibilityNote.warn(call, seen, manager.connection().user());
+      nodes = manager.ask(new NodeQuery(seen, seen.nodes().keySet(), NodeQuery.Part.HOUR));
+      relief = output.json() ? null : manager.ask(new NodeQuery.Relief(seen)).orElse(null);
+    }
     if (output.json()) {
-      output.json(Json.array(nodes.stream().map(node -> (Json) form(node, seen, loads)).toList()));
+      output.json(Json.array(nodes.stream().map(NodesCommand::form).toList()));
       return ExitCode.DONE;
     }
-    output.line(answer(nodes, seen, loads, new LoadText(output.dates())));
+    output.line(answer(nodes, seen, output.dates()));
     output.line("");
-    output.table(table(nodes, seen, policy, loads));
+    output.table(table(nodes, call.settings().railPolicy()));
 
     if (relief != null) {
       call.printProgress(
@@ -111,38 +82,34 @@ public final class NodesCommand implements Command {
   }
 
   /** Describes the problems or, if there are none, names the node with the most free memory. */
-  private static String answer(
-      List<NodeCapacity> nodes, Inventory seen, Map<String, NodeLoad> loads, LoadText text) {
+  private static String answer(List<NodeReport> nodes, Inventory seen, DateText dates) {
     List<String> messages = new ArrayList<>();
     if (Boolean.FALSE.equals(seen.cluster().quorate())) {
       messages.add("The cluster has no quorum: nothing can be changed.");
     }
-    for (NodeCapacity one : nodes) {
-      if (seen.cluster().isOutOfService(one.node().name())) {
-        messages.add(one.node().name() + " is out of service.");
+    for (NodeReport one : nodes) {
+      if (one.outOfService()) {
+        messages.add(one.name() + " is out of service.");
       } else if (!one.node().online()) {
-        messages.add(one.node().name() + " is offline.");
+        messages.add(one.name() + " is offline.");
       } else if (one.memory() == null) {
-        messages.add("The memory of " + one.node().name() + " could not be read.");
+        messages.add("The memory of " + one.name() + " could not be read.");
       } else if (one.room() < 0) {
         String over = DisplayUnits.roughly(-one.room());
-        messages.add(one.node().name() + " has no room: it is " + over + " over the limit.");
+        messages.add(one.name() + " has no room: it is " + over + " over the limit.");
       }
     }
-    loads.forEach((name, load) -> {
-      String shortage = text.shortage(load);
+    for (NodeReport one : nodes) {
+      String shortage = one.shortage(dates);
       if (shortage != null) {
-        messages.add(name + " " + shortage + ".");
+        messages.add(one.name() + " " + shortage + ".");
       }
-    });
+    }
     if (messages.isEmpty()) {
-      NodeCapacity most = nodes.getFirst();
-      for (NodeCapacity one : nodes) {
-        most = one.room() > most.room() ? one : most;
-      }
+      NodeReport most = Collections.max(nodes, Comparator.comparingLong(NodeReport::room));
       messages.add(
           (nodes.size() == 1 ? "" : "All " + nodes.size() + " nodes are online. Most room: ")
-              + most.node().name()
+              + most.name()
               + (nodes.size() == 1 ? " has room for " : ", ")
               + DisplayUnits.roughly(most.room())
               + ".");
@@ -150,31 +117,28 @@ public final class NodesCommand implements Command {
     return String.join(" ", messages);
   }
 
-  private static TextTable table(
-      List<NodeCapacity> nodes, Inventory seen, RailPolicy policy, Map<String, NodeLoad> loads) {
+  private static TextTable table(List<NodeReport> nodes, RailPolicy policy) {
     TextTable.Builder table =
         TextTable.of(
                 "Node", "Memory allocated", "Free", "Room", "Total", "CPU", "Waits for", "Running")
             .right("Free", "Room", "Total", "CPU")
             .spare("Memory allocated", "CPU", "Total", "Waits for");
-    for (NodeCapacity one : nodes) {
+    for (NodeReport one : nodes) {
       NodeMemory.Known memory = one.memory();
       if (memory == null) {
         String why = one.node().online() ? "unknown" : "offline";
-        table.row(one.node().name(), why, "", "", "", "", "", running(one.node(), seen));
+        table.row(one.name(), why, "", "", "", "", "", running(one));
       } else {
         long free = Math.max(0, memory.total() - one.allocated());
         table.row(
-            one.node().name(),
+            one.name(),
             bar(one.allocated(), memory.total(), policy.ramHeadroomPercent()),
             100 * free / memory.total() + " %",
-            seen.cluster().isOutOfService(one.node().name())
-                ? "none"
-                : DisplayUnits.roughly(one.room()),
+            one.outOfService() ? "none" : DisplayUnits.roughly(one.room()),
             DisplayUnits.roughly(memory.total()),
             DisplayUnits.percent(one.node().cpu()),
-            LoadText.waits(loads.get(one.node().name())),
-            running(one.node(), seen));
+            LoadText.waits(one.load()),
+            running(one));
       }
     }
     return table.build();
@@ -187,36 +151,27 @@ public final class NodesCommand implements Command {
     return "█".repeat(full) + "·".repeat(CELLS - full - reserved) + "░".repeat(reserved);
   }
 
-  private static String running(Node node, Inventory seen) {
-    long[] counts = counts(node, seen);
-    return node.online() ? counts[0] + " of " + counts[1] : CountedNouns.of(counts[1], "guest");
+  private static String running(NodeReport one) {
+    return one.node().online()
+        ? one.running() + " of " + one.withoutTemplates()
+        : CountedNouns.of(one.withoutTemplates(), "guest");
   }
 
-  /** Returns the number of running guests and the total number of guests on a node. */
-  private static long[] counts(Node node, Inventory seen) {
-    var nodeGuests =
-        seen.guests().values().stream()
-            .filter(guest -> guest.node().equals(node.name()) && !guest.template())
-            .toList();
-    return new long[] {nodeGuests.stream().filter(one -> one.running()).count(), nodeGuests.size()};
-  }
-
-  private static Json.Obj form(NodeCapacity one, Inventory seen, Map<String, NodeLoad> loads) {
+  private static Json.Obj form(NodeReport one) {
     NodeMemory.Known memory = one.memory();
     Double cpu = one.node().cpu();
-    long[] counts = counts(one.node(), seen);
-    NodeLoad load = loads.get(one.node().name());
+    NodeLoad load = one.load();
     Json.Obj figures = load == null ? null : LoadJson.of(load);
     return Json.object()
-        .put("node", one.node().name())
+        .put("node", one.name())
         .put("online", one.node().online())
-        .put("outOfService", seen.cluster().isOutOfService(one.node().name()))
+        .put("outOfService", one.outOfService())
         .put("memory", memory == null ? Json.Null.NULL : Json.of(memory.total()))
         .put("allocated", memory == null ? Json.Null.NULL : Json.of(one.allocated()))
         .put("room", memory == null ? Json.Null.NULL : Json.of(one.room()))
         .put("cpu", cpu == null ? Json.Null.NULL : new Json.Num(Double.toString(cpu)))
-        .put("running", counts[0])
-        .put("guests", counts[1])
+        .put("running", one.running())
+        .put("guests", one.withoutTemplates())
         .put("load", figures == null ? Json.Null.NULL : figures)
         .build();
   }

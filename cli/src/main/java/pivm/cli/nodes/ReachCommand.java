@@ -1,7 +1,6 @@
 package pivm.cli.nodes;
 
 import java.util.List;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.cli.terminal.Command;
@@ -9,15 +8,12 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.ClusterQueries;
-import pivm.engine.answers.viewer.Visibility;
-import pivm.engine.connect.ClusterConnection;
-import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.Inventory;
+import pivm.engine.answers.InventoryQuery;
+import pivm.engine.answers.ReachQuery;
 import pivm.engine.model.reach.Reach;
 import pivm.engine.model.reach.ReachAnswer;
 import pivm.engine.model.reach.ReachQuestion;
-import pivm.engine.observe.ObservationRequest;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.ReachJson;
 import pivm.engine.report.ReachText;
 
@@ -44,13 +40,12 @@ public final class ReachCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) {
+  public ExitCode run(CommandCall call) throws InterruptedException {
     ReachQuestion question = question(call.parsed());
     Reach expected = expected(call.parsed());
-    try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
-      Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
+    try (ClusterManager manager = call.manager()) {
       ReachAnswer answer =
-          ClusterQueries.reach(connection, seen, new Visibility(AccessRights.all()), question);
+          manager.ask(new ReachQuery(manager.ask(InventoryQuery.OUTLINE), question));
       if (call.output().json()) {
         call.output().json(ReachJson.of(answer));
       } else {

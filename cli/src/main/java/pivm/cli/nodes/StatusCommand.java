@@ -17,7 +17,7 @@ import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.BackupCoverage;
 import pivm.engine.answers.CatchUp;
-import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.HealthQuery;
 import pivm.engine.answers.LastUpdates;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.connect.NodeAccess;
@@ -114,10 +114,7 @@ public final class StatusCommand implements Command {
       if (!copies.isEmpty() && manager.changing() == null) {
         waiting.addAll(copies);
       }
-      health =
-          new ClusterQueries(manager)
-              .troubles()
-              .health(planned.inventory(), TroubleReader.Depth.QUICK);
+      health = manager.ask(new HealthQuery(planned.inventory(), TroubleReader.Depth.QUICK));
       backups = BackupCoverage.recent(manager, planned.inventory());
       out = manager.maintenance().outOfService(planned.inventory());
       holder = last != null && last.ended() == null ? manager.changing() : null;

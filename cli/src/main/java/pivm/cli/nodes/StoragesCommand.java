@@ -3,20 +3,18 @@ package pivm.cli.nodes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.cli.terminal.DisplayUnits;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.ClusterQueries;
-import pivm.engine.connect.ClusterConnection;
+import pivm.engine.answers.InventoryQuery;
+import pivm.engine.answers.cluster.StorageQuery;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StoragePlace;
-import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.observe.ObservationRequest;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.StorageContent;
 import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
@@ -30,28 +28,23 @@ public final class StoragesCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) {
+  public ExitCode run(CommandCall call) throws InterruptedException {
     List<String> named = call.parsed().parameters();
-    try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
-      Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
-      if (!named.isEmpty()) {
-        ExitCode exit =
-            content(call, ClusterQueries.storage(connection.observer(), seen, named.getFirst()));
-        if (call.output().terminal()) {
-          printUse(
-              call,
-              connection.observer().details(seen, PlanningNeeds.room(seen.nodes().keySet())),
-              named.getFirst());
-        }
-        return exit;
+    try (ClusterManager manager = call.manager()) {
+      Inventory seen = manager.ask(InventoryQuery.OUTLINE);
+      if (named.isEmpty()) {
+        places(call, manager.ask(new StorageQuery(seen)));
+        return ExitCode.DONE;
       }
-      places(call, connection.observer().details(seen, PlanningNeeds.room(seen.nodes().keySet())));
-      return ExitCode.DONE;
+      ExitCode exit = content(call, manager.ask(new StorageQuery.Content(seen, named.getFirst())));
+      if (call.output().terminal()) {
+        printUse(call, manager.ask(new StorageQuery(seen)), named.getFirst());
+      }
+      return exit;
     }
   }
 
-  private static void places(CommandCall call, Inventory seen) {
-    List<StoragePlace> places = StoragePlace.of(seen);
+  private static void places(CommandCall call, List<StoragePlace> places) {
     CommandOutput output = call.output();
     if (output.json()) {
       output.json(Json.array(places.stream().map(place -> (Json) form(place)).toList()));
@@ -167,8 +160,8 @@ public final class StoragesCommand implements Command {
     return content.gap().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }
 
-  private static void printUse(CommandCall call, Inventory seen, String name) {
-    for (StoragePlace place : StoragePlace.of(seen)) {
+  private static void printUse(CommandCall call, List<StoragePlace> places, String name) {
+    for (StoragePlace place : places) {
       Storage.Use use = place.use();
       if (place.storage().id().equals(name) && use != null && use.active()) {
         call.printProgress(

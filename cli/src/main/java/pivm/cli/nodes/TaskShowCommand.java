@@ -1,21 +1,16 @@
 package pivm.cli.nodes;
 
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
-import pivm.engine.connect.ClusterConnection;
+import pivm.engine.answers.InventoryQuery;
+import pivm.engine.answers.cluster.TaskReport;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeTask;
-import pivm.engine.model.inventory.UnreadPart;
-import pivm.engine.model.trouble.TaskResult;
-import pivm.engine.observe.ObservationRequest;
-import pivm.engine.observe.TaskLists;
+import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.PrintableText;
 import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
@@ -35,17 +30,14 @@ final class TaskShowCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) {
-    try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
-      Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
-      Set<UnreadPart> told = ConcurrentHashMap.newKeySet();
-      var lists =
-          new TaskLists(
-              connection.proxmox(),
-              seen,
-              one -> call.printUnread(told.add(one) ? List.of(one) : List.of()));
-      NodeTask task = lists.find(call.parsed().parameters().getFirst());
-      List<String> log = lists.log(task);
+  public ExitCode run(CommandCall call) throws InterruptedException {
+    try (ClusterManager manager = call.manager()) {
+      Inventory seen = manager.ask(InventoryQuery.OUTLINE);
+      TaskReport found =
+          manager.ask(new TaskReport.One(seen, call.parsed().parameters().getFirst()));
+      call.printUnread(found.unread());
+      NodeTask task = found.tasks().getFirst().task();
+      List<String> log = found.tasks().getFirst().log();
       log.forEach(line -> ReadValues.report("log", line));
       CommandOutput output = call.output();
       if (output.json()) {
@@ -63,7 +55,7 @@ final class TaskShowCommand implements Command {
                           task.upid().node(),
                           output.dates().moment(task.start()),
                           task.upid().user(),
-                          TaskResult.of(task, log).words(task))));
+                          found.tasks().getFirst().result())));
     }
     return ExitCode.DONE;
   }

@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.AccessQueries;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.ClusterManager;
@@ -142,8 +142,11 @@ class AccessPlanTest extends AccessFixture {
       Inventory seen =
           manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
       assertThat(
-              new ClusterQueries(manager)
-                  .access(seen)
+              new AccessQueries(
+                      manager.connection().proxmox(),
+                      manager.connection().user(),
+                      seen,
+                      manager.time().now())
                   .check(
                       List.of(
                           "Only group:ops and ben@pve\tmay delete pool:shop",

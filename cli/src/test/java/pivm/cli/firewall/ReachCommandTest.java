@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.CollectionsFixture;
-import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.ReachQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.inventory.AccessRights;
@@ -222,17 +222,15 @@ class ReachCommandTest extends CollectionsFixture {
   }
 
   @Test
-  void aReaderOfOneGuestLearnsNothingAboutTheRest() {
+  void aReaderOfOneGuestLearnsNothingAboutTheRest() throws InterruptedException {
     var rights =
         new AccessRights(
             false, new TreeMap<>(Map.of("/vms/203", new TreeSet<>(Set.of("VM.Audit")))));
     try (ClusterManager manager = manager(new Actor.Human("root"))) {
       ReachAnswer answer =
-          ClusterQueries.reach(
-              manager.connection(),
-              listed(manager),
-              new Visibility(rights),
-              ReachQuestion.of("db-1", "", ""));
+          manager.ask(
+              new ReachQuery(listed(manager), ReachQuestion.of("db-1", "", "")),
+              new Visibility(rights));
       assertThat(JsonText.write(ReachJson.of(answer)))
           .contains("you lack Sys.Audit on /")
           .doesNotContain("web-1", "10.0.1.11", "203.0.113", "office");

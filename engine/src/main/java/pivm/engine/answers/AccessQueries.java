@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.access.AccessGap;
 import pivm.engine.model.access.AccessHolder;
 import pivm.engine.model.access.AccessObjects;
@@ -21,6 +22,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.PromiseResult;
 import pivm.engine.observe.AccessReader;
 import pivm.engine.observe.Observer;
+import pivm.engine.plan.ClusterSession;
 import pivm.engine.rails.GrantCommands;
 import pivm.engine.report.AccessAnswer;
 import pivm.proxmox.ApiCall;
@@ -36,11 +38,30 @@ import pivm.proxmox.Proxmox;
 public record AccessQueries(
     Proxmox proxmox, @Nullable String connected, Inventory seen, Instant now) {
   /**
+   * Fails if the words make no sense, or name something that doesn't exist.
+   *
    * @param words a verb and its target, only a target, or nothing for the whole cluster
    * @param user a user, a token or {@code group:NAME}; null for everybody
-   * @throws PivmException if the words make no sense, or name something that doesn't exist
    */
-  public AccessAnswer whoCan(String words, @Nullable String user) {
+  public record WhoCan(Inventory seen, String words, @Nullable String user)
+      implements Query<AccessAnswer> {
+    @Override
+    public AccessAnswer answer(ClusterSession cluster, Visibility viewer) {
+      if (!viewer.seesPermissions()) {
+        throw new PivmException(
+            ExitCode.FAILED,
+            "Your user may not see the permissions of others: that requires PVEAuditor on /.");
+      }
+      return new AccessQueries(
+              cluster.connection().proxmox(),
+              cluster.connection().user(),
+              seen,
+              cluster.time().now())
+          .whoCan(words, user);
+    }
+  }
+
+  private AccessAnswer whoCan(String words, @Nullable String user) {
     Matcher last = Pattern.compile("\\S+$").matcher(words.strip());
     String text =
         words.strip().startsWith("become")

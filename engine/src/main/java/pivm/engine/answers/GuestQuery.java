@@ -80,8 +80,7 @@ public record GuestQuery(int vmid, Inventory seen, Set<Part> parts) implements Q
             has(Part.LOAD) ? load(loads, guest) : GuestDetails.NO_LOAD,
             has(Part.WEEK) && guest.running() ? loads.week(guest) : null,
             has(Part.TROUBLES)
-                ? new ClusterQueries(cluster)
-                    .troubles()
+                ? HealthQuery.reader(cluster)
                     .of(guest, seen, cluster.declared().ifValid(ResourceKinds.GUESTS))
                 : List.of(),
             (has(Part.BACKUPS) && online) || has(Part.ALL_BACKUPS)

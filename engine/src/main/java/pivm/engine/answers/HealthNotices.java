@@ -35,8 +35,7 @@ public final class HealthNotices {
       throws InterruptedException {
     List<Notice> notices = new ArrayList<>();
     if (sender.sends(Notice.Event.FAILED)) {
-      ClusterHealth health =
-          new ClusterQueries(manager).troubles().health(seen, TroubleReader.Depth.QUICK);
+      ClusterHealth health = HealthQuery.reader(manager).health(seen, TroubleReader.Depth.QUICK);
       var text =
           new TroubleText(
               new DateText(ZoneId.systemDefault(), manager.context().time().now(), false));

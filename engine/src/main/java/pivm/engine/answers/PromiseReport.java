@@ -8,6 +8,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import pivm.engine.PivmException;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.manifests.PromiseFiles;
 import pivm.engine.manifests.Workspace;
@@ -20,10 +21,34 @@ import pivm.engine.observe.FirewallReader;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.run.notice.Notice;
 import pivm.engine.run.notice.NoticeSender;
+import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /** Whether the cluster keeps the manifests' promises now, whoever has changed it. */
 public record PromiseReport(List<PromiseResult> results) {
+  /** Checks the promises. If the cluster doesn't answer, they are unknown. */
+  public record Check(Inventory seen) implements Query<PromiseReport> {
+    @Override
+    public PromiseReport answer(ClusterSession cluster, Visibility viewer) {
+      try {
+        return read(cluster, seen).seenBy(viewer);
+      } catch (ProxmoxException away) {
+        return unread(cluster.workspace()).seenBy(viewer);
+      }
+    }
+  }
+
+  /** A promise may name any guest or user, and its result gives rules or permissions away. */
+  public static boolean shows(PromiseResult.Kind kind, Visibility viewer) {
+    return kind == PromiseResult.Kind.ACCESS
+        ? viewer.seesPermissions()
+        : VisibleNetwork.isWhole(viewer);
+  }
+
+  public PromiseReport seenBy(Visibility viewer) {
+    return new PromiseReport(results.stream().filter(one -> shows(one.kind(), viewer)).toList());
+  }
+
   public static PromiseReport read(ClusterSession manager, Inventory seen) {
     return read(manager.workspace(), manager.connection(), seen, manager.context().time().now());
   }
@@ -63,8 +88,7 @@ public record PromiseReport(List<PromiseResult> results) {
         });
   }
 
-  /** Returns the report for a cluster that couldn't be read. */
-  public static PromiseReport unread(Workspace workspace) {
+  private static PromiseReport unread(Workspace workspace) {
     return new PromiseReport(
         Stream.of(PromiseResult.Kind.values())
             .flatMap(kind ->

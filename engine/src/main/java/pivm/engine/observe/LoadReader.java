@@ -1,7 +1,6 @@
 package pivm.engine.observe;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -153,12 +152,8 @@ public final class LoadReader {
     return shares;
   }
 
-  /** Reads the load of several nodes for the last hour, with one call per node. */
-  public List<NodeLoad> nodes(Collection<String> names) {
-    return ParallelReads.mapSlow(List.copyOf(names), name -> pressure(name, "hour"));
-  }
-
-  private NodeLoad pressure(String name, String timeframe) {
+  /** Reads a node's load in one call, for an {@code hour} or a {@code day}. */
+  public NodeLoad pressure(String name, String timeframe) {
     List<UnreadPart> unread = new ArrayList<>();
     List<Json.Obj> rows = rows("/nodes/" + name, timeframe, "load of " + name, unread);
     return new NodeLoad(name, rows == null ? null : series(rows), List.of(), unread);

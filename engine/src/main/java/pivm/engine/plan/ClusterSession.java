@@ -16,7 +16,6 @@ import pivm.engine.connect.ClusterConnection;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.connect.NewerKeys;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.image.ImageState;
 import pivm.engine.kinds.image.NamedImage;
 import pivm.engine.manifests.GuestManifests;
 import pivm.engine.manifests.Workspace;
@@ -44,6 +43,7 @@ import pivm.engine.procedures.power.ClusterPower;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.engine.run.history.History;
+import pivm.engine.run.workers.image.ImageKind;
 import pivm.engine.run.workers.network.NetworkWorker;
 import pivm.engine.store.Store;
 import pivm.engine.store.postgres.PostgresStore;
@@ -380,25 +380,8 @@ public class ClusterSession implements AutoCloseable {
     return parts().images().templates(declared);
   }
 
-  /** Returns the state of each declared image. */
-  public List<ImageState> imageStates(Inventory inventory) throws InterruptedException {
-    return parts()
-        .images()
-        .kind(declared.of(ResourceKinds.IMAGES))
-        .withUses(inventory)
-        .states(declared.guests(), inventory);
-  }
-
-  /**
-   * Returns the images without listing the guests that use them, since finding those guests is
-   * slow.
-   */
-  public List<ImageState> images(Inventory inventory) throws InterruptedException {
-    return parts()
-        .images()
-        .kind(declared.of(ResourceKinds.IMAGES))
-        .observe(inventory)
-        .states(declared.guests(), inventory);
+  public ImageKind images() {
+    return parts().images().kind(declared.of(ResourceKinds.IMAGES));
   }
 
   /** Returns the components that manage the networks of nodes. */

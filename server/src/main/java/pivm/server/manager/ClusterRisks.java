@@ -10,9 +10,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.HealthQuery;
 import pivm.engine.answers.PromiseReport;
-import pivm.engine.answers.VisibleNetwork;
 import pivm.engine.answers.timeline.PrecedingChanges;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.memory.Run;
@@ -24,8 +23,6 @@ import pivm.engine.model.inventory.NodeConditions;
 import pivm.engine.model.inventory.NodeTask;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.PromiseResult;
-import pivm.engine.observe.trouble.TroubleReader;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.NameList;
 import pivm.engine.store.observed.ChangeLog;
 import pivm.proxmox.ProxmoxException;
@@ -110,7 +107,9 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
         }
       }
     }
-    boolean seesPromises = Stream.of(PromiseResult.Kind.values()).anyMatch(this::sees);
+    boolean seesPromises =
+        Stream.of(PromiseResult.Kind.values())
+            .anyMatch(kind -> PromiseReport.shows(kind, new Visibility(rights)));
     PromiseReport report = seesPromises ? lastPromises(view.planned().inventory()) : null;
     var unchecked = new ArrayList<>(unchecked(conditions));
     if (report != null) {
@@ -222,31 +221,17 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
   /** The map reports an unreachable cluster itself, and must still be shown. */
   private @Nullable PromiseReport lastPromises(Inventory inventory) {
     try {
-      return cache.shortly("promises", ClusterCache.SLOWLY, manager -> check(manager, inventory));
+      return cache.shortly(
+          "promises",
+          ClusterCache.SLOWLY,
+          manager -> manager.ask(new PromiseReport.Check(inventory)));
     } catch (ProxmoxException unread) {
       return null;
     }
   }
 
-  private static PromiseReport check(ClusterManager manager, Inventory inventory) {
-    try {
-      return PromiseReport.read(manager, inventory);
-    } catch (ProxmoxException unread) {
-      return PromiseReport.unread(manager.workspace());
-    }
-  }
-
-  /** A promise may name any guest or user, and its result gives rules or permissions away. */
-  private boolean sees(PromiseResult.Kind kind) {
-    var reader = new Visibility(rights);
-    return kind == PromiseResult.Kind.ACCESS
-        ? reader.seesPermissions()
-        : VisibleNetwork.isWhole(reader);
-  }
-
   private List<Fact> promises(PromiseReport report) {
-    return report.problems().stream()
-        .filter(one -> sees(one.kind()))
+    return report.seenBy(new Visibility(rights)).problems().stream()
         .map(one ->
             new Fact(
                 one.isBroken() ? "Broken promise" : "Unchecked promise",
@@ -323,12 +308,7 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
       return cache.isAway()
           ? null
           : cache.shortly(
-              TROUBLES,
-              FRESH,
-              manager ->
-                  new ClusterQueries(manager)
-                      .troubles()
-                      .conditions(inventory, TroubleReader.Depth.QUICK));
+              TROUBLES, FRESH, manager -> manager.ask(new HealthQuery.Conditions(inventory)));
     } catch (ProxmoxException unread) {
       return null;
     }

@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.cluster.NodeQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
@@ -25,7 +26,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.load.LoadFigure;
 import pivm.engine.model.load.LoadSeries;
-import pivm.engine.observe.LoadReader;
+import pivm.engine.model.load.NodeLoad;
 import pivm.engine.report.GuestState;
 import pivm.engine.text.SpelledTime;
 import pivm.server.manager.cache.ClusterCache;
@@ -139,6 +140,7 @@ final class DashboardFigures {
 
   private List<Sample> day(String node) {
     Instant now = view.dates().now();
+    var query = new NodeQuery(seen, List.of(node), NodeQuery.Part.DAY);
     return Objects.requireNonNullElse(
         index
             .side()
@@ -146,12 +148,12 @@ final class DashboardFigures {
                 view,
                 List.of(Sample.class, node),
                 now.getEpochSecond() / QUARTER,
-                manager ->
-                    samples(new LoadReader(manager.connection().proxmox()).node(node).series())),
+                manager -> samples(manager.ask(query).getFirst().load())),
         List.of());
   }
 
-  private static List<Sample> samples(@Nullable LoadSeries day) {
+  private static List<Sample> samples(@Nullable NodeLoad load) {
+    LoadSeries day = load == null ? null : load.series();
     if (day == null || day.points().isEmpty()) {
       return List.of();
     }

@@ -15,8 +15,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.ObjectStates;
+import pivm.engine.answers.cluster.StorageQuery;
 import pivm.engine.answers.kind.CollectionListing;
 import pivm.engine.answers.kind.ObjectListing;
 import pivm.engine.answers.viewer.Visibility;
@@ -44,8 +45,6 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ObjectKind;
-import pivm.engine.observe.ObservationRequest;
-import pivm.engine.observe.Observer;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.edit.NewestManifests;
 import pivm.engine.plan.result.PlanningResult;
@@ -401,15 +400,8 @@ record DatacenterApi(ClusterCache cache) {
         cache.get(
             "storage " + name,
             FRESH,
-            manager -> {
-              // In an older list of guests, the disks of a new guest would look orphaned.
-              Observer observer = manager.connection().observer();
-              return ClusterQueries.storage(
-                  observer, observer.observe(ObservationRequest.of(new TreeSet<>())), name);
-            });
-    return content.only(item ->
-        item.kind().equals("backup")
-            ? new Visibility(rights).seesBackup(item.vmid(), item.volume())
-            : item.vmid() == 0 || new Visibility(rights).seesGuest(item.vmid()));
+            manager ->
+                manager.ask(new StorageQuery.Content(manager.ask(InventoryQuery.OUTLINE), name)));
+    return StorageQuery.seenBy(content, new Visibility(rights));
   }
 }

@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.answers.ClusterQueries;
+import pivm.engine.answers.AccessQueries;
 import pivm.engine.answers.PromiseReport;
+import pivm.engine.answers.ReachQuery;
 import pivm.engine.answers.VisibleNetwork;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.Inventory;
@@ -23,7 +23,6 @@ import pivm.engine.model.reach.Host;
 import pivm.engine.model.reach.Party;
 import pivm.engine.model.reach.ReachFinder;
 import pivm.engine.model.reach.ReachQuestion;
-import pivm.engine.observe.FirewallReader;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.ConnectionPicture;
 import pivm.engine.report.FirewallSummary;
@@ -135,9 +134,7 @@ record FirewallApi(UserLookup visitors, ClusterCache cache, BackgroundReadings s
     Inventory seen = view.planned().inventory();
     ClusterCache.Reading<Reading> source =
         manager -> {
-          Inventory read =
-              FirewallReader.everything(
-                  manager.connection().proxmox(), manager.connection().observer(), seen);
+          Inventory read = manager.ask(new ReachQuery.Everything(seen));
           return new Reading(
               view.dates().now(), read, PromiseReport.connections(manager.workspace(), () -> read));
         };
@@ -189,8 +186,9 @@ record FirewallApi(UserLookup visitors, ClusterCache cache, BackgroundReadings s
             GUEST_PAGE_WAIT,
             manager ->
                 Stream.concat(
-                        orUnknown("Connections", () -> connections(view, reader, vmid)),
-                        orUnknown("Permissions", () -> permissions(manager, view, reader, vmid)))
+                        orUnknown("Connections", manager, _ -> connections(view, reader, vmid)),
+                        orUnknown(
+                            "Permissions", manager, open -> permissions(open, view, reader, vmid)))
                     .toList());
     return new GuestAccess(answers == null ? List.of() : answers, answers == null);
   }
@@ -207,20 +205,24 @@ record FirewallApi(UserLookup visitors, ClusterCache cache, BackgroundReadings s
   }
 
   private static List<ReasonTable> permissions(
-      ClusterManager manager, ClusterCache.View view, Visibility reader, int vmid) {
+      ClusterManager manager, ClusterCache.View view, Visibility reader, int vmid)
+      throws InterruptedException {
     return reader.seesPermissions()
         ? List.of(
             ReasonRows.of(
-                new ClusterQueries(manager)
-                    .access(view.planned().inventory())
-                    .whoCan(Integer.toString(vmid), null)))
+                manager.ask(
+                    new AccessQueries.WhoCan(
+                        view.planned().inventory(), Integer.toString(vmid), null),
+                    reader)))
         : List.of();
   }
 
   /** An error's own text may be about any guest. */
-  private static Stream<ReasonTable> orUnknown(String title, Supplier<List<ReasonTable>> tables) {
+  private static Stream<ReasonTable> orUnknown(
+      String title, ClusterManager manager, ClusterCache.Reading<List<ReasonTable>> tables)
+      throws InterruptedException {
     try {
-      return tables.get().stream();
+      return tables.read(manager).stream();
     } catch (PivmException | ProxmoxException | AccessRefused unanswered) {
       return Stream.of(
           new ReasonTable(title, List.of(), List.of("Unknown: they couldn't be read.")));

@@ -9,6 +9,7 @@ import java.util.SequencedMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.cluster.ImageQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -47,11 +48,11 @@ final class ImageApi implements ManagedKinds.Source {
   List<Other> find(AccessRights rights, Predicate<String> fits) {
     var inventory = cache.view().planned().inventory();
     List<ImageState> seen =
-        cache.getAndRefresh("image names", FRESH, manager -> manager.images(inventory));
+        cache.getAndRefresh(
+            "image names", FRESH, manager -> manager.ask(new ImageQuery(inventory, false)));
     return seen == null
         ? List.of()
-        : seen.stream()
-            .filter(one -> sees(rights, one))
+        : ImageQuery.seenBy(seen, new Visibility(rights)).stream()
             .map(one -> one.os().isEmpty() ? one.volume().replaceFirst(".*/", "") : one.os())
             .distinct()
             .filter(fits)
@@ -68,20 +69,14 @@ final class ImageApi implements ManagedKinds.Source {
     return manager.declared().of(ResourceKinds.IMAGES).images().isEmpty()
         ? List.of()
         : joined(
-            manager.images(inventory).stream()
-                .filter(one -> sees(rights, one) && one.state() != ImageState.State.OBSOLETE)
-                .toList(),
-            rights);
+            manager.ask(new ImageQuery(inventory, false), new Visibility(rights)).stream()
+                .filter(one -> one.state() != ImageState.State.OBSOLETE)
+                .toList());
   }
 
   private CachedStates seen(ClusterManager manager, Inventory inventory)
       throws InterruptedException {
-    return new CachedStates(manager.imageStates(inventory), time.now());
-  }
-
-  private static boolean sees(AccessRights rights, ImageState one) {
-    ImagePlace place = one.at();
-    return place == null || rights.has("/storage/" + place.storage(), "Datastore.Audit");
+    return new CachedStates(manager.ask(new ImageQuery(inventory, true)), time.now());
   }
 
   /**
@@ -109,10 +104,7 @@ final class ImageApi implements ManagedKinds.Source {
     var places = new TreeSet<ImagePlace>();
     List<ImageState> declared = new ArrayList<>();
     List<ImageState> obsolete = new ArrayList<>();
-    for (ImageState one : cachedStates.states()) {
-      if (!sees(rights, one)) {
-        continue;
-      }
+    for (ImageState one : ImageQuery.seenBy(cachedStates.states(), new Visibility(rights))) {
       boolean old = one.state() == ImageState.State.OBSOLETE;
       (old ? obsolete : declared).add(one);
       ImagePlace place = column(one);
@@ -122,36 +114,29 @@ final class ImageApi implements ManagedKinds.Source {
     }
     return new ImagesView(
         List.copyOf(places),
-        joined(declared, rights),
-        joined(obsolete, rights),
+        joined(declared),
+        joined(obsolete),
         Duration.between(cachedStates.at(), time.now()).toSeconds());
   }
 
   /** Combines the locations of each file into one line. */
-  private static List<Image> joined(List<ImageState> states, AccessRights rights) {
+  private static List<Image> joined(List<ImageState> states) {
     SequencedMap<String, List<ImageState>> files = new LinkedHashMap<>();
     for (ImageState one : states) {
       files.computeIfAbsent(one.os() + "\n" + one.volume(), _ -> new ArrayList<>()).add(one);
     }
-    return files.values().stream()
-        .map(file -> image(file, new Visibility(rights).seesAllGuests()))
-        .toList();
+    return files.values().stream().map(ImageApi::image).toList();
   }
 
-  /**
-   * @param allGuests false to leave out who uses the file, and the notes, which name them too
-   */
-  private static Image image(List<ImageState> states, boolean allGuests) {
+  private static Image image(List<ImageState> states) {
     ImageState first = states.getFirst();
     var users = new TreeSet<String>();
     var notes = new TreeSet<String>();
     List<Location> spots = new ArrayList<>();
     long size = 0;
     for (ImageState one : states) {
-      if (allGuests) {
-        users.addAll(one.usedBy());
-      }
-      if (!one.note().isEmpty() && (allGuests || one.usedBy().isEmpty())) {
+      users.addAll(one.usedBy());
+      if (!one.note().isEmpty()) {
         notes.add(one.note());
       }
       Long here = one.size();

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.answers.cluster.NodeQuery;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.action.Action;
@@ -33,7 +34,6 @@ import pivm.engine.report.plan.PlanReport.StepState;
 import pivm.engine.run.workers.network.StagedStore;
 import pivm.engine.run.workers.network.UnfinishedNetworkChange;
 import pivm.proxmox.InterfaceEntry;
-import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.plan.PageRequests;
@@ -99,7 +99,7 @@ final class NetworkApi implements ManagedKinds.Source {
         nodes.add(
             new Node(
                 name,
-                seen.online(name) ? cards(name) : List.of(),
+                seen.online(name) ? cards(seen, name) : List.of(),
                 declared && view != null ? state(name, view.report()) : GuestState.FOREIGN,
                 view == null
                     ? List.of()
@@ -115,20 +115,16 @@ final class NetworkApi implements ManagedKinds.Source {
     return new NetworksView(!desired.isEmpty(), seen.nodes().size(), nodes);
   }
 
-  private List<Card> cards(String node) {
-    return cache.get(
-        "cards " + node,
-        FRESH,
-        manager -> {
-          try {
-            return InterfaceEntry.read(manager.connection().proxmox(), node).stream()
-                .filter(one -> !one.address().isEmpty() || !one.type().equals("eth"))
-                .map(one -> new Card(one.name(), one.type(), one.address()))
-                .toList();
-          } catch (ProxmoxException unseen) {
-            return List.of();
-          }
-        });
+  private List<Card> cards(Inventory seen, String node) {
+    var query = new NodeQuery(seen, List.of(node), NodeQuery.Part.INTERFACES);
+    List<InterfaceEntry> all =
+        cache.get("cards " + node, FRESH, manager -> manager.ask(query).getFirst()).interfaces();
+    return all == null
+        ? List.of()
+        : all.stream()
+            .filter(one -> !one.address().isEmpty() || !one.type().equals("eth"))
+            .map(one -> new Card(one.name(), one.type(), one.address()))
+            .toList();
   }
 
   /** Includes problems that prevent planning, and data that could not be read. */

@@ -2,14 +2,11 @@ package pivm.server.manager;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.cluster.NodeQuery;
+import pivm.engine.answers.cluster.NodeReport;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.NodeConditions.RunningTask;
-import pivm.engine.model.load.LoadSeries;
-import pivm.engine.model.load.NodeLoad;
-import pivm.engine.observe.LoadReader;
-import pivm.engine.report.DateText;
 import pivm.proxmox.ProxmoxException;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.ClusterIndex;
@@ -17,6 +14,7 @@ import pivm.server.manager.plan.PageRequests;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.ActionForm;
 import pivm.server.service.GuestLine;
+import pivm.server.service.LoadView;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.NodeDetails;
 import pivm.server.service.NodeService;
@@ -26,8 +24,6 @@ import pivm.server.service.ServiceUnavailable;
 
 /** The page of a node. */
 record NodeApi(UserLookup visitors, ClusterCache cache, ClusterIndex index) implements NodeService {
-
-  private record Loads(NodeLoad day, @Nullable LoadSeries week) {}
 
   @Override
   public NodeDetails node(LoggedInUser visitor, String name) {
@@ -39,40 +35,28 @@ record NodeApi(UserLookup visitors, ClusterCache cache, ClusterIndex index) impl
     }
     List<GuestLine> guests =
         all.seenBy(rights).stream().filter(one -> one.node().equals(name)).toList();
-    Loads loads = node.online() && rights.has("/nodes/" + name, "Sys.Audit") ? load(name) : null;
+    var viewer = new Visibility(rights);
+    NodeReport loads = node.online() && viewer.seesFigures(name) ? load(all.view(), name) : null;
     boolean maintains = PageRequests.may(new PageRequest(Action.EMPTY_NODE, name, ""), rights);
     List<ActionForm> forms = node.online() ? new ActionForms(rights).of(name, guests) : List.of();
-    if (loads == null) {
-      return new NodeDetails(node, guests, null, maintains, forms);
-    }
-    NodeLoad load = loads.day();
-    DateText dates = all.view().dates();
-    // Tasks name their guests.
-    List<RunningTask> tasks =
-        load.tasks().stream()
-            .filter(task -> task.id().isEmpty() || new Visibility(rights).seesGuest(task.vmid()))
-            .toList();
-    return new NodeDetails(
-        node,
-        guests,
-        LoadCharts.of(
-            new NodeLoad(name, load.series(), tasks, load.unread()),
-            loads.week(),
-            node.total(),
-            dates),
-        maintains,
-        forms);
+    LoadView charts =
+        loads == null || loads.load() == null
+            ? null
+            : LoadCharts.of(
+                NodeQuery.seenBy(loads.load(), viewer),
+                loads.week(),
+                node.total(),
+                all.view().dates());
+    return new NodeDetails(node, guests, charts, maintains, forms);
   }
 
-  private @Nullable Loads load(String name) {
+  private @Nullable NodeReport load(ClusterCache.View view, String name) {
+    var query =
+        new NodeQuery(
+            view.planned().inventory(), List.of(name), NodeQuery.Part.DAY, NodeQuery.Part.WEEK);
     try {
       return cache.get(
-          "load of " + name,
-          ClusterCache.FRESH,
-          manager -> {
-            var reader = new LoadReader(manager.connection().proxmox());
-            return new Loads(reader.node(name), reader.weekOfNode(name));
-          });
+          "load of " + name, ClusterCache.FRESH, manager -> manager.ask(query).getFirst());
     } catch (ServiceUnavailable
         | ProxmoxException.Unreachable
         | ProxmoxException.NodeUnreachable away) {

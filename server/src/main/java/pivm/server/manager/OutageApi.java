@@ -10,14 +10,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.cluster.OutageQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.outage.Outage;
 import pivm.engine.model.outage.OutageForecast;
-import pivm.engine.observe.OutageReader;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.OutageText;
 import pivm.server.manager.cache.BackgroundReadings;
 import pivm.server.manager.cache.ClusterCache;
@@ -50,7 +49,7 @@ record OutageApi(ClusterCache cache) {
               + " /.");
     }
     ClusterCache.View view = cache.view();
-    OutageForecast forecast = visible(current(view), rights);
+    OutageForecast forecast = OutageQuery.seenBy(current(view), new Visibility(rights));
     List<String> unread = new ArrayList<>();
     forecast.unread().stream()
         .filter(one -> new Visibility(rights).sees(one.about().address()))
@@ -75,7 +74,7 @@ record OutageApi(ClusterCache cache) {
    */
   @Nullable OutageForecast last(ClusterCache.View view, AccessRights rights) {
     Dated last = cache.shortly(KEY, ClusterCache.SLOWLY, dated(view));
-    return last == null ? null : visible(last.forecast(), rights);
+    return last == null ? null : OutageQuery.seenBy(last.forecast(), new Visibility(rights));
   }
 
   /**
@@ -100,7 +99,7 @@ record OutageApi(ClusterCache cache) {
             view,
             List.of(KEY, rights),
             Arrays.asList(running, run),
-            manager -> facts(visible(read(manager, view), rights)));
+            manager -> facts(manager.ask(query(view), new Visibility(rights))));
     return facts == null ? List.of() : facts;
   }
 
@@ -134,15 +133,8 @@ record OutageApi(ClusterCache cache) {
         .toList();
   }
 
-  private static OutageForecast read(ClusterManager manager, ClusterCache.View view) {
-    return OutageReader.forecast(
-        manager.connection().proxmox(),
-        manager.connection().observer(),
-        view.planned().inventory());
-  }
-
-  private static OutageForecast visible(OutageForecast forecast, AccessRights rights) {
-    return forecast.only(guest -> new Visibility(rights).seesGuest(guest.vmid()));
+  private static OutageQuery query(ClusterCache.View view) {
+    return new OutageQuery(view.planned().inventory());
   }
 
   private static Prediction prediction(Outage outage, OutageText text, PlanFilter filter) {
@@ -169,7 +161,7 @@ record OutageApi(ClusterCache cache) {
   private record Dated(Instant observed, OutageForecast forecast) {}
 
   private static ClusterCache.Reading<Dated> dated(ClusterCache.View view) {
-    return manager -> new Dated(view.dates().now(), read(manager, view));
+    return manager -> new Dated(view.dates().now(), manager.ask(query(view)));
   }
 
   /** A large cluster's first page after a change is still made from the earlier observation. */

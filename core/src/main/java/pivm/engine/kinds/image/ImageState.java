@@ -29,6 +29,13 @@ public record ImageState(
     usedBy = List.copyOf(usedBy);
   }
 
+  /** Leaves out the guests that use the file, and the note if it may name them. */
+  public ImageState withoutUsers() {
+    return usedBy.isEmpty()
+        ? this
+        : new ImageState(os, volume, at, version, newest, size, state, List.of(), "");
+  }
+
   /** Returns the storage and node for display; empty if not known. */
   public String place() {
     return at == null ? "" : at.toString();

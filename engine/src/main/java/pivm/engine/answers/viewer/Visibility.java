@@ -1,5 +1,7 @@
 package pivm.engine.answers.viewer;
 
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.backup.BackupRows;
@@ -25,6 +27,15 @@ public record Visibility(AccessRights rights) {
     return seesAllGuests()
         && rights.hasBelow("/nodes", NODE)
         && rights.hasBelow("/storage", STORAGE);
+  }
+
+  /** Guards an answer whose texts may name any object. */
+  public void requireEverything() {
+    if (!seesEverything()) {
+      throw new PivmException(
+          ExitCode.NOT_PERMITTED,
+          "This requires the role PVEAuditor on all guests, nodes and storages.");
+    }
   }
 
   /** A rebuild's forecast names guests, storages, users and backups alike. */
@@ -80,6 +91,11 @@ public record Visibility(AccessRights rights) {
     return volume.isBackup()
         ? seesBackup(volume.owner(), volume.id())
         : volume.owner() == 0 ? rights.listsStorage(volume.storage()) : seesGuest(volume.owner());
+  }
+
+  /** True if the reader may see a node's figures, interfaces and state. */
+  public boolean seesFigures(String node) {
+    return rights.has("/nodes/" + node, NODE);
   }
 
   private boolean seesNode(String node) {

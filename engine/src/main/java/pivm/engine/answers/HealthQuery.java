@@ -1,0 +1,60 @@
+package pivm.engine.answers;
+
+import java.util.List;
+import pivm.engine.answers.timeline.PrecedingChanges;
+import pivm.engine.answers.viewer.Visibility;
+import pivm.engine.connect.ClusterConnection;
+import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.datacenter.system.SystemRows;
+import pivm.engine.model.inventory.ClusterHealth;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.NodeConditions;
+import pivm.engine.model.manifest.read.ManifestContext;
+import pivm.engine.observe.trouble.TroubleReader;
+import pivm.engine.plan.ClusterSession;
+import pivm.engine.plan.observed.Readings;
+import pivm.engine.run.workers.system.SystemReading;
+import pivm.engine.store.Store;
+
+/** What is broken or near a limit, each with the change that came before it. */
+public record HealthQuery(Inventory seen, TroubleReader.Depth depth)
+    implements Query<ClusterHealth> {
+  @Override
+  public ClusterHealth answer(ClusterSession cluster, Visibility viewer) {
+    viewer.requireEverything();
+    return reader(cluster).health(seen, depth);
+  }
+
+  /** Only the part that takes calls, for a page that judges newer inventories with it. */
+  public record Conditions(Inventory seen) implements Query<NodeConditions> {
+    @Override
+    public NodeConditions answer(ClusterSession cluster, Visibility viewer) {
+      viewer.requireEverything();
+      return reader(cluster).conditions(seen, TroubleReader.Depth.QUICK);
+    }
+  }
+
+  public static TroubleReader reader(ClusterSession cluster) {
+    ClusterConnection connection = cluster.connection();
+    Store store = cluster.context().store();
+    return new TroubleReader(
+        connection.proxmox(),
+        connection.observer(),
+        connection.hasRoot(),
+        () ->
+            new SystemReading(
+                    connection.shell(),
+                    _ -> DesiredObjects.NONE,
+                    () ->
+                        path -> {
+                          throw new ManifestContext.NoFolder(path);
+                        })
+                .surveying(List.of(SystemRows.KERNEL_ARGS)),
+        store,
+        cluster.workspace().settings(),
+        cluster.time().now(),
+        (risks, seen) ->
+            new PrecedingChanges(store, seen, seen.rights(), Readings.now())
+                .explain(risks, connection));
+  }
+}

@@ -1,0 +1,110 @@
+package pivm.engine.answers.cluster;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.PivmException;
+import pivm.engine.answers.Query;
+import pivm.engine.answers.viewer.Visibility;
+import pivm.engine.model.inventory.BackupJob;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.NodeTask;
+import pivm.engine.model.inventory.Reading;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.trouble.TaskResult;
+import pivm.engine.observe.TaskLists;
+import pivm.engine.plan.ClusterSession;
+import pivm.engine.report.SameReasons;
+import pivm.proxmox.TaskQuery;
+
+/**
+ * Proxmox's tasks, the newest first. A log may name any object, so they are for viewers who see
+ * everything.
+ */
+public record TaskReport(List<Task> tasks, List<UnreadPart> unread) {
+  /**
+   * @param log empty unless it was read
+   */
+  public record Task(NodeTask task, List<String> log) {
+    public String result() {
+      return TaskResult.of(task, log).words(task);
+    }
+  }
+
+  /**
+   * The tasks without consoles and without their logs.
+   *
+   * @param vmid 0 for all guests
+   * @param since null for all that the nodes keep
+   */
+  public record Latest(Inventory seen, boolean onlyFailed, int vmid, @Nullable Instant since)
+      implements Query<TaskReport> {
+    @Override
+    public TaskReport answer(ClusterSession cluster, Visibility viewer) {
+      List<UnreadPart> unread = new CopyOnWriteArrayList<>();
+      List<NodeTask> found =
+          lists(cluster, viewer, seen, unread::add)
+              .latest(
+                  onlyFailed,
+                  all -> {
+                    TaskQuery some = vmid == 0 ? all : all.guest(vmid);
+                    return since == null ? some : some.since(since);
+                  });
+      return new TaskReport(found.stream().map(one -> new Task(one, List.of())).toList(), unread);
+    }
+  }
+
+  /** One task with its log; see {@link TaskLists#find}. */
+  public record One(Inventory seen, String id) implements Query<TaskReport> {
+    @Override
+    public TaskReport answer(ClusterSession cluster, Visibility viewer) {
+      var unread = new CopyOnWriteArrayList<UnreadPart>();
+      TaskLists lists = lists(cluster, viewer, seen, unread::addIfAbsent);
+      try {
+        NodeTask task = lists.find(id);
+        return new TaskReport(List.of(new Task(task, lists.log(task))), unread);
+      } catch (PivmException missing) {
+        throw new PivmException(
+            missing.exit(),
+            Stream.concat(missing.lines().stream(), SameReasons.unread(unread).stream()).toList(),
+            missing);
+      }
+    }
+  }
+
+  /** Each job's last run on each node by the job's id, as far as it is among the latest backups. */
+  public record OfJobs(Inventory seen, List<BackupJob> jobs)
+      implements Query<Map<String, List<Task>>> {
+    private static final int MOST = 30;
+
+    @Override
+    public Map<String, List<Task>> answer(ClusterSession cluster, Visibility viewer) {
+      TaskLists lists = lists(cluster, viewer, seen, _ -> {});
+      Map<String, List<Task>> runs = new HashMap<>();
+      for (NodeTask task :
+          lists.latest(false, query -> query.type("vzdump")).stream().limit(MOST).toList()) {
+        List<String> log = Reading.attempt(() -> lists.log(task)).orElse(List.of());
+        for (BackupJob job : jobs) {
+          List<Task> own = runs.computeIfAbsent(job.id(), _ -> new ArrayList<>());
+          if (job.ranAs(log)
+              && own.stream().noneMatch(one -> one.task.upid().node().equals(task.upid().node()))) {
+            own.add(new Task(task, log));
+          }
+        }
+      }
+      return runs;
+    }
+  }
+
+  private static TaskLists lists(
+      ClusterSession cluster, Visibility viewer, Inventory seen, Consumer<UnreadPart> unread) {
+    viewer.requireEverything();
+    return new TaskLists(cluster.connection().proxmox(), seen, unread);
+  }
+}
