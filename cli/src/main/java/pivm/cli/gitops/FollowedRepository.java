@@ -9,17 +9,15 @@ import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.connect.ClusterConnection;
 import pivm.engine.connect.NodeAccess;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.orders.ManifestHome;
 import pivm.engine.rails.Actor;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
 import pivm.gitops.git.Commit;
-import pivm.gitops.proposal.GitProposals;
-import pivm.proxmox.TimeSource;
 
 /** The repository that the selected cluster follows, as configured for this machine's agent. */
 public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
@@ -96,11 +94,11 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
   }
 
   @Override
-  public @Nullable GitProposals repository(CommandCall call) {
+  public @Nullable ManifestHome repository(CommandCall call) {
     ManagedCluster own = own(call);
     return own == null
         ? null
-        : new GitProposals(own.settings(), CommandCall.version(), TimeSource.system());
+        : new ManifestHome(own.settings(), ManifestHome.Kind.REPOSITORY, call.caller());
   }
 
   /**
@@ -110,7 +108,7 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
     var clusters = new ManagedClusters(call.workspace());
     String here = call.settings().text(SettingKeys.ENDPOINT);
     if (here == null && clusters.selected().size() > 1 && NodeAccess.here() != null) {
-      String known = identified(call, clusters);
+      String known = clusters.connected();
       return known == null ? null : clusters.find(known);
     }
     ManagedCluster own = clusters.own();
@@ -119,12 +117,6 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
         || Objects.equals(here, own.settings().settings().text(SettingKeys.ENDPOINT))) {
       return own;
     }
-    return own.name().equals(identified(call, clusters)) ? own : null;
-  }
-
-  private static @Nullable String identified(CommandCall call, ManagedClusters clusters) {
-    try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
-      return clusters.known(connection.cluster(), "");
-    }
+    return own.name().equals(clusters.connected()) ? own : null;
   }
 }

@@ -4,18 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import pivm.cli.plan.ProposalPrinter;
 import pivm.cli.plan.SelectedResources;
-import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.kind.ObjectName;
-import pivm.engine.manifests.Workspace;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.ManifestHome;
 import pivm.engine.orders.edit.EditCompletion;
 import pivm.engine.plan.stored.Edit;
-import pivm.gitops.proposal.GitProposals;
-import pivm.proxmox.TimeSource;
 
 /**
  * {@code pivm gitops update} and {@code pivm gitops ignore}: accept a manual change by proposing a
@@ -51,14 +48,15 @@ public final class GitopsDriftAnswerCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
-    Workspace settings = ClusterSelection.one(call).settings();
-    var proposals = new GitProposals(settings, CommandCall.version(), TimeSource.system());
+    var git =
+        new ManifestHome(
+            ClusterSelection.one(call).settings(), ManifestHome.Kind.REPOSITORY, call.caller());
     List<String> words = call.parsed().parameters();
     List<String> fields = updates ? List.of() : words.subList(1, words.size());
     Edit.Verb verb = updates ? Edit.Verb.UPDATE_GIT : Edit.Verb.IGNORE;
     List<Edit> edits = new ArrayList<>();
     List<String> guests = new ArrayList<>();
-    try (ClusterManager manager = ClusterManager.open(proposals.newest(), call.caller())) {
+    try (ClusterManager manager = git.open()) {
       for (String word : updates ? words : words.subList(0, 1)) {
         List<ObjectName> named = SelectedResources.objects(manager, word);
         for (ObjectName one : named) {
@@ -76,7 +74,6 @@ public final class GitopsDriftAnswerCommand implements Command {
         updates
             ? String.join(", ", words) + " as it runs"
             : words.getFirst() + ": ignore " + String.join(", ", fields);
-    return new ProposalPrinter(call)
-        .send(proposals, proposals.draft(proposals.changes(edits), title, Actors.of(call.shell())));
+    return new ProposalPrinter(call).send(git, git.changes(edits), title);
   }
 }

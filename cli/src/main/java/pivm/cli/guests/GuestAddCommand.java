@@ -31,9 +31,8 @@ import pivm.engine.model.manifest.edit.RepeatedFields;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.schema.FieldNames;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.orders.edit.FreeAddresses;
+import pivm.engine.orders.ManifestHome;
 import pivm.engine.plan.stored.Edit;
-import pivm.gitops.proposal.GitProposals;
 
 /**
  * {@code pivm guest add} and {@code guest set}: edit a guest's entry and leave the rest of the
@@ -76,7 +75,7 @@ public final class GuestAddCommand implements Command {
         call.parsed().has("--image")
             && fields.stream().noneMatch(field -> field.startsWith("template="));
     if (add && (created || !first.matches("\\d+"))) {
-      return new NewGuest(call, followed.proposals(call), first, fields).make();
+      return new NewGuest(call, followed.home(call), first, fields).make();
     }
     if (add && call.parsed().has("--like")) {
       throw call.parsed().usage("--like needs a name for the new guest, not a VMID");
@@ -90,28 +89,29 @@ public final class GuestAddCommand implements Command {
       throw call.parsed().usage("FIELD=VALUE is missing");
     }
     List<String> guest = call.parsed().parameters().subList(0, 1);
-    if (followed.proposals(call) != null) {
-      return propose(call, guest, fields);
+    var flow = new EditFlow(call, followed);
+    if (flow.home().proposes()) {
+      return propose(call, flow, guest, fields);
     }
     if (add || GuestChoice.isPlain(guest)) {
-      return edit(call, fields, new TreeSet<>(List.of(call.parsed().vmid(0))));
+      return edit(call, flow, fields, new TreeSet<>(List.of(call.parsed().vmid(0))));
     }
     SortedSet<Integer> chosen;
     try (ClusterManager manager = call.manager()) {
       chosen = manager.guestsToEdit(guest);
     }
-    return edit(call, fields, chosen);
+    return edit(call, flow, fields, chosen);
   }
 
   /** If the cluster follows git, changes are possible only through the repository. */
-  private ExitCode propose(CommandCall call, List<String> guest, List<String> fields)
+  private ExitCode propose(CommandCall call, EditFlow edit, List<String> guest, List<String> fields)
       throws IOException, InterruptedException {
-    var edit = new EditFlow(call, followed);
     List<ManifestChange> changes;
     try (ClusterManager manager = edit.manager()) {
       changes =
           changes(
               call,
+              edit.home(),
               manager.workspace(),
               fields,
               add ? new TreeSet<>(List.of(call.parsed().vmid(0))) : manager.guestsToEdit(guest));
@@ -121,23 +121,23 @@ public final class GuestAddCommand implements Command {
   }
 
   /** Returns the command that copies a guest's current settings to the manifest. */
-  static String adopting(@Nullable GitProposals git, int vmid) {
+  static String adopting(@Nullable ManifestHome git, int vmid) {
     return (git == null ? "pivm import " : "pivm gitops update ") + vmid;
   }
 
-  private ExitCode edit(CommandCall call, List<String> fields, SortedSet<Integer> vmids)
+  private ExitCode edit(
+      CommandCall call, EditFlow flow, List<String> fields, SortedSet<Integer> vmids)
       throws IOException, InterruptedException {
     List<ManifestChange> changes = new ArrayList<>();
     if (!add && vmids.size() == 1) {
       changes.addAll(new UndeclaredGuest(call, followed, vmids.first()).importFor(fields));
     }
-    changes.addAll(changes(call, call.workspace(), fields, vmids));
+    changes.addAll(changes(call, flow.home(), call.workspace(), fields, vmids));
     AllManifests before =
         !add && fields.stream().anyMatch(field -> field.startsWith("ha.rules="))
             ? EditFlow.manifests(call.workspace())
             : null;
-    return new EditFlow(call, followed)
-        .naming(
+    return flow.naming(
             new Edit(add ? Edit.Verb.CREATE : Edit.Verb.CHANGE, Edit.GUEST, "", fields).on(vmids))
         .reporting(offered -> report(call, fields, vmids, before, offered))
         .save(
@@ -222,18 +222,16 @@ public final class GuestAddCommand implements Command {
   }
 
   private List<ManifestChange> changes(
-      CommandCall call, Workspace workspace, List<String> fields, SortedSet<Integer> vmids)
+      CommandCall call,
+      ManifestHome home,
+      Workspace workspace,
+      List<String> fields,
+      SortedSet<Integer> vmids)
       throws IOException {
-    List<ManifestChange> changes =
+    ManifestChange typed =
         add
-            ? List.of(
-                new ManifestChange.AddGuest(vmids.first(), TypedFields.withType(workspace, fields)))
-            : PartialEdit.changes(call, workspace, fields, vmids);
-    return NewEntry.completed(
-        call,
-        workspace,
-        FreeAddresses.areAskedFor(fields)
-            ? NewGuest.withAddresses(call, workspace, changes, followed.repository(call) != null)
-            : changes);
+            ? new ManifestChange.AddGuest(vmids.first(), TypedFields.withType(workspace, fields))
+            : new ManifestChange.SetFields(vmids, fields);
+    return home.completed(workspace, List.of(typed), call.isDryRun());
   }
 }

@@ -11,6 +11,7 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.orders.ClusterManager;
@@ -40,7 +41,7 @@ record GuestCloneCommand(FollowedCluster followed) implements Command {
       int source = manager.guest(words.getFirst());
       fields.add("template=" + source);
       if (EditOffer.isAttended(call)) {
-        fields.addAll(ownAddresses(call, manager.connection().observer().guest(source)));
+        fields.addAll(ownAddresses(call, manager.ask(new InventoryQuery.One(source)).orElse(null)));
       }
     }
     List<String> rest = new ArrayList<>(GuestAddCommand.fields(call));
@@ -51,8 +52,7 @@ record GuestCloneCommand(FollowedCluster followed) implements Command {
             .orElseThrow(() -> call.parsed().usage("the new guest's name is missing"));
     rest.remove(name);
     fields.addAll(rest);
-    return new NewGuest(call, followed.proposals(call), name.replace("hostname=", ""), fields)
-        .make();
+    return new NewGuest(call, followed.home(call), name.replace("hostname=", ""), fields).make();
   }
 
   /** Returns the fields that replace the source's static addresses, which a copy can't share. */

@@ -6,7 +6,6 @@ import java.util.TreeSet;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.plan.ProposalPrinter;
-import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -24,10 +23,10 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.ManifestHome;
 import pivm.engine.plan.edit.ManifestTexts;
 import pivm.engine.plan.pipeline.EntryIdentities;
 import pivm.engine.request.Request;
-import pivm.gitops.proposal.GitProposals;
 
 /** {@code pivm guest remove}: destroys a guest after a pre-flight check, and removes its entry. */
 public final class GuestRemoveCommand implements Command {
@@ -45,7 +44,7 @@ public final class GuestRemoveCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    GitProposals git = followed.proposals(call);
+    ManifestHome git = followed.proposals(call);
     try (ClusterManager manager = followed.acting(call)) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
       checkOwnGuest(call, manager, vmid);
@@ -69,7 +68,7 @@ public final class GuestRemoveCommand implements Command {
    * If the guest is declared in git, it is only destroyed after the proposal has been merged and a
    * person has approved the data loss.
    */
-  private static ExitCode propose(CommandCall call, GitProposals git, int vmid, boolean gone)
+  private static ExitCode propose(CommandCall call, ManifestHome git, int vmid, boolean gone)
       throws InterruptedException {
     ManifestChange change =
         gone
@@ -83,9 +82,7 @@ public final class GuestRemoveCommand implements Command {
             : "Guest "
                 + vmid
                 + " is declared in git, so its removal is proposed as a change to the repository:");
-    ExitCode exit =
-        new ProposalPrinter(call)
-            .send(git, git.draft(List.of(change), "Remove guest " + vmid, Actors.of(call.shell())));
+    ExitCode exit = new ProposalPrinter(call).send(git, List.of(change), "Remove guest " + vmid);
     if (!gone) {
       call.printProgress(
           "The guest is destroyed only after the proposal is merged and you approve the removal with pivm approve.");

@@ -13,13 +13,14 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manifests.GuestManifests;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.ManifestHome;
 import pivm.engine.request.Request;
-import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.GuestType;
 
 /**
@@ -147,7 +148,7 @@ public final class GuestSetCommand implements Command {
   }
 
   private ExitCode direct(CommandCall call, int vmid) throws IOException, InterruptedException {
-    GitProposals git = followed.proposals(call);
+    ManifestHome git = followed.proposals(call);
     Path declaring =
         GuestManifests.of(git == null ? call.workspace() : git.newest()).declaring(vmid);
     if (declaring != null && git != null) {
@@ -168,7 +169,7 @@ public final class GuestSetCommand implements Command {
           null);
     }
     try (ClusterManager manager = followed.acting(call)) {
-      if (manager.connection().observer().locate(vmid) != null) {
+      if (manager.ask(new InventoryQuery.Listed()).stream().anyMatch(one -> one.vmid() == vmid)) {
         call.printProgress(
             "Guest "
                 + vmid

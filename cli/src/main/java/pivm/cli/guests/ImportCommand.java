@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.plan.KeepFlow;
 import pivm.cli.plan.ProposalPrinter;
-import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -30,7 +29,6 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manifests.GuestManifests;
 import pivm.engine.manifests.ManifestEditLock;
-import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.edit.ImportedFields;
@@ -38,9 +36,9 @@ import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.ManifestHome;
 import pivm.engine.orders.keep.ChangeSurvey;
 import pivm.engine.orders.keep.UnappliedEdits;
-import pivm.gitops.proposal.GitProposals;
 
 /**
  * {@code pivm import}: adds existing guests and other objects to manifests. Changes nothing on
@@ -84,7 +82,7 @@ public final class ImportCommand implements Command {
     }
     TerraformHandover terraform = TerraformHandover.of(call);
 
-    GitProposals git = call.parsed().has("--print") ? null : followed.proposals(call);
+    ManifestHome git = call.parsed().has("--print") ? null : followed.proposals(call);
     if (git != null) {
       if (terraform != null || call.parsed().has("--minimal")) {
         throw new PivmException(
@@ -207,13 +205,13 @@ public final class ImportCommand implements Command {
   }
 
   /** If the cluster follows git, changes are possible only through the repository. */
-  private static ExitCode propose(CommandCall call, GitProposals git)
+  private static ExitCode propose(CommandCall call, ManifestHome git)
       throws IOException, InterruptedException {
-    Workspace newest = git.newest();
+
     var guests = new TreeSet<Integer>();
     boolean withGuests;
     List<Adoption> kinds;
-    try (ClusterManager manager = ClusterManager.open(newest, call.caller())) {
+    try (ClusterManager manager = git.open()) {
       ObjectsImport objects = ObjectsImport.of(call, manager);
 
       withGuests = objects.withGuests();
@@ -273,11 +271,7 @@ public final class ImportCommand implements Command {
         .forEach(one -> changes.addAll(one.changes()));
     String title =
         "Import " + found.stream().map(Adoption::count).collect(Collectors.joining(", "));
-    return ExitCode.of(
-        List.of(
-            exit(kinds),
-            new ProposalPrinter(call)
-                .send(git, git.draft(changes, title, Actors.of(call.shell())))));
+    return ExitCode.of(List.of(exit(kinds), new ProposalPrinter(call).send(git, changes, title)));
   }
 
   private static ExitCode exit(List<Adoption> kinds) {

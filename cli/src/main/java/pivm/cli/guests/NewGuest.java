@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -31,7 +32,6 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.sdn.SdnRows;
 import pivm.engine.kinds.guest.create.TemplateNames;
-import pivm.engine.manifests.FileEdits;
 import pivm.engine.manifests.GuestManifests;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.Inventory;
@@ -47,9 +47,10 @@ import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.edit.NewGuestDefaults;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.EditRun;
+import pivm.engine.orders.ManifestHome;
 import pivm.engine.orders.assistant.AssistantEdits;
-import pivm.engine.orders.edit.DraftedEdit;
-import pivm.engine.orders.edit.FreeAddresses;
+import pivm.engine.orders.edit.ManifestCopy;
 import pivm.engine.plan.FoundImage;
 import pivm.engine.plan.edit.ManifestTexts;
 import pivm.engine.plan.edit.NamedGuest;
@@ -60,7 +61,6 @@ import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.rule.AutoName;
 import pivm.engine.request.Request;
 import pivm.engine.run.workers.collection.CollectionReading;
-import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
@@ -78,7 +78,7 @@ final class NewGuest {
   private static final String NOT_ADDED = "It wasn't added to the manifest either.";
 
   private final CommandCall call;
-  private final @Nullable GitProposals git;
+  private final ManifestHome home;
   private final boolean byAssistant;
   private final boolean byVmid;
   private final List<String> typed;
@@ -95,14 +95,10 @@ final class NewGuest {
   /** The fields that are copied from another guest. */
   private final SequencedMap<String, String> copied = new LinkedHashMap<>();
 
-  /**
-   * @param git set if the cluster follows git; the guest is then created after the proposal has
-   *     been merged
-   */
-  NewGuest(CommandCall call, @Nullable GitProposals git, String nameOrVmid, List<String> typed) {
+  NewGuest(CommandCall call, ManifestHome home, String nameOrVmid, List<String> typed) {
     this.typed = new ArrayList<>(typed);
     this.call = call;
-    this.git = git;
+    this.home = home;
     this.byAssistant = Actors.of(call.shell()) instanceof Actor.Assistant;
     this.byVmid = nameOrVmid.matches(VMID);
     this.chosen = chosenVmid(byVmid ? nameOrVmid : null);
@@ -140,7 +136,7 @@ final class NewGuest {
       exit = attempt();
       return exit;
     } finally {
-      if (exit != ExitCode.DONE && reserved != 0 && git == null && !call.isDryRun()) {
+      if (exit != ExitCode.DONE && reserved != 0 && !home.proposes() && !call.isDryRun()) {
         release();
       }
     }
@@ -171,14 +167,14 @@ final class NewGuest {
     boolean again;
     CloneSnapshot snapshot = null;
     FoundImage found;
-    Workspace workspace = git == null ? call.workspace() : git.newest();
-    if (git == null) {
+    Workspace workspace = home.newest();
+    if (!home.proposes()) {
       // Check the manifest before connecting to the cluster.
       GuestManifests.of(workspace).main();
     }
     try (ClusterManager manager = ClusterManager.open(workspace, call.caller())) {
       Inventory seen = seen(manager);
-      Integer waiting = byAssistant && git == null ? waiting(manager, seen) : null;
+      Integer waiting = byAssistant && !home.proposes() ? waiting(manager, seen) : null;
       vmid = waiting == null ? free(manager, seen) : waiting;
       again = waiting != null;
       name = byAssistant ? AutoName.closest(name, vmid) : name;
@@ -224,18 +220,20 @@ final class NewGuest {
                     + " doesn't specify an image; add one, such as --image debian-13");
       }
     }
-    if (git != null) {
-      return propose(git, vmid, found);
-    }
     List<ManifestChange> changes = changes(workspace, vmid, found, again);
+    if (home.proposes()) {
+      call.printProgress(
+          "This cluster follows a git repository, so the new guest is proposed as a change to that repository:");
+      return new ProposalPrinter(call).send(home, changes, "Add " + name);
+    }
     if (snapshot == null) {
       return create(changes, vmid, found);
     }
-    try (var draft = new DraftedEdit(workspace)) {
-      var _ = draft.edit(changes, List.of(), SelectedResources.network(call));
+    try (ManifestCopy draft = home.draft(changes)) {
       try (ClusterManager drafted = ClusterManager.open(draft.workspace(), call.caller())) {
         Optional<ExitCode> refused =
-            snapshot.refusal(drafted, request(vmid, found, isOnNewVnet(drafted, vmid)));
+            snapshot.refusal(
+                drafted, request(vmid, found, isOnNewVnet(drafted, entry(changes, vmid))));
         if (refused.isPresent()) {
           return refused.get();
         }
@@ -294,59 +292,42 @@ final class NewGuest {
   private ExitCode create(List<ManifestChange> changes, int vmid, FoundImage found)
       throws IOException, InterruptedException {
     if (call.isDryRun()) {
-      return EditFlow.preview(call, changes, List.of());
+      return EditFlow.preview(call, home, changes, List.of());
     }
-    // A single file has no draft, and no timer.
-    if (byAssistant
-        || !new Prompt(call).present()
-        || !Files.isDirectory(call.workspace().selectedManifests())) {
-      return written(
-          changes,
-          vmid,
-          () -> {
-            try (ClusterManager manager = call.manager()) {
-              return apply(flow(manager, manager, vmid, found), manager, vmid);
-            }
-          });
-    }
-    try (var draft = new DraftedEdit(call.workspace());
-        ClusterManager manager = call.manager()) {
-      var _ = draft.edit(changes, List.of(), SelectedResources.network(call));
-      ApplyFlow flow;
-      try (ClusterManager drafted = manager.with(draft.workspace())) {
-        flow = flow(manager, drafted, vmid, found);
+    // A single file has no draft, and no timer. A person approves an assistant's guest by its
+    // entry.
+    boolean drafts =
+        !byAssistant
+            && new Prompt(call).present()
+            && Files.isDirectory(call.workspace().selectedManifests());
+    try (ClusterManager manager = call.manager();
+        ManifestCopy draft = drafts ? home.draft(changes) : null) {
+      boolean withSdn = isOnNewVnet(manager, entry(changes, vmid));
+      var flow = new ApplyFlow(call, manager, request(vmid, found, withSdn)).silentOnSuccess();
+      if (!withSdn) {
+        flow.speltOut();
       }
-      if (!flow.agreesTo(draft)) {
+      if (draft != null && !flow.agreesTo(draft)) {
         call.printProgress(NOT_ADDED);
         return flow.shown();
       }
-      return written(changes, vmid, () -> apply(flow, manager, vmid));
-    }
-  }
-
-  private interface Creation {
-    ExitCode run() throws InterruptedException;
-  }
-
-  /** Writes the entry for a creation, and takes it back if nothing comes of that. */
-  private ExitCode written(List<ManifestChange> changes, int vmid, Creation creation)
-      throws IOException, InterruptedException {
-    FileEdits written = ManifestTexts.write(call.workspace(), changes);
-    ExitCode exit = ExitCode.FAILED;
-    try {
-      exit = creation.run();
-    } catch (PivmException refused) {
-      exit = refused.exit();
-      throw refused;
-    } finally {
-      // A person can only approve an assistant's guest while it has its entry. Timers leave it
-      // alone.
-      boolean asked = byAssistant && exit == ExitCode.UNCONFIRMED && call.parsed().has("--yes");
-      if (exit != ExitCode.DONE && !asked && !mayExist(vmid)) {
-        takeBack(written, vmid);
+      var edit =
+          draft != null
+              ? new EditRun(draft)
+              : new EditRun(call.workspace(), changes, byAssistant && call.parsed().has("--yes"));
+      try {
+        return apply(flow.declaring(edit), manager, vmid);
+      } finally {
+        if (edit.isTakenBack()) {
+          call.printProgress(NOT_ADDED);
+        }
       }
     }
-    return exit;
+  }
+
+  private DesiredGuest entry(List<ManifestChange> changes, int vmid) throws IOException {
+    return Objects.requireNonNull(
+        new ManifestTexts(call.workspace()).apply(changes).guests().guest(vmid));
   }
 
   /** Returns the guest that the same command has declared for approval; null if there is none. */
@@ -413,19 +394,6 @@ final class NewGuest {
         .orElse(GuestManifests.of(workspace).defaults().declared().get("node"));
   }
 
-  private ExitCode propose(GitProposals repository, int vmid, FoundImage found)
-      throws IOException, InterruptedException {
-    call.printProgress(
-        "This cluster follows a git repository, so the new guest is proposed as a change to that repository:");
-    return new ProposalPrinter(call)
-        .send(
-            repository,
-            repository.draft(
-                changes(repository.newest(), vmid, found, false),
-                "Add " + name,
-                Actors.of(call.shell())));
-  }
-
   /**
    * If no storage has the image yet, the image is declared too, so that the same run downloads it.
    */
@@ -456,20 +424,7 @@ final class NewGuest {
     if (byAssistant) {
       changes.add(new ManifestChange.SetFields(vmid, List.of("options.tags=+" + AutoName.TAG)));
     }
-    return NewEntry.completed(
-        call,
-        workspace,
-        FreeAddresses.areAskedFor(fields)
-            ? withAddresses(call, workspace, changes, git != null)
-            : changes);
-  }
-
-  private void takeBack(FileEdits written, int vmid) throws IOException {
-    if (!written.undo().isEmpty() && GuestManifests.of(call.workspace()).declaring(vmid) != null) {
-      // Somebody has edited the file since. If the entry stayed, a timer would create the guest.
-      ManifestTexts.write(call.workspace(), List.of(new ManifestChange.RemoveGuests(vmid)));
-    }
-    call.printProgress(NOT_ADDED);
+    return home.completed(workspace, changes, call.isDryRun());
   }
 
   private static Inventory seen(ClusterManager manager) {
@@ -493,7 +448,7 @@ final class NewGuest {
       return chosen;
     }
     NextIdRange range = NextIdRange.of(call.settings(), manager.connection().proxmox());
-    Duration reservationTime = reservation(call, git != null);
+    Duration reservationTime = home.reservation(call.isDryRun());
     int vmid =
         new ReservedVmids(manager.context().store())
             .take(range, taken, TimeSource.system().now(), reservationTime);
@@ -513,75 +468,35 @@ final class NewGuest {
         resources, new TreeSet<>(List.of(vmid)), SelectedResources.network(call));
   }
 
-  /**
-   * @param declaring has the manifests with the new entry
-   */
-  private ApplyFlow flow(
-      ClusterManager manager, ClusterManager declaring, int vmid, FoundImage image) {
-    boolean withSdn = isOnNewVnet(declaring, vmid);
-    ApplyFlow flow = new ApplyFlow(call, manager, request(vmid, image, withSdn)).silentOnSuccess();
-    return withSdn ? flow : flow.speltOut();
-  }
-
   private ExitCode apply(ApplyFlow flow, ClusterManager manager, int vmid)
       throws InterruptedException {
-    manager.declared().forget();
-    DesiredGuest guest = manager.declared().templates(Map.of()).sketched().guest(vmid);
-    if (guest != null && guest.power() != DesiredGuest.Power.RUNNING) {
-      ExitCode made = flow.apply();
-      if (made == ExitCode.DONE && call.output().json()) {
-        call.output().json(Json.object().put("vmid", vmid).build());
-      } else if (made == ExitCode.DONE) {
-        call.output().line(name + " was created as guest " + vmid + ", and isn't running.");
-      }
-      return made;
-    }
     Instant began = TimeSource.system().now();
     ExitCode exit = flow.apply();
-    if (exit == ExitCode.DONE && guest != null) {
+    DesiredGuest guest =
+        exit == ExitCode.DONE
+            ? manager.declared().templates(Map.of()).sketched().guest(vmid)
+            : null;
+    if (guest == null) {
+      return exit;
+    }
+    if (guest.power() == DesiredGuest.Power.RUNNING) {
       new FirstLogin(call, manager, guest).print(began);
+    } else if (call.output().json()) {
+      call.output().json(Json.object().put("vmid", vmid).build());
+    } else {
+      call.output().line(name + " was created as guest " + vmid + ", and isn't running.");
     }
     return exit;
   }
 
-  /**
-   * Returns true if the guest exists or its existence can't be checked. In either case, the guest's
-   * manifest entry is kept.
-   */
-  private boolean mayExist(int vmid) {
-    try (ClusterManager manager = call.manager()) {
-      Inventory seen = seen(manager);
-      return seen.guest(vmid) != null || !seen.wouldShow(vmid);
-    } catch (PivmException | ProxmoxException unreachable) {
-      return true;
-    }
-  }
-
-  /** Chooses the addresses for {@code --ip next}. */
-  static List<ManifestChange> withAddresses(
-      CommandCall call, Workspace workspace, List<ManifestChange> changes, boolean proposed)
-      throws IOException {
-    try (ClusterManager manager = ClusterManager.open(workspace, call.caller())) {
-      return new FreeAddresses(manager, changes, reservation(call, proposed)).in(changes);
-    }
-  }
-
   /** True if the guest's network is declared, but doesn't exist yet. */
-  private boolean isOnNewVnet(ClusterManager manager, int vmid) {
-    DesiredGuest guest = manager.declared().guests().guest(vmid);
+  private boolean isOnNewVnet(ClusterManager manager, DesiredGuest guest) {
     var reader =
         new CollectionReading(manager.connection().proxmox(), manager.connection().observer());
-    return guest != null
-        && NetworkCard.of(type, Setting.values(guest.settings())).stream()
-            .flatMap(card -> Stream.ofNullable(card.bridge()))
-            .anyMatch(bridge ->
-                manager.declared().of(ResourceKinds.of(SdnRows.VNETS)).objects().containsKey(bridge)
-                    && reader.object(SdnRows.VNETS, bridge) == null);
-  }
-
-  private static Duration reservation(CommandCall call, boolean proposed) {
-    return call.isDryRun()
-        ? Duration.ZERO
-        : proposed ? ReservedVmids.MERGING : ReservedVmids.USUAL_TIME;
+    return NetworkCard.of(type, Setting.values(guest.settings())).stream()
+        .flatMap(card -> Stream.ofNullable(card.bridge()))
+        .anyMatch(bridge ->
+            manager.declared().of(ResourceKinds.of(SdnRows.VNETS)).objects().containsKey(bridge)
+                && reader.object(SdnRows.VNETS, bridge) == null);
   }
 }

@@ -12,10 +12,10 @@ import pivm.engine.connect.ClusterConnection;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.orders.ManifestHome;
 import pivm.engine.plan.stored.NextIdRange;
 import pivm.engine.plan.stored.ReservedVmids;
 import pivm.engine.store.Store;
-import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
@@ -38,7 +38,7 @@ public final class NextIdCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    GitProposals git = followed.proposals(call);
+    ManifestHome git = followed.proposals(call);
     // Include guests that are declared in merged proposals but don't exist yet.
     Workspace workspace = git == null ? call.workspace() : git.newest();
     var taken = new TreeSet<>(GuestListCommand.declared(workspace));

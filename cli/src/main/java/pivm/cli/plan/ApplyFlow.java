@@ -19,12 +19,13 @@ import pivm.engine.connect.OwnLogin;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Decision;
+import pivm.engine.orders.EditRun;
 import pivm.engine.orders.RunObserver;
 import pivm.engine.orders.ScheduledPlans;
 import pivm.engine.orders.apply.ApplyClient;
 import pivm.engine.orders.apply.LoginNeed;
 import pivm.engine.orders.apply.PlanDecision;
-import pivm.engine.orders.edit.DraftedEdit;
+import pivm.engine.orders.edit.ManifestCopy;
 import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
@@ -65,6 +66,7 @@ public final class ApplyFlow implements ApplyClient {
   private boolean outdated;
 
   private @Nullable PlanningResult drafted;
+  private @Nullable EditRun edit;
   private PlanDecision.@Nullable Run agreed;
   private List<String> declined = List.of();
   private @Nullable ApplyOutcome ended;
@@ -158,7 +160,7 @@ public final class ApplyFlow implements ApplyClient {
    *
    * @return false if it isn't to run; {@link #shown} then has the exit code
    */
-  public boolean agreesTo(DraftedEdit draft) throws InterruptedException {
+  public boolean agreesTo(ManifestCopy draft) throws InterruptedException {
     try (ClusterManager other = manager.with(draft.workspace())) {
       return agreesTo(other);
     }
@@ -193,6 +195,12 @@ public final class ApplyFlow implements ApplyClient {
     }
     new WithoutBackupHint(call, request).print(prepared.planned(), null);
     return plansAgain(prepared) && agreesTo(draft);
+  }
+
+  /** Has an edit declared for the run. */
+  public ApplyFlow declaring(EditRun pending) {
+    edit = pending;
+    return this;
   }
 
   /** True once a run may have changed something. */
@@ -285,7 +293,7 @@ public final class ApplyFlow implements ApplyClient {
   private ExitCode applied() throws InterruptedException {
     outdated = false;
     ApplyOutcome outcome =
-        manager.apply(request, confirms ? call.parsed().confirmations() : List.of(), this);
+        manager.apply(edit, request, confirms ? call.parsed().confirmations() : List.of(), this);
     ended = outcome;
     RunResult run = outcome.run();
     dialog.printOpenQuestions(outcome);
@@ -393,7 +401,12 @@ public final class ApplyFlow implements ApplyClient {
     dialog.show(prepared);
     PlanDecision settled = dialog.unlessRunnable(prepared);
     if (settled != null) {
-      return settled;
+      // A timer would apply an edit that couldn't be compared, and so nobody has seen its plan.
+      return edit != null
+              && dialog.exit() != ExitCode.DONE
+              && PlanPrinter.report(planned).waiting().isEmpty()
+          ? new PlanDecision.Cancel()
+          : settled;
     }
     if (!planned.reviewed().openConfirmations().isEmpty() && privileges.keepReplication(planned)) {
       return outdate(ExitCode.NOT_PERMITTED);
@@ -467,7 +480,12 @@ public final class ApplyFlow implements ApplyClient {
 
   @Override
   public boolean asksPerson(PreparedPlan prepared) {
-    return dialog.asksPerson(prepared);
+    boolean answered =
+        edit != null
+            && agreed != null
+            && drafted != null
+            && agreed.renewed(drafted, prepared.planned()) != null;
+    return !answered && dialog.asksPerson(prepared);
   }
 
   @Override

@@ -14,19 +14,17 @@ import pivm.engine.PivmException;
 import pivm.engine.connect.NewerKeys;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.AllManifests;
-import pivm.engine.manifests.FileEdits;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.orders.edit.DraftedEdit;
-import pivm.engine.plan.edit.ManifestTexts;
+import pivm.engine.orders.EditRun;
+import pivm.engine.orders.ManifestHome;
+import pivm.engine.orders.edit.ManifestCopy;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.report.PrintableText;
-import pivm.engine.report.plan.PlanReport;
 import pivm.engine.request.Request;
-import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.config.SecretText;
 import pivm.proxmox.json.Json;
 
@@ -35,8 +33,7 @@ public final class EditFlow {
   private static final String APPLY = CommandOptions.APPLY;
 
   private final CommandCall call;
-  private final @Nullable GitProposals git;
-  private final boolean needsCommit;
+  private final ManifestHome home;
   private final List<Edit> named = new ArrayList<>();
   private @Nullable Report report;
 
@@ -53,8 +50,7 @@ public final class EditFlow {
       throw call.parsed().usage("give " + APPLY + " or " + EditOffer.NO_APPLY + ", not both");
     }
     this.call = call;
-    this.git = followed.proposals(call);
-    this.needsCommit = followed.repository(call) != null;
+    this.home = followed.home(call);
   }
 
   /** Declares the options of a command whose edit can be applied at once. */
@@ -87,9 +83,13 @@ public final class EditFlow {
     return this;
   }
 
+  public ManifestHome home() {
+    return home;
+  }
+
   /** Opens the manager with the manifests that would be edited. */
   public ClusterManager manager() throws InterruptedException {
-    return ClusterManager.open(git == null ? call.workspace() : git.newest(), call.caller());
+    return home.open();
   }
 
   /**
@@ -98,25 +98,25 @@ public final class EditFlow {
    */
   public ExitCode save(List<ManifestChange> changes, String title, String next)
       throws IOException, InterruptedException {
-    if (call.parsed().has(APPLY) && (git != null || needsCommit)) {
+    boolean needsCommit = home.kind() != ManifestHome.Kind.FOLDER;
+    if (call.parsed().has(APPLY) && needsCommit) {
       throw call.parsed()
           .usage(
               "this cluster follows git, which applies a change once it is merged; leave out "
                   + APPLY);
     }
-    if (git != null) {
+    if (home.proposes()) {
       call.printProgress(
           "This cluster follows a git repository, so the change is proposed in that repository:");
-      return new ProposalPrinter(call)
-          .send(git, git.draft(changes, title, Actors.of(call.shell())));
+      return new ProposalPrinter(call).send(home, changes, title);
     }
     if (isPlanned(call)) {
-      return call.isDryRun() ? preview(call, changes, named) : apply(changes);
+      return call.isDryRun() ? preview(call, home, changes, named) : apply(changes);
     }
     ExitCode offered =
         needsCommit
             ? null
-            : new EditOffer(call, next).make(changes, named, () -> write(changes, true));
+            : new EditOffer(call, home, next).make(changes, named, () -> write(changes, true));
     if (offered != null) {
       return offered;
     }
@@ -135,8 +135,7 @@ public final class EditFlow {
   }
 
   private void write(List<ManifestChange> changes, boolean offered) throws IOException {
-    FileEdits written = ManifestTexts.write(call.workspace(), changes);
-    List<String> files = written.files().stream().map(call.shell()::relative).toList();
+    List<String> files = home.write(changes).stream().map(call.shell()::relative).toList();
     if (report != null) {
       report.print(offered);
     } else if (call.output().json()) {
@@ -155,19 +154,11 @@ public final class EditFlow {
   }
 
   /** Shows an edit and its plan, and writes nothing. */
-  public static ExitCode preview(CommandCall call, List<ManifestChange> changes, List<Edit> named)
+  public static ExitCode preview(
+      CommandCall call, ManifestHome home, List<ManifestChange> changes, List<Edit> named)
       throws InterruptedException {
-    try (var draft = new DraftedEdit(call.workspace())) {
-      Request request =
-          draft.edit(
-              changes,
-              named,
-              SelectedResources.network(call),
-              wanted -> {
-                try (ClusterManager manager = call.manager()) {
-                  return manager.connection().observer().observe(wanted);
-                }
-              });
+    try (ManifestCopy draft = home.draft(changes)) {
+      Request request = draft.request(named, SelectedResources.network(call));
       draft
           .lines()
           .forEach(line -> call.printProgress(PrintableText.line(SecretText.masked(line))));
@@ -187,17 +178,14 @@ public final class EditFlow {
     }
   }
 
-  /**
-   * A timer applies whatever the manifests say, so the edit is only written once a person agrees,
-   * and is taken back if nothing runs. One that only waits for a restart stays.
-   */
-  private ExitCode apply(List<ManifestChange> changes) throws IOException, InterruptedException {
+  private ExitCode apply(List<ManifestChange> changes) throws InterruptedException {
     Actors.needPerson(call, "edit and apply in one command");
-    try (var draft = new DraftedEdit(call.workspace());
-        ClusterManager manager = call.manager()) {
-      Request.Reconcile request = draft.edit(changes, named, SelectedResources.network(call));
+    try (ClusterManager manager = call.manager();
+        ManifestCopy draft = home.draft(changes)) {
+      var edit = new EditRun(draft);
+      Request.Reconcile request = draft.request(named, SelectedResources.network(call));
       if (request == null) {
-        draft.declare();
+        edit.declare();
         call.printProgress(
             draft.lines().isEmpty()
                 ? "The manifest already says so. To see what differs: pivm plan"
@@ -215,21 +203,14 @@ public final class EditFlow {
       if (!agreed) {
         return flow.shown();
       }
-      Runnable takeBack = draft.declare();
-      manager.declared().forget();
-      ExitCode exit = ExitCode.FAILED;
-      boolean waits = false;
       try {
-        exit = flow.apply();
-        PlanReport report = PlanPrinter.report(flow.outcome().prepared().planned());
-        waits = report.isEmpty() && !report.waiting().isEmpty();
+        ExitCode exit = flow.declaring(edit).apply();
         if (exit == ExitCode.DONE && request.resources().contains(ResourceKinds.GUESTS)) {
           new CopyExpiry(call, manager).offer();
         }
         return exit;
       } finally {
-        if (exit != ExitCode.DONE && !flow.hasBegun() && !waits) {
-          takeBack.run();
+        if (edit.isTakenBack() && !draft.lines().isEmpty()) {
           call.printReason(
               "The edit was taken back. To keep it, or to approve it later, leave out "
                   + APPLY

@@ -12,13 +12,13 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.connect.ClusterConnection;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.orders.edit.DraftedEdit;
+import pivm.engine.orders.ManifestHome;
+import pivm.engine.orders.edit.ManifestCopy;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
@@ -31,7 +31,7 @@ import pivm.proxmox.ProxmoxException;
  *
  * @param next how to apply the edit later
  */
-public record EditOffer(CommandCall call, String next) {
+public record EditOffer(CommandCall call, ManifestHome home, String next) {
   static final String NO_APPLY = "--no-apply";
 
   private static final String ALWAYS = "always";
@@ -53,33 +53,34 @@ public record EditOffer(CommandCall call, String next) {
   /** Returns null if there is no offer to make; nothing is written then. */
   @Nullable ExitCode make(List<ManifestChange> changes, List<Edit> named, Writer writer)
       throws IOException, InterruptedException {
-    if (!isAttended(call) || !call.parsed().accepts(NO_APPLY) || call.parsed().has(NO_APPLY)) {
+    if (!isAttended(call)
+        || !call.parsed().accepts(NO_APPLY)
+        || call.parsed().has(NO_APPLY)
+        || !home.hasCluster()) {
       return null;
     }
-    DraftedEdit draft;
+    ManifestCopy draft;
     try {
-      draft = new DraftedEdit(call.workspace());
+      draft = home.draft(changes);
     } catch (PivmException | UncheckedIOException unusable) {
+      // Writing the edit reports what is wrong with it, or with the manifests.
       return null;
     }
     try (draft) {
-      Request request = request(draft, changes, named);
+      Request request = request(draft, named);
       return request == null ? null : make(draft, request, writer);
     }
   }
 
-  private @Nullable Request request(
-      DraftedEdit draft, List<ManifestChange> changes, List<Edit> named) {
+  private @Nullable Request request(ManifestCopy draft, List<Edit> named) {
     try {
-      Request.Reconcile request = draft.edit(changes, named, SelectedResources.network(call));
+      Request.Reconcile request = draft.request(named, SelectedResources.network(call));
       return request == null
               || isOnlyPlanned(call, request)
-              || !ClusterConnection.isConfigured(call.workspace())
               || !EditFlow.errors(draft.workspace()).isEmpty()
           ? null
           : request.in(RunOptionFlags.of(call));
     } catch (PivmException | UncheckedIOException unusable) {
-      // Writing the edit reports what is wrong with it, or with the manifests.
       return null;
     }
   }
@@ -91,7 +92,7 @@ public record EditOffer(CommandCall call, String next) {
             && call.settings().flag(SettingKeys.IMAGE_DRY_RUN));
   }
 
-  private ExitCode make(DraftedEdit draft, Request request, Writer writer)
+  private ExitCode make(ManifestCopy draft, Request request, Writer writer)
       throws IOException, InterruptedException {
     ClusterManager manager;
     try {
@@ -146,7 +147,7 @@ public record EditOffer(CommandCall call, String next) {
   }
 
   /** A blocked edit is usually a mistake, but may be the first of two. */
-  private boolean drops(DraftedEdit draft) {
+  private boolean drops(ManifestCopy draft) {
     String typed =
         draft.lines().isEmpty() ? null : new Prompt(call).answer("Drop the edit? [Y/n] ");
     return typed != null && (typed.isEmpty() || Prompt.isYes(typed));

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.ManifestHome;
 import pivm.engine.report.DeclaredIn;
-import pivm.gitops.proposal.GitProposals;
 
 /** Gives commands access to the repository that a cluster follows. */
 public interface FollowedCluster {
@@ -29,7 +29,7 @@ public interface FollowedCluster {
   /**
    * Returns the repository in which changes are proposed; null if the cluster doesn't follow git.
    */
-  @Nullable GitProposals repository(CommandCall call);
+  @Nullable ManifestHome repository(CommandCall call);
 
   /**
    * Returns the call's settings together with the manifests of the applied commit, and prints the
@@ -61,8 +61,19 @@ public interface FollowedCluster {
    * Returns the repository in which changes are proposed; null if the command can edit the
    * manifests directly.
    */
-  default @Nullable GitProposals proposals(CommandCall call) {
+  default @Nullable ManifestHome proposals(CommandCall call) {
     return usesRepository(call) ? repository(call) : null;
+  }
+
+  /** Returns where this call's edits go. */
+  default ManifestHome home(CommandCall call) {
+    ManifestHome git = repository(call);
+    return git != null && usesRepository(call)
+        ? git
+        : new ManifestHome(
+            call.workspace(),
+            git == null ? ManifestHome.Kind.FOLDER : ManifestHome.Kind.CLONE,
+            call.caller());
   }
 
   /** Returns the workspace that holds the manifests for this call. */

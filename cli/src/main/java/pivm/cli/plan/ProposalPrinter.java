@@ -5,25 +5,32 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.orders.ManifestHome;
 import pivm.engine.plan.result.Finished;
 import pivm.engine.plan.result.HeldUntilMerged;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.plan.PlanJson;
-import pivm.gitops.proposal.Proposals;
 import pivm.proxmox.json.Json;
 
 /** Shows proposals, and what else became of the manifests after a run. */
 public record ProposalPrinter(CommandCall call) {
 
-  public ExitCode send(Proposals proposals, Proposals.Draft draft) throws InterruptedException {
-    if (call.output().json()) {
-      call.stopIfDryRun("propose: " + String.join("\n", draft.lines()));
-    } else {
-      printChange(draft.lines(), draft.planned());
-      call.stopIfDryRun("be proposed in the repository");
-    }
-    printSent(proposals.send(draft).of(draft));
+  public ExitCode send(ManifestHome git, List<? extends ManifestChange> changes, String title)
+      throws InterruptedException {
+    printSent(
+        git.propose(
+            changes,
+            title,
+            (lines, planned) -> {
+              if (call.output().json()) {
+                call.stopIfDryRun("propose: " + String.join("\n", lines));
+              } else {
+                printChange(lines, planned);
+                call.stopIfDryRun("be proposed in the repository");
+              }
+            }));
     return ExitCode.DONE;
   }
 

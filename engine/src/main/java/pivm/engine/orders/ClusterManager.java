@@ -108,11 +108,6 @@ public final class ClusterManager extends ClusterSession {
     return open(other, caller());
   }
 
-  /** Opens a manager for a caller who has {@linkplain #awaitTurn the turn} already. */
-  public ClusterManager inTurn() {
-    return open(workspace(), caller().inTurn());
-  }
-
   /** Returns what commits the manifests, at the latest when this manager is closed. */
   public FolderCommits commits() {
     return commits;
@@ -126,19 +121,25 @@ public final class ClusterManager extends ClusterSession {
    */
   public ApplyOutcome apply(Request request, List<String> ids, ApplyClient client)
       throws InterruptedException {
+    return apply(null, request, ids, client);
+  }
+
+  /** Does the same with an edit of the manifests, which only stays if something comes of it. */
+  public ApplyOutcome apply(
+      @Nullable EditRun edit, Request request, List<String> ids, ApplyClient client)
+      throws InterruptedException {
     checkManifestsApply(request);
+
     if (resumed == null && ask(new UpdateQueries.OnlyPlanned(request))) {
       throw new PivmException(
           ExitCode.BLOCKED,
           "Nothing was changed: dry_run in the update's manifest, or DRY_RUN in the settings, only allows plans.");
     }
-    if (request instanceof Request.Reconcile apply
-        && apply.resources().contains(ResourceKinds.GUESTS)) {
-      OfferLog.noteDeclared(this);
-    }
+
     RequestApplier applier = applier();
     try (Turn turn = applier.turn(request, client)) {
-      ApplyOutcome outcome = run(applier, request, ids, client, turn);
+      EditRun.Run run = () -> run(applier, request, ids, client, turn);
+      ApplyOutcome outcome = edit == null ? run.run() : edit.around(run, this, turn, client);
       int before = outdatedEntries;
       try {
         return outcome.accepted() ? outcome.with(finish(outcome, client)) : outcome;
@@ -153,6 +154,10 @@ public final class ClusterManager extends ClusterSession {
   private ApplyOutcome run(
       RequestApplier applier, Request request, List<String> ids, ApplyClient client, Turn turn)
       throws InterruptedException {
+    if (request instanceof Request.Reconcile apply
+        && apply.resources().contains(ResourceKinds.GUESTS)) {
+      OfferLog.noteDeclared(this);
+    }
     changes().beforeRun(turn::hasStarted);
     List<Step> unverified = List.of();
     try {

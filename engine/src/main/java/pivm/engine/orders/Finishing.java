@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -183,10 +182,8 @@ record Finishing(ClusterManager manager, ManagerCaller caller) {
     Finished proposal;
     try {
       proposal =
-          ServiceLoader.load(ManifestRepository.class)
-              .findFirst()
-              .orElseThrow()
-              .propose(manager.workspace(), changes, holds ? held.title() : title, caller);
+          new ManifestHome(manager.workspace(), ManifestHome.Kind.REPOSITORY, caller)
+              .propose(changes, holds ? held.title() : title, (_, _) -> {});
     } catch (PivmException refused) {
       proposal = holds ? new Finished.NotProposed(refused) : new Finished.NotWritten(refused);
     }

@@ -1,22 +1,39 @@
 package pivm.engine.orders;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.plan.ManagerCaller;
+import pivm.engine.orders.edit.NewestManifests;
 import pivm.engine.plan.result.Finished;
+import pivm.engine.plan.result.PlanningResult;
+import pivm.engine.rails.Actor;
 
-/** Proposes changes in a followed repository. The module {@code gitops} provides this service. */
+/** Opens a followed repository. The module {@code gitops} provides this service. */
 public interface ManifestRepository {
-
   /**
-   * @param manifests those of one of the repository's commits
-   * @throws PivmException if nothing was proposed
+   * @param settings the git agent's, with any manifests
    */
-  Finished.Proposed propose(
-      Workspace manifests,
-      List<? extends ManifestChange> changes,
-      String title,
-      ManagerCaller caller)
-      throws InterruptedException;
+  Branch open(Workspace settings, String version);
+
+  /** The branch that a cluster follows. */
+  interface Branch extends NewestManifests {
+    Workspace newest() throws InterruptedException;
+
+    /**
+     * @throws PivmException if nothing was proposed
+     */
+    Finished.Proposed propose(
+        List<? extends ManifestChange> changes, String title, Actor by, Preview shown)
+        throws InterruptedException;
+  }
+
+  /** Sees a proposal before it is sent, and can still end it with an exception. */
+  interface Preview {
+    /**
+     * @param lines the removed and added lines
+     * @param planned the plan after a merge; null if only manifests change
+     */
+    void show(List<String> lines, @Nullable PlanningResult planned);
+  }
 }

@@ -32,9 +32,7 @@ import pivm.engine.orders.edit.FileDiffs;
 import pivm.engine.orders.edit.ManifestCopy;
 import pivm.engine.orders.edit.ManifestFolder;
 import pivm.engine.orders.edit.OpenSecret;
-import pivm.engine.orders.edit.RequestedChanges;
 import pivm.engine.plan.ManagerCaller;
-import pivm.engine.plan.edit.ManifestDifference;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.plan.stored.Order;
@@ -115,10 +113,7 @@ public final class OrderDraft implements AutoCloseable {
       request = new WaitingEdits(manager).inPlan(act);
     }
     if (copy != null && request instanceof Request.Reconcile all) {
-      request =
-          all.only(
-              RequestedChanges.fields(
-                  order.edits(), ManifestDifference.between(workspace, copy.workspace())));
+      request = all.only(copy.requested(order.edits()));
     }
     PreparedPlan planned = request == null ? null : manager.plan(request);
     if (planned != null) {
@@ -369,17 +364,12 @@ public final class OrderDraft implements AutoCloseable {
             .toList();
   }
 
-  /**
-   * Writes the edits to the real manifests.
-   *
-   * @return an action that undoes it
-   * @throws PivmException if one of the edited entries has changed since it was copied
-   */
-  Runnable declare() throws IOException {
+  /** Returns null if the order edits nothing. */
+  @Nullable EditRun edit() {
     if (lacksSecrets()) {
       throw new IllegalStateException("a stand-in for a secret must not reach the manifests");
     }
-    return copy == null ? () -> {} : copy.declare();
+    return copy == null ? null : new EditRun(copy);
   }
 
   @Override

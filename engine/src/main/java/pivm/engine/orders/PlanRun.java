@@ -1,11 +1,11 @@
 package pivm.engine.orders;
 
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -269,12 +269,12 @@ public final class PlanRun {
   }
 
   private RunWords carryOut(PlanDraft draft, PlanRecord plan) {
-    Runnable back = () -> {};
+
     RunWords words;
     try {
-      back = draft.next().declare();
+
       words = apply(plan, draft.next(), draft.runner(plan));
-    } catch (PivmException | ProxmoxException | IOException | UncheckedIOException refused) {
+    } catch (PivmException | ProxmoxException | UncheckedIOException refused) {
       String why = String.valueOf(refused.getMessage()).lines().findFirst().orElse("");
       words = RunWords.failed(why, watched);
       if (words.run().isEmpty()) {
@@ -285,23 +285,23 @@ public final class PlanRun {
       Thread.currentThread().interrupt();
       words = RunWords.failed("it was interrupted.", watched);
     }
-    if (words.untouched()) {
-      back.run();
-    }
+
     return words;
   }
 
   private RunWords apply(PlanRecord plan, OrderDraft draft, ManagerCaller caller)
       throws InterruptedException {
     PreparedPlan prepared = draft.prepared();
+    EditRun edit = draft.edit();
     if (prepared == null) {
+      Optional.ofNullable(edit).ifPresent(EditRun::declare);
       return new RunWords(State.DONE, "", RunWords.ONLY_MANIFESTS, false);
     }
     Request request = prepared.request();
     watched.restrictTo(draft, plan, login);
     try (ClusterManager own = ClusterManager.open(draft.workspace(), caller)) {
       Instant began = now();
-      ApplyOutcome outcome = own.apply(request, List.of(), watched);
+      ApplyOutcome outcome = own.apply(edit, request, List.of(), watched);
       if (draft.order().isScheduled() && InterruptedPlans.rebootsThisNode(outcome, own)) {
         return new RunWords(
             State.RUNNING,

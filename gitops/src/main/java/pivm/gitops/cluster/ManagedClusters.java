@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.connect.ClusterConnection;
 import pivm.engine.manifests.PageAddress;
 import pivm.engine.manifests.SafeFile;
 import pivm.engine.manifests.StateFolder;
@@ -302,6 +303,13 @@ public final class ManagedClusters {
         .map(ManagedCluster::name)
         .findFirst()
         .orElse(null);
+  }
+
+  /** Asks which of them the workspace's own settings lead to; null for none. */
+  public @Nullable String connected() {
+    try (ClusterConnection connection = ClusterConnection.open(workspace)) {
+      return known(connection.cluster(), "");
+    }
   }
 
   /**

@@ -23,10 +23,12 @@ import pivm.engine.memory.HiddenPasswords;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.ManifestRepository;
 import pivm.engine.orders.assistant.AssistantGate;
 import pivm.engine.orders.edit.EditChanges;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.edit.ManifestTexts;
+import pivm.engine.plan.result.Finished;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.rails.Actor;
@@ -47,7 +49,7 @@ import pivm.proxmox.TimeSource;
 import pivm.proxmox.config.SecretText;
 
 /** Proposes changes in the repository that a cluster follows. */
-public final class GitProposals implements Proposals {
+public final class GitProposals implements Proposals, ManifestRepository.Branch {
   private static final int LONGEST_NAME = 40;
   private static final int DIGITS = 8;
 
@@ -99,7 +101,7 @@ public final class GitProposals implements Proposals {
     }
   }
 
-  /** Returns a workspace with the newest manifests of the watched branch. */
+  @Override
   public Workspace newest() throws InterruptedException {
     return use(preview -> preview.workspace(preview.newest()));
   }
@@ -130,11 +132,6 @@ public final class GitProposals implements Proposals {
         ? ""
         : ForgeDetector.commitPage(
             RepositoryAddress.of(url), settings.settings().text(GitKeys.FORGE), id);
-  }
-
-  @Override
-  public SortedSet<Integer> guests(List<String> words) throws InterruptedException {
-    return read(manager -> manager.guests(words));
   }
 
   @Override
@@ -191,6 +188,26 @@ public final class GitProposals implements Proposals {
       warnings.forEach(settings::remark);
       return new Draft(head, commit, by, lines, plan(preview, head, commit));
     });
+  }
+
+  @Override
+  public Finished.Proposed propose(
+      List<? extends ManifestChange> changes,
+      String title,
+      Actor by,
+      ManifestRepository.Preview shown)
+      throws InterruptedException {
+    Draft draft = draft(changes, title, by);
+    shown.show(draft.lines(), draft.planned());
+    SentProposal sent = send(draft);
+    return new Finished.Proposed(
+        draft.lines(),
+        draft.planned(),
+        draft.commit().id(),
+        sent.branch(),
+        sent.into(),
+        sent.page(),
+        sent.merging());
   }
 
   private static @Nullable PlanningResult plan(MergePreview preview, Commit head, Commit commit)

@@ -3,12 +3,10 @@ package pivm.gitops.proposal;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.orders.edit.NewestManifests;
-import pivm.engine.plan.result.Finished;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Actor;
 import pivm.gitops.git.Commit;
@@ -45,12 +43,7 @@ public interface Proposals extends NewestManifests {
    * @param page the web page of the pull request; null if PIVM could not open one
    * @param merging how to merge it: a page on which a pull request can be opened, or a command
    */
-  record SentProposal(String branch, String into, @Nullable String page, String merging) {
-    public Finished.Proposed of(Draft draft) {
-      return new Finished.Proposed(
-          draft.lines(), draft.planned(), draft.commit().id(), branch, into, page, merging);
-    }
-  }
+  record SentProposal(String branch, String into, @Nullable String page, String merging) {}
 
   /**
    * An open proposal, whether it was created by PIVM or by someone else.
@@ -101,13 +94,6 @@ public interface Proposals extends NewestManifests {
    */
   record Review(
       ManifestPatch patch, @Nullable PlanningResult planned, @Nullable PivmException failure) {}
-
-  /**
-   * Resolves guests by VMIDs, ranges, names, {@code tag:NAME} or {@code pool:NAME}.
-   *
-   * @throws PivmException if a word matches no guest, or a name matches several
-   */
-  SortedSet<Integer> guests(List<String> words) throws InterruptedException;
 
   /**
    * Applies changes to the newest manifests, then checks and plans the result.

@@ -1,18 +1,15 @@
 package pivm.server.manager;
 
-import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.kind.FirewallAdoption;
 import pivm.engine.kinds.network.NetworkOptions;
-import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.orders.edit.DraftedEdit;
+import pivm.engine.orders.edit.ManifestCopy;
 import pivm.engine.orders.edit.NewestManifests;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
@@ -157,32 +154,24 @@ public record PendingEdits(
           manager.source() == null
               ? ""
               : "This cluster follows git from another machine. Edit its manifests in the repository.");
-      try (var draft = new DraftedEdit(manager.workspace())) {
-        Request.Reconcile request = make(edit, draft, manager);
-        List<String> lines = draft.lines();
+      try (var draft =
+          ManifestCopy.of(
+              manager.workspace(), edit.changes(), new FirewallAdoption(manager)::observe)) {
+        Request.Reconcile request = draft.request(named(edit.request()), NetworkOptions.DEFAULT);
 
         try (ClusterManager drafted = manager.with(draft.workspace())) {
           return new PendingEdit(
               edit.request(),
               edit.title(),
-              lines,
+              draft.lines(),
               "",
               request == null
                   ? view(null)
                   : overview.view().of(drafted.plan(request.askingRestarts())),
-              new PendingEdit.InFolder(later -> write(edit, lines, later)));
+              new PendingEdit.InFolder(draft));
         }
       }
     }
-  }
-
-  private static Request.@Nullable Reconcile make(
-      FormEdits.Titled edit, DraftedEdit draft, ClusterManager manager) {
-    return draft.edit(
-        edit.changes(),
-        named(edit.request()),
-        NetworkOptions.DEFAULT,
-        new FirewallAdoption(manager)::observe);
   }
 
   /** What a form asks for is applied even if the entry says so already. */
@@ -199,24 +188,5 @@ public record PendingEdits(
             ? FirewallScope.shared(asked.object())
             : FirewallScope.guest(asked.vmid());
     return owner == null ? List.of() : List.of(Edit.ofFirewall(owner, asked.fields()));
-  }
-
-  private static Runnable write(FormEdits.Titled edit, List<String> shown, ClusterManager manager) {
-    try (var draft = new DraftedEdit(manager.workspace())) {
-      var _ = make(edit, draft, manager);
-      if (!draft.lines().equals(shown)) {
-        throw new PivmException(
-            ExitCode.FAILED, "The entry has changed since your edit was shown. Nothing was done.");
-      }
-      Runnable takeBack = draft.declare();
-      manager.declared().forget();
-      return takeBack;
-    } catch (IOException unwritable) {
-      throw new PivmException(
-          ExitCode.FAILED,
-          List.of(
-              "The manifest can't be written: " + SafeFile.why(unwritable) + ". Nothing was done."),
-          unwritable);
-    }
   }
 }

@@ -70,7 +70,7 @@ public final class Turn implements AutoCloseable {
     this.request = request;
   }
 
-  PlanApplier take() throws InterruptedException {
+  public PlanApplier take() throws InterruptedException {
     if (applier == null) {
       String purpose = RequestWords.kind(request) + " by " + context.actor().displayName();
       // Until the cluster has been started, other runs would find HA disarmed and guests down.

@@ -9,11 +9,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.connect.NewerKeys;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manifests.FileEdits;
 import pivm.engine.manifests.GuestManifests;
 import pivm.engine.manifests.ManifestEditLock;
@@ -26,8 +30,12 @@ import pivm.engine.memory.ManifestVersion;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.plan.edit.ManifestDifference;
 import pivm.engine.plan.edit.ManifestTexts;
+import pivm.engine.plan.stored.Edit;
+import pivm.engine.request.Request;
 
 /** A copy of the manifests with an order's edits, which can be written back. */
 public final class ManifestCopy implements AutoCloseable {
@@ -36,6 +44,7 @@ public final class ManifestCopy implements AutoCloseable {
   private final ManifestFolder copy;
   private final SortedMap<String, String> before;
   private final SortedMap<String, String> changed = new TreeMap<>();
+  private List<ManifestChange> changes = List.of();
 
   private ManifestCopy(ManifestFolder folder) throws IOException {
     this.folder = folder;
@@ -55,6 +64,47 @@ public final class ManifestCopy implements AutoCloseable {
     return new UncheckedIOException("the manifests can't be copied: " + why.getMessage(), why);
   }
 
+  /** Copies the manifests, edits the copy, and warns of what won't have an effect. */
+  public static ManifestCopy of(
+      Workspace workspace,
+      List<ManifestChange> changes,
+      Function<ObservationRequest, Inventory> cluster) {
+    ManifestCopy copy = of(workspace);
+    try {
+      copy.edit(changes, cluster).forEach(note -> copy.warn(note + "."));
+      return copy;
+    } catch (RuntimeException refused) {
+      copy.close();
+      throw refused;
+    }
+  }
+
+  public List<ManifestChange> changes() {
+    return changes;
+  }
+
+  /**
+   * Returns the fields that the edit may change in Proxmox.
+   *
+   * @param named what was asked for, which counts even if the entries already have these values
+   */
+  public RequestedFields requested(List<Edit> named) {
+    return RequestedChanges.fields(
+        named, ManifestDifference.between(folder.workspace(), workspace()));
+  }
+
+  /**
+   * Returns the request that applies the edit and nothing else; null if there is nothing to apply.
+   */
+  public Request.@Nullable Reconcile request(List<Edit> named, NetworkOptions network) {
+    RequestedFields fields = requested(named);
+    var kinds = new TreeSet<ResourceKind<?>>(ResourceKinds.planned());
+    kinds.removeIf(kind -> !fields.has(kind.object()));
+    return kinds.isEmpty()
+        ? null
+        : new Request.Reconcile(kinds, fields.guests(), network).only(fields);
+  }
+
   public Workspace workspace() {
     return copy.workspace();
   }
@@ -68,6 +118,7 @@ public final class ManifestCopy implements AutoCloseable {
           take(path);
         }
       }
+      this.changes = List.copyOf(changes);
       ManifestTexts texts = new ManifestTexts(copy.workspace(), cluster).apply(changes);
       changed.putAll(texts.changed());
       changed.entrySet().removeIf(one -> one.getValue().equals(before.get(one.getKey())));
@@ -126,7 +177,12 @@ public final class ManifestCopy implements AutoCloseable {
         .toList();
   }
 
-  /** Implements {@code OrderDraft#declare}. */
+  /**
+   * Writes the edit to the real manifests, which also works once the copy is closed.
+   *
+   * @return the action that takes it back
+   * @throws PivmException if one of the edited entries has changed since it was copied
+   */
   public Runnable declare() throws IOException {
     return ManifestEditLock.withLock(
         folder.workspace(),

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -46,6 +47,19 @@ public final class RequestedChanges {
    * @param edited the fields in which the edited manifests differ from the present ones
    */
   public static RequestedFields fields(List<Edit> edits, RequestedFields edited) {
+    // Any change of their manifest would request all images.
+    if (!edits.isEmpty()
+        && edits.stream()
+            .allMatch(one ->
+                one.kind().equals(ResourceKinds.IMAGES.entry())
+                    && !one.verb().answersDifference())) {
+      return RequestedFields.of(
+          ResourceKinds.IMAGES.object(),
+          edits.stream()
+              .map(Edit::id)
+              .distinct()
+              .collect(Collectors.toMap(id -> id, _ -> FieldSelection.ALL)));
+    }
     RequestedFields all = edited;
     for (Edit edit : edits) {
       if (edit.verb() == Edit.Verb.UPDATE_GIT || edit.verb() == Edit.Verb.IGNORE) {
@@ -81,9 +95,12 @@ public final class RequestedChanges {
           List<String> named =
               edit.fields().stream()
                   .map(RequestedChanges::path)
+                  // A device that is named as a whole is wanted as a whole, even if the guest lacks
+                  // it.
                   .filter(path ->
-                      !edited.of(kind.object(), id).has(path)
-                          && edited.of(kind.object(), id).parts(path).isEmpty())
+                      (edit.isOfGuests() && path.matches("[a-z]+\\d+"))
+                          || (!edited.of(kind.object(), id).has(path)
+                              && edited.of(kind.object(), id).parts(path).isEmpty()))
                   .toList();
           all =
               all.and(

@@ -9,6 +9,7 @@ import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
+import pivm.engine.orders.edit.ManifestCopy;
 import pivm.engine.orders.edit.RequestedChanges;
 import pivm.engine.plan.PermissionCheck;
 import pivm.server.manager.cache.ClusterCache;
@@ -32,12 +33,8 @@ public record PendingEdit(
   /** How an edit is saved. */
   public sealed interface Saving {}
 
-  /**
-   * The run writes it to the folder.
-   *
-   * @param write returns the action that takes it back
-   */
-  public record InFolder(ClusterCache.Reading<Runnable> write) implements Saving {}
+  /** The run writes it to the folder. */
+  public record InFolder(ManifestCopy draft) implements Saving {}
 
   /**
    * It is merged, and the git agent applies it.

@@ -12,6 +12,7 @@ import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.Step;
 import pivm.engine.orders.Decision;
+import pivm.engine.orders.EditRun;
 import pivm.engine.plan.PermissionCheck;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Answer;
@@ -188,7 +189,7 @@ public final class PlanApi implements PlanService {
       }
     }
     return switch (edit.saving()) {
-      case PendingEdit.InFolder(var write) ->
+      case PendingEdit.InFolder(var draft) ->
           starter.start(
               new RunStarter.RunOrder(
                   visitor,
@@ -196,7 +197,7 @@ public final class PlanApi implements PlanService {
                   choice,
                   null,
                   again -> against(visitor, again)),
-              write,
+              new EditRun(draft),
               plan,
               userPlan.planned(),
               edit.view().dates());

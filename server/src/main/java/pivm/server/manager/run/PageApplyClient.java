@@ -36,7 +36,6 @@ record PageApplyClient(
     Function<PlanningResult, String> against,
     StopSignal cancelled,
     Runnable turn,
-    Runnable accepted,
     @Nullable Instant switchesPowerUntil,
     Supplier<OwnLogin> session)
     implements ApplyClient {
@@ -70,9 +69,7 @@ record PageApplyClient(
     String reason = against.apply(answered);
     List<Answer> answers = new ArrayList<>(given);
     answers.addAll(choice.forWindow(planned));
-    if (reason.isEmpty() && answers.size() > given.size()) {
-      accepted.run();
-    }
+
     return reason.isEmpty() ? new PlanDecision.Run(answers, leftOut) : refused(reason);
   }
 
@@ -89,7 +86,6 @@ record PageApplyClient(
   /** Reports the changes that will only take effect when the guest restarts. */
   @Override
   public void begins(PreparedPlan answered) {
-    accepted.run();
     PlanningResult planned = answered.planned();
     tracker.announce(
         NextChanges.report(planned),

@@ -9,7 +9,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -19,6 +18,7 @@ import pivm.engine.PivmException;
 import pivm.engine.connect.OwnLogin;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Decision;
+import pivm.engine.orders.EditRun;
 import pivm.engine.orders.PlanRun;
 import pivm.engine.orders.RunObserver;
 import pivm.engine.plan.result.Finished;
@@ -109,7 +109,7 @@ public final class RunStarter {
         own,
         List.of(runOrder.request(), runOrder.choice()),
         dates,
-        manager -> run(runOrder, own, manager, () -> {}));
+        manager -> run(runOrder, null, own, manager));
   }
 
   /**
@@ -118,52 +118,32 @@ public final class RunStarter {
    * @param id identifies the edit
    */
   public RequestResult start(
-      RunOrder runOrder,
-      ClusterCache.Reading<Runnable> edit,
-      String id,
-      PlanningResult chosen,
-      DateText dates) {
+      RunOrder runOrder, EditRun edit, String id, PlanningResult chosen, DateText dates) {
     var own = WaitingRun.of(runOrder.visitor().user(), chosen, false, dates);
     return start(
         own,
         id,
         dates,
         manager -> {
-          // No timer may see the edit before it is checked again.
-          try (var _ =
-                  manager.awaitTurn(
-                      "an edit by " + runOrder.visitor().user(), client(runOrder, own, () -> {}));
-              ClusterManager inTurn = manager.inTurn()) {
-            hasTurn(own);
-            runEdit(runOrder, own, edit.read(inTurn), inTurn);
+          if (!runOrder.choice().isEmpty()) {
+            run(runOrder, edit, own, manager);
+            return;
           }
+          try (var _ = manager.awaitTurn("an edit by " + own.user(), client(runOrder, own))) {
+            hasTurn(own);
+            edit.declare();
+          }
+          tracker.refused("The manifest is saved. Nothing had to change in Proxmox.");
         });
   }
 
-  private void runEdit(RunOrder runOrder, WaitingRun own, Runnable takeBack, ClusterManager manager)
-      throws InterruptedException {
-    if (runOrder.choice().isEmpty()) {
-      tracker.refused("The manifest is saved. Nothing had to change in Proxmox.");
-      return;
-    }
-    var kept = new AtomicBoolean();
-    try {
-      run(runOrder, own, manager, () -> kept.set(true));
-    } finally {
-      if (!kept.get()) {
-        takeBack.run();
-      }
-    }
-  }
-
-  private PageApplyClient client(RunOrder runOrder, WaitingRun own, Runnable accepted) {
+  private PageApplyClient client(RunOrder runOrder, WaitingRun own) {
     return new PageApplyClient(
         runOrder.choice(),
         tracker,
         runOrder.against(),
         own.cancelled(),
         () -> hasTurn(own),
-        accepted,
         runOrder.until(),
         () -> visitors.ownLogin(runOrder.visitor()));
   }
@@ -330,15 +310,10 @@ public final class RunStarter {
     return by.equals(visitor.user());
   }
 
-  /**
-   * @param accepted called once its changes begin, or are approved for later
-   */
-  private void run(RunOrder runOrder, WaitingRun own, ClusterManager manager, Runnable accepted)
+  private void run(
+      RunOrder runOrder, @Nullable EditRun edit, WaitingRun own, ClusterManager manager)
       throws InterruptedException {
-    manager
-        .apply(runOrder.request(), List.of(), client(runOrder, own, accepted))
-        .finished()
-        .stream()
+    manager.apply(edit, runOrder.request(), List.of(), client(runOrder, own)).finished().stream()
         .filter(one -> !(one instanceof Finished.Written))
         .forEach(one -> tracker.remark(one.sentence()));
   }

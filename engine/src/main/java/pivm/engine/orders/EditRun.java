@@ -1,0 +1,156 @@
+package pivm.engine.orders;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.answers.InventoryQuery;
+import pivm.engine.manifests.FileEdits;
+import pivm.engine.manifests.ManifestEditLock;
+import pivm.engine.manifests.SafeFile;
+import pivm.engine.manifests.Workspace;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.plan.StepStatus;
+import pivm.engine.orders.apply.ApplyClient;
+import pivm.engine.orders.apply.Turn;
+import pivm.engine.orders.edit.ManifestCopy;
+import pivm.engine.plan.edit.ManifestTexts;
+import pivm.engine.plan.result.ApplyOutcome;
+import pivm.engine.run.progress.RunResult;
+import pivm.proxmox.ProxmoxException;
+
+/**
+ * An edit of the manifests that is made for one run, by whatever route. A timer applies all that
+ * the manifests say, so the edit is only declared once the run has its turn, and is taken back
+ * before the next run if nothing has come of it.
+ */
+public final class EditRun {
+  /** The new guests, if the edit has no other purpose. */
+  private final SortedSet<Integer> added;
+
+  private final ManifestEditLock.Edit<Runnable> write;
+  private final boolean awaitsApproval;
+  private @Nullable Runnable back;
+  private boolean takenBack;
+
+  public EditRun(ManifestCopy draft) {
+    boolean onlyAdds =
+        draft.changes().stream()
+            .allMatch(one ->
+                one instanceof ManifestChange.AddGuest || one instanceof ManifestChange.AddImage);
+    this.added = added(onlyAdds ? draft.changes() : List.of());
+    this.write = draft::declare;
+    this.awaitsApproval = false;
+  }
+
+  /**
+   * Adds a guest without a draft, which is only needed to ask a person first.
+   *
+   * @param awaitsApproval true to keep the entry while a person has yet to approve the guest
+   */
+  public EditRun(Workspace workspace, List<ManifestChange> changes, boolean awaitsApproval) {
+    this.added = added(changes);
+    this.awaitsApproval = awaitsApproval;
+    this.write =
+        () -> {
+          FileEdits written = ManifestTexts.write(workspace, changes);
+          return () -> {
+            try {
+              // Somebody may have edited the file since.
+              if (!written.undo().isEmpty()) {
+                ManifestTexts.write(workspace, List.of(new ManifestChange.RemoveGuests(added)));
+              }
+            } catch (IOException unwritable) {
+              throw new UncheckedIOException(unwritable);
+            }
+          };
+        };
+  }
+
+  /** Declares an edit that changes nothing in Proxmox, and so needs no run. */
+  public void declare() {
+    try {
+      back = write.run();
+      takenBack = false;
+    } catch (IOException unwritable) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          List.of(
+              "The manifest can't be written: " + SafeFile.why(unwritable) + ". Nothing was done."),
+          unwritable);
+    }
+  }
+
+  public boolean isTakenBack() {
+    return takenBack;
+  }
+
+  interface Run {
+    ApplyOutcome run() throws InterruptedException;
+  }
+
+  ApplyOutcome around(Run run, ClusterManager manager, Turn turn, ApplyClient client)
+      throws InterruptedException {
+    turn.take();
+    client.hasTurn();
+    declare();
+    manager.declared().forget();
+    boolean stays = false;
+    ApplyOutcome outcome = null;
+    try {
+      outcome = run.run();
+      stays = stays(outcome, manager);
+      return outcome;
+    } catch (PivmException refused) {
+      stays = awaitsApproval && refused.exit() == ExitCode.UNCONFIRMED;
+      throw refused;
+    } finally {
+      if (!stays && (outcome != null || !turn.hasStarted() || isInVain(manager))) {
+        Objects.requireNonNull(back).run();
+        takenBack = true;
+        manager.declared().forget();
+      }
+    }
+  }
+
+  /** An accepted edit without a run is in effect, or waits for a restart or the window. */
+  private boolean stays(ApplyOutcome outcome, ClusterManager manager) {
+    RunResult run = outcome.run();
+    if (run == null) {
+      return outcome.accepted()
+          || (awaitsApproval
+              && !outcome.prepared().planned().reviewed().openConfirmations().isEmpty());
+    }
+    return run.succeeded()
+        || (run.count(StepStatus.DONE) + run.count(StepStatus.UNSETTLED) > 0 && !isInVain(manager));
+  }
+
+  /** True if none of the new guests has come to be, although an image may have been fetched. */
+  private boolean isInVain(ClusterManager manager) {
+    if (added.isEmpty()) {
+      return false;
+    }
+    try {
+      Inventory seen = manager.connection().observer().observe(InventoryQuery.OUTLINE.request());
+      return added.stream().allMatch(vmid -> seen.guest(vmid) == null && seen.wouldShow(vmid));
+    } catch (PivmException | ProxmoxException unreachable) {
+      return false;
+    }
+  }
+
+  private static SortedSet<Integer> added(List<ManifestChange> changes) {
+    var vmids = new TreeSet<Integer>();
+    for (ManifestChange change : changes) {
+      if (change instanceof ManifestChange.AddGuest guest) {
+        vmids.add(guest.vmid());
+      }
+    }
+    return vmids;
+  }
+}
