@@ -4,23 +4,23 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.engine.answers.BackupCoverage;
 import pivm.engine.answers.BackupList;
-import pivm.engine.answers.HealthQuery;
+import pivm.engine.answers.BackupReport;
+import pivm.engine.answers.InventoryQuery;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.backup.GuestBackup.State;
 import pivm.engine.model.backup.JobContent;
+import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.model.inventory.UnreadPart;
-import pivm.engine.observe.ObservationRequest;
-import pivm.engine.observe.backupserver.BackupServers;
 import pivm.engine.report.BackupServerText;
 import pivm.engine.report.BackupText;
 import pivm.engine.report.TroubleText;
@@ -28,31 +28,19 @@ import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.json.Json;
 
 /** Describes the guests' backups in the tools' answers. */
-record BackupsText(ToolContext context) {
+record BackupsText(ToolContext context, Visibility reader) {
   private static final int MOST_SHOWN = 3;
   private static final int MOST_READ = 20;
   private static final String EXCLUDED = "Disks that no job backs up: ";
 
   /** Compares the backups of all guests with the backup jobs. */
-  List<String> all(List<Json.Obj> data) {
-    var servers =
-        new BackupServers(
-            context.manager().context().store(),
-            context.seen(),
-            context.manager().context().time().now());
-    List<UnreadPart> unread = new ArrayList<>();
-    servers.read(false, unread::add);
-    unread.addAll(servers.unreadByChoice());
-    BackupStatus status = BackupCoverage.read(context.manager(), context.seen());
-    unread.addAll(status.unread());
-    var serverText =
-        new BackupServerText(context.dates(), status, servers.secondCopies(unread::add));
+  List<String> all(List<Json.Obj> data) throws InterruptedException {
+    BackupReport report = context.manager().ask(new BackupReport.Of(context.seen()), reader);
+    BackupStatus status = report.status();
+    var serverText = new BackupServerText(context.dates(), status, report.copies());
     var text = new BackupText(context.dates());
     List<String> lines = new ArrayList<>(List.of(text.summary(status)));
-    HealthQuery.reader(context.manager()).failedTasks(context.seen(), unread::add).stream()
-        .filter(one -> one.task() != null && one.task().isBackup())
-        .map(one -> "Broken: " + new TroubleText(context.dates()).line(one))
-        .forEach(one -> lines.add(UntrustedText.sentence(one, context.seen())));
+    lines.addAll(broken(report.failed()));
     for (State state : State.values()) {
       List<GuestBackup> guests = status.in(state).stream().filter(one -> !one.exempt()).toList();
       if (state != State.CURRENT && !guests.isEmpty()) {
@@ -102,8 +90,11 @@ record BackupsText(ToolContext context) {
                   .map(one -> one.guest().vmid() + " " + excluded(one, configured))
                   .collect(Collectors.joining(", ")));
     }
-    lines.addAll(ofServers(servers, serverText));
-    lines.addAll(UntrustedText.unread(unread, context.seen()));
+    lines.addAll(ofServers(report, serverText));
+    lines.addAll(
+        UntrustedText.unread(
+            Stream.concat(report.unread().stream(), status.unread().stream()).toList(),
+            context.seen()));
     List<JobContent> jobs = status.jobs();
     if (jobs != null) {
       jobs.forEach(job ->
@@ -120,10 +111,12 @@ record BackupsText(ToolContext context) {
   }
 
   /** Reads the guests' configurations, since a job only names the keys of their disks. */
-  private Inventory configured(List<GuestBackup> guests) {
-    var vmids = new TreeSet<Integer>();
-    guests.stream().limit(MOST_READ).forEach(one -> vmids.add(one.guest().vmid()));
-    return context.manager().connection().observer().observe(ObservationRequest.of(vmids));
+  private Inventory configured(List<GuestBackup> guests) throws InterruptedException {
+    return context
+        .manager()
+        .ask(
+            InventoryQuery.of(
+                guests.stream().limit(MOST_READ).map(one -> one.guest().vmid()).toList()));
   }
 
   /** {@code mp0 (/tank/media at /media)}; only the keys if the configuration wasn't read. */
@@ -150,13 +143,16 @@ record BackupsText(ToolContext context) {
         + ")";
   }
 
-  private List<String> ofServers(BackupServers servers, BackupServerText text) {
-    List<String> lines = new ArrayList<>();
-    servers
-        .risks()
-        .forEach(one -> lines.add("Broken: " + new TroubleText(context.dates()).line(one)));
-    lines.addAll(BackupServerText.jobs(servers.withLastReadings()));
-    lines.replaceAll(one -> UntrustedText.sentence(one, context.seen()));
+  private List<String> broken(List<ClusterHealth.Risk> risks) {
+    return risks.stream()
+        .map(one -> "Broken: " + new TroubleText(context.dates()).line(one))
+        .map(one -> UntrustedText.sentence(one, context.seen()))
+        .toList();
+  }
+
+  private List<String> ofServers(BackupReport report, BackupServerText text) {
+    List<String> lines = new ArrayList<>(broken(report.onServers()));
+    report.serverJobs().forEach(one -> lines.add(UntrustedText.sentence(one, context.seen())));
     if (text.copies().areWorthShowing(text.status())) {
       text.status().guests().values().stream()
           .filter(one -> !one.all().isEmpty())
@@ -209,7 +205,8 @@ record BackupsText(ToolContext context) {
 
   /** Lists all backups of a guest, and the result of its last rehearsal. */
   List<String> each(int vmid) throws InterruptedException {
-    GuestBackup guest = BackupCoverage.read(context.manager(), context.seen()).guests().get(vmid);
+    GuestBackup guest =
+        context.manager().ask(new BackupCoverage(context.seen(), false), reader).guests().get(vmid);
     var text = new BackupText(context.dates());
     List<String> lines = new ArrayList<>();
     if (guest != null) {
@@ -232,7 +229,8 @@ record BackupsText(ToolContext context) {
         lines.add("Proven by a rehearsal: " + text.proven(guest));
       }
     }
-    BackupList backups = context.manager().ask(new BackupList.Of(vmid, context.seen(), null));
+    BackupList backups =
+        context.manager().ask(new BackupList.Of(vmid, context.seen(), null), reader);
     List<Storage.Volume> found = backups.usable();
     if (guest == null && found.isEmpty()) {
       lines.add(none(backups));

@@ -227,7 +227,7 @@ record GuestTools(ToolContext context, Visibility reader) {
               context.seen()));
     }
     lines.add(snapshots(guest.snapshots()));
-    lines.addAll(new BackupsText(context).of(details.backups()));
+    lines.addAll(new BackupsText(context, reader).of(details.backups()));
     return lines;
   }
 

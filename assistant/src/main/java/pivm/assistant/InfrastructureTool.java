@@ -81,8 +81,8 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
               id.startsWith(RebuildText.ID)
                   ? recorded(new RebuildText(context, reader).details(id), data)
                   : id.isEmpty()
-                      ? new BackupsText(context).all(data)
-                      : new BackupsText(context).each(context.manager().guest(id));
+                      ? new BackupsText(context, reader).all(data)
+                      : new BackupsText(context, reader).each(context.manager().guest(id));
           case "hardware" -> recorded(new HardwareText(context).devices(id, reader.rights()), data);
           case "host_updates" -> hosts(id, data);
           default -> objects(Objects.requireNonNull(ClusterCollections.ofEntry(kind)), name, data);

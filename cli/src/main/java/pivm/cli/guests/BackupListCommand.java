@@ -1,11 +1,8 @@
 package pivm.cli.guests;
 
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.cli.plan.FollowedCluster;
@@ -15,13 +12,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.DisplayUnits;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.StoredFiles;
-import pivm.engine.model.backup.BackupStatus;
-import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.model.inventory.UnreadPart;
-import pivm.engine.observe.ObservationRequest;
-import pivm.engine.observe.Observer;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.TextTable;
 
@@ -41,19 +32,14 @@ record BackupListCommand(FollowedCluster followed) implements Command {
     List<String> words = call.parsed().parameters();
     try (ClusterManager manager = followed.acting(call)) {
       Set<Integer> vmids = words.isEmpty() ? Set.of() : manager.guests(words);
-      Observer observer = manager.connection().observer();
-      Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
-      StoredFiles stored = StoredFiles.read(observer, seen, Set.of("backup"));
+      StoredFiles stored = manager.ask(new StoredFiles.Backups(vmids));
       TextTable.Builder table =
           TextTable.of("VMID", "Backup", "Size", "Node", "Notes")
               .right("VMID", "Size")
               .noWrap("Size")
               .spare("Node", "Notes", "VMID");
-      stored.files().stream()
-          .filter(one -> words.isEmpty() || vmids.contains(one.owner()))
-          .sorted(
-              Comparator.comparingInt(StoredFiles.Item::owner)
-                  .thenComparingLong(one -> -one.volume().created()))
+      stored
+          .files()
           .forEach(one ->
               table.row(
                   Integer.toString(one.owner()),
@@ -62,30 +48,8 @@ record BackupListCommand(FollowedCluster followed) implements Command {
                   one.node(),
                   notes(one.volume())));
       call.output().table(table.build(), "No backups were found.");
-      List<UnreadPart> unread = new ArrayList<>(stored.unread());
-      unread.addAll(hidden(seen, vmids));
-      return call.printUnread(unread);
+      return call.printUnread(stored.unread());
     }
-  }
-
-  /** Proxmox silently leaves out the backups that a token may not restore. */
-  private static List<UnreadPart> hidden(Inventory seen, Set<Integer> vmids) {
-    AccessRights rights = seen.rights();
-    boolean guests =
-        vmids.isEmpty()
-            ? rights.has("/vms", "VM.Backup")
-            : vmids.stream().allMatch(vmid -> rights.has("/vms/" + vmid, "VM.Backup"));
-    return seen.storages().values().stream()
-        .filter(BackupStatus::holdsBackups)
-        .map(Storage::id)
-        .filter(id ->
-            !rights.has("/storage/" + id, "Datastore.Allocate")
-                && !(guests && rights.has("/storage/" + id, "Datastore.AllocateSpace")))
-        .map(id ->
-            new UnreadPart(
-                id,
-                "Proxmox only lists backups for a token with VM.Backup and Datastore.AllocateSpace"))
-        .toList();
   }
 
   private static String notes(Storage.Volume backup) {

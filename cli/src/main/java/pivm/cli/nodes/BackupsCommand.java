@@ -1,11 +1,8 @@
 package pivm.cli.nodes;
 
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -13,20 +10,15 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.BackupCoverage;
-import pivm.engine.answers.HealthQuery;
-import pivm.engine.connect.ClusterConnection;
-import pivm.engine.model.backup.BackupGap;
+import pivm.engine.answers.BackupReport;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.backup.GuestBackup.State;
 import pivm.engine.model.backup.JobContent;
-import pivm.engine.model.backupserver.SecondCopies;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
-import pivm.engine.observe.ObservationRequest;
-import pivm.engine.observe.backupserver.BackupServers;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.BackupServerText;
 import pivm.engine.report.BackupText;
@@ -34,8 +26,6 @@ import pivm.engine.report.PrintableText;
 import pivm.engine.report.SameReasons;
 import pivm.engine.report.TextTable;
 import pivm.engine.report.TroubleText;
-import pivm.engine.store.Store;
-import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
 /**
@@ -52,30 +42,18 @@ public final class BackupsCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) {
-    List<ClusterHealth.Risk> failed;
-    List<UnreadPart> unread = new CopyOnWriteArrayList<>();
-    BackupStatus status;
-    BackupServers servers;
-    SecondCopies copies;
+  public ExitCode run(CommandCall call) throws InterruptedException {
+    BackupReport report;
     try (ClusterManager manager = call.manager()) {
-      ClusterConnection connection = manager.connection();
-      Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
-      VisibilityNote.warn(call, seen, connection.user());
-      Store store = manager.context().store();
-      Instant now = TimeSource.system().now();
-      servers = new BackupServers(store, seen, now);
-      servers.read(false, unread::add);
-      copies = servers.secondCopies(unread::add);
-      status = BackupCoverage.read(connection, store, seen, now);
-      failed =
-          HealthQuery.reader(manager).failedTasks(seen, unread::add).stream()
-              .filter(one -> one.cause() == ClusterHealth.Cause.BACKUP_FAILED)
-              .toList();
+      Inventory seen = manager.ask(InventoryQuery.OUTLINE);
+      VisibilityNote.warn(call, seen, manager);
+      report = manager.ask(new BackupReport.Of(seen));
     }
     CommandOutput output = call.output();
-    var serverText = new BackupServerText(output.dates(), status, copies);
-    List<ClusterHealth.Risk> onServers = servers.risks();
+    BackupStatus status = report.status();
+    List<ClusterHealth.Risk> failed = report.failed();
+    List<ClusterHealth.Risk> onServers = report.onServers();
+    var serverText = new BackupServerText(output.dates(), status, report.copies());
     if (output.json()) {
       output.json(
           Json.array(
@@ -105,11 +83,9 @@ public final class BackupsCommand implements Command {
       onServers.forEach(one ->
           output.line("Broken: " + PrintableText.ended(new TroubleText(output.dates()).line(one))));
       show(output, status, serverText);
-      BackupServerText.jobs(servers.withLastReadings()).forEach(output::line);
+      report.serverJobs().forEach(output::line);
     }
-    boolean serversRead = unread.stream().noneMatch(BackupServers::concerns);
-    unread.addAll(servers.unreadByChoice());
-    SameReasons.unread(unread).forEach(call::printProgress);
+    SameReasons.unread(report.unread()).forEach(call::printProgress);
     for (List<UnreadPart> same : SameReasons.groups(status.unread(), UnreadPart::reason)) {
       call.printProgress(
           "Not known: "
@@ -120,17 +96,9 @@ public final class BackupsCommand implements Command {
     if (status.unread().isEmpty() && !status.in(State.UNKNOWN).isEmpty()) {
       call.printProgress("Not known: " + BackupText.whyUnknown(status));
     }
-    boolean known = serversRead && status.unread().isEmpty() && status.in(State.UNKNOWN).isEmpty();
-    boolean good =
-        failed.isEmpty()
-            && onServers.isEmpty()
-            && status.having(BackupGap.FAILED_REHEARSAL).isEmpty()
-            && status.guests().values().stream()
-                .allMatch(one ->
-                    one.current()
-                        || one.exempt()
-                        || (one.state() == State.UNKNOWN && one.flaws().isEmpty()));
-    return !good ? ExitCode.DIFFERENCES : known ? ExitCode.DONE : ExitCode.PARTLY_DONE;
+    return !report.isGood()
+        ? ExitCode.DIFFERENCES
+        : report.complete() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }
 
   private static void show(CommandOutput output, BackupStatus status, BackupServerText serverText) {

@@ -58,6 +58,18 @@ class GuestAnswersTest {
     }
   }
 
+  @Test
+  void aTemplateWithoutAnEntryIsNotCalledInSync() throws Exception {
+    try (var simulation = cluster()) {
+      simulation
+          .cluster()
+          .change(all -> Objects.requireNonNull(all.findGuest(101)).config().put("template", "1"));
+      InProcess pivm = initialized(simulation);
+
+      assertThat(tool(pivm, "list_guests", "{}")).contains("not in git: all");
+    }
+  }
+
   private static Simulation cluster() throws IOException {
     return Simulation.start(Simulation.Options.standard().withGuests(3));
   }

@@ -2,6 +2,7 @@ package pivm.engine.answers;
 
 import java.time.Instant;
 import java.util.List;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.dependency.Dependencies;
@@ -17,14 +18,17 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 
 /**
- * Combines backup jobs, backups and rehearsals into one status that all of PIVM's interfaces show.
+ * Combines backup jobs, backups and rehearsals into one status. The state is unknown if no API is
+ * available, for example when PIVM reads a copy of the cluster's files.
+ *
+ * @param quick true for frequent questions: a recent listing of a backup server is used again
  */
-public final class BackupCoverage {
+public record BackupCoverage(Inventory seen, boolean quick) implements Query<BackupStatus> {
+  @Override
+  public BackupStatus answer(ClusterSession cluster, Visibility viewer) {
+    return (quick ? recent(cluster, seen) : read(cluster, seen)).seenBy(viewer.rights());
+  }
 
-  /**
-   * Reads the state of all backups. The state is unknown if no API is available, for example when
-   * PIVM reads a copy of the cluster's files.
-   */
   public static BackupStatus read(
       ClusterConnection connection, Store store, Inventory seen, Instant now) {
     // A guest's addresses show whether it serves the storage of its own backups.
@@ -36,16 +40,8 @@ public final class BackupCoverage {
         connection, store, remote ? connection.observer().withAddresses(seen) : seen, now, false);
   }
 
-  /**
-   * Like {@link #read}, for frequent questions: a recent listing of a backup server is used again.
-   */
   public static BackupStatus recent(ClusterSession manager, Inventory seen) {
-    return read(
-        manager.connection(),
-        manager.context().store(),
-        seen,
-        manager.context().time().now(),
-        true);
+    return read(manager.connection(), manager.context().store(), seen, manager.time().now(), true);
   }
 
   /**
@@ -94,6 +90,4 @@ public final class BackupCoverage {
     return read(
         manager.connection(), manager.context().store(), seen, manager.context().time().now());
   }
-
-  private BackupCoverage() {}
 }

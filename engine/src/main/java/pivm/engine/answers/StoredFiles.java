@@ -2,18 +2,24 @@ package pivm.engine.answers;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import pivm.engine.answers.viewer.Visibility;
+import pivm.engine.model.backup.BackupStatus;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.Observer;
+import pivm.engine.plan.ClusterSession;
 
 /**
  * The backups or images on all storages.
@@ -29,6 +35,47 @@ public record StoredFiles(List<Item> files, List<UnreadPart> unread) {
     /** Returns the VMID that it belongs to; 0 for none. */
     public int owner() {
       return Objects.requireNonNullElse(volume.owner(), 0);
+    }
+  }
+
+  /**
+   * Asks for backups by VMID, the newest first.
+   *
+   * @param vmids empty for all, including those of guests that no longer exist
+   */
+  public record Backups(Set<Integer> vmids) implements Query<StoredFiles> {
+    @Override
+    public StoredFiles answer(ClusterSession cluster, Visibility viewer) {
+      Inventory seen = InventoryQuery.OUTLINE.answer(cluster, viewer);
+      StoredFiles stored = read(cluster.connection().observer(), seen, Set.of("backup"));
+      return new StoredFiles(
+          stored.files.stream()
+              .filter(one -> vmids.isEmpty() || vmids.contains(one.owner()))
+              .filter(one -> viewer.seesBackup(one.owner(), one.volume().id()))
+              .sorted(
+                  Comparator.comparingInt(Item::owner)
+                      .thenComparingLong(one -> -one.volume().created()))
+              .toList(),
+          Stream.concat(stored.unread.stream(), hidden(seen)).toList());
+    }
+
+    /** Proxmox silently leaves out the backups that a token may not restore. */
+    private Stream<UnreadPart> hidden(Inventory seen) {
+      AccessRights rights = seen.rights();
+      boolean guests =
+          vmids.isEmpty()
+              ? rights.has("/vms", "VM.Backup")
+              : vmids.stream().allMatch(vmid -> rights.has("/vms/" + vmid, "VM.Backup"));
+      return seen.storages().values().stream()
+          .filter(BackupStatus::holdsBackups)
+          .map(Storage::id)
+          .filter(id ->
+              !rights.has("/storage/" + id, "Datastore.Allocate")
+                  && !(guests && rights.has("/storage/" + id, "Datastore.AllocateSpace")))
+          .map(id ->
+              new UnreadPart(
+                  id,
+                  "Proxmox only lists backups for a token with VM.Backup and Datastore.AllocateSpace"));
     }
   }
 

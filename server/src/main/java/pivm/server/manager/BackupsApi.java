@@ -51,10 +51,7 @@ public record BackupsApi(ClusterCache cache) {
 
   /** Returns the last reading without waiting, or null if there is none yet. */
   static @Nullable BackupStatus known(ClusterCache cache, ClusterCache.View view) {
-    return cache.getAndRefresh(
-        KEY,
-        ClusterCache.SLOWLY,
-        manager -> BackupCoverage.recent(manager, view.planned().inventory()));
+    return cache.getAndRefresh(KEY, ClusterCache.SLOWLY, reading(view));
   }
 
   /**
@@ -63,11 +60,7 @@ public record BackupsApi(ClusterCache cache) {
    */
   public static SortedMap<Integer, String> withoutBackup(
       ClusterCache cache, ClusterCache.View view, AccessRights rights) {
-    BackupStatus status =
-        cache.isAway()
-            ? null
-            : cache.shortly(
-                KEY, FRESH, manager -> BackupCoverage.recent(manager, view.planned().inventory()));
+    BackupStatus status = cache.isAway() ? null : cache.shortly(KEY, FRESH, reading(view));
     var names = new TreeMap<Integer, String>();
     if (status != null) {
       status.seenBy(rights).guests().values().stream()
@@ -75,6 +68,10 @@ public record BackupsApi(ClusterCache cache) {
           .forEach(one -> names.put(one.guest().vmid(), BackupText.name(one)));
     }
     return names;
+  }
+
+  static ClusterCache.Reading<BackupStatus> reading(ClusterCache.View view) {
+    return manager -> manager.ask(new BackupCoverage(view.planned().inventory(), true));
   }
 
   static boolean mayAddToJob(ClusterCache.View view, int vmid, AccessRights rights) {
@@ -184,9 +181,7 @@ public record BackupsApi(ClusterCache cache) {
   }
 
   private BackupStatus status(ClusterCache.View view, AccessRights rights) {
-    return cache
-        .get(KEY, FRESH, manager -> BackupCoverage.recent(manager, view.planned().inventory()))
-        .seenBy(rights);
+    return cache.get(KEY, FRESH, reading(view)).seenBy(rights);
   }
 
   /**

@@ -86,14 +86,7 @@ public final class GuestRisks {
     Inventory seen = view.planned().inventory();
     // Backups are read again after each run, which may have made one or changed a job.
     List<?> basis = Arrays.asList(index.runs(view).last(AccessRights.all()), seen.guests().size());
-    return index
-        .side()
-        .value(
-            view,
-            BackupCoverage.class,
-            basis,
-            timeout,
-            manager -> BackupCoverage.recent(manager, seen));
+    return index.side().value(view, BackupCoverage.class, basis, timeout, BackupsApi.reading(view));
   }
 
   /** True if a destroyed guest is known to have a backup that the user may see. */
