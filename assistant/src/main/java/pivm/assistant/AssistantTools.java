@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.viewer.Visibility;
-import pivm.engine.manifests.Stores;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.orders.PlanRuns;
 import pivm.engine.orders.assistant.CallLog;
 import pivm.engine.orders.assistant.UserRights;
+import pivm.engine.orders.records.AssistantClients;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
@@ -180,15 +180,17 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
     // A cancelled call's thread is interrupted, and such a thread can't write files.
     boolean cancelled = Thread.interrupted();
     try {
-      new CallLog(context.store())
-          .add(
-              new CallLog.Entry(
-                  time.now(),
-                  UntrustedText.name(client),
-                  callerRights.user().user(),
-                  tool,
-                  JsonText.write(arguments),
-                  answer));
+      context
+          .manager()
+          .carryOut(
+              AssistantClients.log(
+                  new CallLog.Entry(
+                      time.now(),
+                      UntrustedText.name(client),
+                      callerRights.user().user(),
+                      tool,
+                      JsonText.write(arguments),
+                      answer)));
     } catch (UncheckedIOException full) {
       workspace.remark("warning: an assistant's call can't be recorded: " + full.getMessage());
     } finally {
@@ -267,7 +269,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
    * One of several managers may have no manifests of its own, and its plans must run on the others.
    */
   private boolean servesSharedCluster() {
-    return Stores.usesDatabase(workspace)
+    return workspace.usesDatabase()
         && workspace.directory().equals(ManagedClusters.folder(workspace));
   }
 }

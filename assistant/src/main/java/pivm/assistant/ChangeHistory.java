@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import pivm.engine.answers.records.PlanQueries;
 import pivm.engine.answers.timeline.TimelineRow;
 import pivm.engine.answers.timeline.TimelineUndos;
 import pivm.engine.memory.JournalRecord;
@@ -19,7 +20,6 @@ import pivm.engine.memory.Run;
 import pivm.engine.memory.RunChanges;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.plan.stored.PlanRecord;
-import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.NameList;
 import pivm.engine.report.ObservedText;
@@ -59,7 +59,7 @@ final class ChangeHistory {
     this.undone = undos.undone();
     this.context = context;
     this.find = find.toLowerCase(Locale.ROOT);
-    this.approvers = new PlanRecords(context.store()).approvers();
+    this.approvers = context.manager().ask(PlanQueries.approvers());
   }
 
   /** Adds a change that was made to the cluster. Changes are added newest first. */

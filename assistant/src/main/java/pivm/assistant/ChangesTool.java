@@ -10,14 +10,15 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import pivm.engine.answers.ChangesQuery;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.kind.ObjectName;
+import pivm.engine.answers.records.PlanQueries;
 import pivm.engine.answers.timeline.Timeline;
 import pivm.engine.answers.timeline.TimelineRow;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.plan.observed.ClusterChanges;
 import pivm.engine.plan.stored.PlanRecord;
-import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.report.NameList;
 import pivm.engine.report.OthersText;
 import pivm.gitops.git.Commit;
@@ -51,11 +52,10 @@ record ChangesTool(ToolContext context) {
         history.add(row);
       }
     }
-    new PlanRecords(context.store())
-        .assistantPlans().stream()
-            .filter(plan -> plan.state() == PlanRecord.State.DONE && plan.run().isEmpty())
-            .filter(plan -> !plan.order().edits().isEmpty() && !plan.at().isBefore(from))
-            .forEach(history::add);
+    manager.ask(PlanQueries.ofAssistants()).stream()
+        .filter(plan -> plan.state() == PlanRecord.State.DONE && plan.run().isEmpty())
+        .filter(plan -> !plan.order().edits().isEmpty() && !plan.at().isBefore(from))
+        .forEach(history::add);
     List<String> gaps = new ArrayList<>(all.gaps());
     if (!named.isEmpty()) {
       gaps.add(
@@ -87,9 +87,9 @@ record ChangesTool(ToolContext context) {
   }
 
   /** Returns the guests with exactly this name or VMID; none if it is quick to read them all. */
-  private SortedSet<Integer> named(String find) {
+  private SortedSet<Integer> named(String find) throws InterruptedException {
     Collection<ObservedGuest> listed =
-        find.isEmpty() ? List.of() : context.manager().connection().observer().listed();
+        find.isEmpty() ? List.of() : context.manager().ask(new InventoryQuery.Listed());
     return listed.stream()
         .filter(_ -> listed.size() > ClusterChanges.FEW_GUESTS)
         .filter(one -> one.name().equalsIgnoreCase(find) || find.equals("" + one.vmid()))

@@ -12,13 +12,13 @@ import pivm.engine.orders.PlanNotes;
 import pivm.engine.orders.UnmetChanges;
 import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.orders.edit.FileTexts;
+import pivm.engine.orders.records.EmergencyStop;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.stored.Fulfilment;
 import pivm.engine.plan.stored.Order;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecord.Needs;
-import pivm.engine.plan.stored.PlanRecords;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.agent.SyncStatus;
 import pivm.gitops.proposal.GitPlanRecords;
@@ -29,7 +29,7 @@ import pivm.proxmox.json.Json;
  * Handles plans for a cluster that follows a git repository. Such a plan is applied only after a
  * person has merged it.
  */
-record GitPlans(ToolContext context, ManagerCaller caller, PlanRecords records, TimeSource time) {
+record GitPlans(ToolContext context, ManagerCaller caller, TimeSource time) {
   private static final Duration TIMEOUT = Duration.ofSeconds(45);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
@@ -48,12 +48,12 @@ record GitPlans(ToolContext context, ManagerCaller caller, PlanRecords records, 
               + " another machine: ask the user to connect you there, or tell them what to change"
               + " in the repository.");
     }
-    if (context.manager().books().assistantsStopped()) {
+    if (context.manager().carryOut(EmergencyStop.READ)) {
       return ToolAnswer.of(
               "needs: person\nA person has stopped all assistants and must allow them again.")
           .with(PlanData.needs(Needs.PERSON));
     }
-    var git = new GitPlanRecords(settings, records, caller, time);
+    var git = new GitPlanRecords(settings, context.manager().records(), caller, time);
     try (var newest = new ToolContext(git.newest(), caller)) {
       Order resolved = new RequestCompletion(newest, planned).changes(asked, List.of());
       String against = user.declaring(resolved);
@@ -100,7 +100,7 @@ record GitPlans(ToolContext context, ManagerCaller caller, PlanRecords records, 
       return ToolAnswer.of(head + " needs: person\n" + ToolPlanText.merging(storedPlan))
           .with(data(storedPlan, "proposed", Needs.PERSON));
     }
-    var git = new GitPlanRecords(settings, records, caller, time);
+    var git = new GitPlanRecords(settings, context.manager().records(), caller, time);
     Instant end = time.now().plus(TIMEOUT);
     SyncStatus.State state = git.merged(storedPlan);
     while (wait

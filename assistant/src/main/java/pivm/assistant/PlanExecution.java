@@ -5,15 +5,15 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.records.PlanQueries;
 import pivm.engine.orders.PlanDraft;
 import pivm.engine.orders.PlanRuns;
 import pivm.engine.orders.assistant.ApprovalNeed;
-import pivm.engine.orders.assistant.UserRights;
+import pivm.engine.orders.records.StoredPlans;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecord.Needs;
 import pivm.engine.plan.stored.PlanRecord.State;
-import pivm.engine.plan.stored.PlanRecords;
 import pivm.proxmox.TimeSource;
 
 /** Implements {@code apply_plan}, the only tool that changes a cluster. */
@@ -28,7 +28,7 @@ record PlanExecution(
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   ToolAnswer apply(String id) throws InterruptedException {
-    PlanRecord storedPlan = records().findAssistantPlan(id);
+    PlanRecord storedPlan = context.plan(id);
     if (storedPlan == null) {
       return PlanStatus.unknown(id);
     }
@@ -76,7 +76,7 @@ record PlanExecution(
         now.approved()
             && (now.state() == State.OPEN || now.state() == State.RUNNING)
             && time.now().isBefore(end);
-        now = records().current(plan)) {
+        now = context.manager().ask(PlanQueries.current(plan))) {
       time.sleep(POLL_INTERVAL);
     }
     return status.show(plan.id(), false);
@@ -89,7 +89,10 @@ record PlanExecution(
     if (changed != null) {
       return status.stale(storedPlan, changed);
     }
-    ApprovalNeed verdict = verdict(draft, storedPlan);
+    ApprovalNeed verdict =
+        context
+            .manager()
+            .carryOut(StoredPlans.assessForRun(draft, storedPlan, callerRights.user(), time.now()));
     boolean involvesApproval = storedPlan.approved() || verdict.needs() == Needs.PERSON;
     if (involvesApproval && !status.isOwn(storedPlan) && verdict.needs() != Needs.RIGHT) {
       return ToolAnswer.error(
@@ -120,28 +123,5 @@ record PlanExecution(
                     callerRights.link(storedPlan)),
             verdict.needs() == Needs.RETRY,
             status.data(storedPlan, verdict.needs()));
-  }
-
-  /**
-   * Checks the current rights of the person who approved the plan, and of the user for whom the
-   * assistant works.
-   */
-  private ApprovalNeed verdict(PlanDraft draft, PlanRecord storedPlan) {
-    String outside = status.outside(draft);
-    if (!outside.isEmpty()) {
-      return new ApprovalNeed(Needs.RIGHT, outside);
-    }
-    String lost =
-        UserRights.lost(
-            storedPlan, draft::forbidden, context.manager().connection().proxmox(), time.now());
-    if (lost != null) {
-      records().withdrawApproval(storedPlan);
-      return new ApprovalNeed(Needs.PERSON, lost + " Its approval has expired.");
-    }
-    return status.reassessApproval(draft, storedPlan);
-  }
-
-  private PlanRecords records() {
-    return new PlanRecords(context.store());
   }
 }

@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Objects;
+import pivm.engine.answers.records.PlanQueries;
+import pivm.engine.answers.records.RunQueries;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
-import pivm.engine.memory.RunChanges;
 import pivm.engine.model.action.Action;
 import pivm.engine.orders.OrderDraft;
 import pivm.engine.orders.PlanDraft;
@@ -16,16 +16,15 @@ import pivm.engine.orders.PlanRuns;
 import pivm.engine.orders.assistant.ApprovalNeed;
 import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.orders.edit.FileTexts;
+import pivm.engine.orders.records.StoredPlans;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.stored.Fulfilment;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecord.Needs;
 import pivm.engine.plan.stored.PlanRecord.State;
-import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.plan.stored.ScheduleOutlook;
 import pivm.engine.report.PrintableText;
-import pivm.engine.run.history.History;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
@@ -43,7 +42,7 @@ final class PlanStatus {
   private final ManagerCaller caller;
   private final PlanRuns runs;
   private final TimeSource time;
-  private final PlanRecords records;
+
   private final GitPlans git;
   private final CallerRights callerRights;
   private final Instant end;
@@ -64,20 +63,20 @@ final class PlanStatus {
     this.caller = caller;
     this.runs = runs;
     this.time = time;
-    this.records = new PlanRecords(context.store());
-    this.git = new GitPlans(context, caller, records, time);
+
+    this.git = new GitPlans(context, caller, time);
   }
 
   /** {@code show_plan}. */
   ToolAnswer show(String id, boolean wait) throws InterruptedException {
-    PlanRecord storedPlan = records.findAssistantPlan(id);
+    PlanRecord storedPlan = context.plan(id);
     while (wait
         && storedPlan != null
         && time.now().isBefore(end)
         && ((storedPlan.state() == State.OPEN && !storedPlan.approved())
             || runs.status(storedPlan.id()) != null)) {
       time.sleep(POLL_INTERVAL);
-      storedPlan = records.findAssistantPlan(id);
+      storedPlan = context.plan(id);
     }
     if (storedPlan == null) {
       return run(id);
@@ -145,7 +144,8 @@ final class PlanStatus {
 
   /** Shows a run, identified by the last part of its id as printed by {@code list_changes}. */
   private ToolAnswer run(String id) throws InterruptedException {
-    Run run = id.length() < SHORTEST_RUN ? null : new History(context.store()).run(id).orElse(null);
+    Run run =
+        id.length() < SHORTEST_RUN ? null : context.manager().ask(RunQueries.one(id)).orElse(null);
     JournalRecord.RunStarted start = run == null ? null : run.started();
     if (run == null || start == null) {
       return unknown(id);
@@ -178,14 +178,11 @@ final class PlanStatus {
     return storedPlan.progress().runs().size() == 1
         && !storedPlan.order().is(Action.SNAPSHOT)
         && !storedPlan.order().isOnlyScripts()
-        && new History(context.store()).run(storedPlan.run()).map(this::canUndo).orElse(false);
+        && context.manager().ask(RunQueries.one(storedPlan.run())).map(this::canUndo).orElse(false);
   }
 
   private boolean canUndo(Run run) {
-    JournalRecord.RunStarted start = run.started();
-    return start != null
-        && RunChanges.of(run).canBeUndone()
-        && !context.manager().undoneSince(start.at()).containsKey(run.id());
+    return context.manager().ask(RunQueries.Facts.of(run)).undoable();
   }
 
   private ToolAnswer running(PlanRecord storedPlan, String head) throws InterruptedException {
@@ -193,17 +190,16 @@ final class PlanStatus {
     Integer done = status == null ? null : status.done();
     int total = status == null ? 0 : status.total();
     // The run may have ended since the record was read.
-    PlanRecord latest = done == null ? records.findAssistantPlan(storedPlan.id()) : null;
+    PlanRecord latest = done == null ? context.plan(storedPlan.id()) : null;
     if (latest != null && latest.state() != State.RUNNING) {
       return show(storedPlan.id(), false);
     }
     if (done == null
         && storedPlan.order().start() != null
-        && context.manager().changing() != null) {
+        && context.manager().ask(RunQueries.inProgress()).isPresent()) {
       return ToolAnswer.of(head + "running as scheduled").with(data(storedPlan, Needs.NOTHING));
     }
-    String holder = context.store().holder();
-    if (done == null && holder != null && holder.contains(storedPlan.id())) {
+    if (done == null && context.manager().ask(RunQueries.turn()).contains(storedPlan.id())) {
       return ToolAnswer.of(
               head + "running in another process\nDon't plan it again; for the result: show_plan.")
           .with(data(storedPlan, Needs.NOTHING));
@@ -245,7 +241,11 @@ final class PlanStatus {
           .with(PlanData.of(storedPlan, "running", Needs.NOTHING, ""));
     }
     // The run may have ended since the record was read.
-    if (!records.current(storedPlan).progress().equals(storedPlan.progress())) {
+    if (!context
+        .manager()
+        .ask(PlanQueries.current(storedPlan))
+        .progress()
+        .equals(storedPlan.progress())) {
       return show(storedPlan.id(), false);
     }
     String failure = runs.failure(storedPlan.id());
@@ -281,7 +281,7 @@ final class PlanStatus {
                     ? ""
                     : storedPlan.resultText() + "\nNext: " + storedPlan.order().words() + ". ")
                 + ScheduleOutlook.outlook(storedPlan.workspace(context.workspace()), storedPlan)
-                + (AssistantPolicy.of(records.store()).stopped()
+                + (context.manager().ask(AssistantPolicy.STORED).stopped()
                     ? " It won't start while assistants are stopped."
                     : "")
                 + "\nAfterwards, show_plan has the result. To cancel: plan_task withdraw.")
@@ -292,8 +292,7 @@ final class PlanStatus {
     if (waitsForItsTime(storedPlan)) {
       return scheduled(storedPlan);
     }
-    ApprovalNeed verdict = reassessApproval(draft, storedPlan);
-    records.recordNeeds(storedPlan, verdict.needs());
+    ApprovalNeed verdict = context.manager().carryOut(StoredPlans.assess(draft, storedPlan));
     var notes = new IdentityHashMap<OrderDraft, List<String>>();
     for (OrderDraft order : draft.orders()) {
       notes.put(order, notes(order, storedPlan, verdict.needs()));
@@ -344,35 +343,8 @@ final class PlanStatus {
     return storedPlan.isOf(caller.actor().label(), callerRights.user().user());
   }
 
-  /**
-   * Explains why the plan would be refused even with an approval, for example because of a limit or
-   * missing permissions. Returns an empty string if an approval would be enough.
-   */
-  String outside(PlanDraft draft) {
-    AssistantPolicy policy = AssistantPolicy.of(records.store());
-    return draft.orders().stream()
-        .map(one ->
-            ApprovalNeed.outside(
-                policy, one.order(), one.prepared() == null ? null : one.prepared().planned()))
-        .filter(Objects::nonNull)
-        .findFirst()
-        .orElseGet(() -> draft.forbidden(callerRights.user()));
-  }
-
-  /**
-   * Withdraws an approval if the plan would now destroy something that the approval doesn't cover.
-   * A person then has to approve the plan again.
-   */
-  ApprovalNeed reassessApproval(PlanDraft draft, PlanRecord storedPlan) {
-    ApprovalNeed need = draft.need(storedPlan);
-    if (need.exceedsApproval()) {
-      records.withdrawApproval(storedPlan);
-    }
-    return need;
-  }
-
   ToolAnswer stale(PlanRecord storedPlan, String why) throws InterruptedException {
-    if (!records.expire(storedPlan, why)) {
+    if (!context.manager().carryOut(StoredPlans.end(storedPlan, why))) {
       // The plan was started or declined in the meantime.
       return show(storedPlan.id(), false);
     }

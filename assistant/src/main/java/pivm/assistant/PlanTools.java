@@ -16,6 +16,9 @@ import pivm.engine.PivmException;
 import pivm.engine.answers.ClusterCopies;
 import pivm.engine.answers.UndoRights;
 import pivm.engine.answers.kind.ObjectName;
+import pivm.engine.answers.records.PlanQueries;
+import pivm.engine.answers.records.RunQueries;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.guest.restore.BackupDate;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.action.Action;
@@ -26,6 +29,7 @@ import pivm.engine.orders.PlanRuns;
 import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.orders.edit.OpenSecret;
 import pivm.engine.orders.edit.SecretEdits;
+import pivm.engine.orders.records.StoredPlans;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.books.GitSource;
 import pivm.engine.plan.stored.Edit;
@@ -35,14 +39,10 @@ import pivm.engine.plan.stored.OrderForm;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecord.Needs;
 import pivm.engine.plan.stored.PlanRecord.State;
-import pivm.engine.plan.stored.PlanRecords;
-import pivm.engine.plan.stored.ReservedVmids;
 import pivm.engine.plan.stored.Task;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.backup.SafetyCopy;
-import pivm.engine.run.history.History;
-import pivm.engine.store.observed.ChangeLog;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.config.GuestConfig;
@@ -61,7 +61,7 @@ final class PlanTools {
   private final ToolContext context;
   private final ManagerCaller caller;
   private final TimeSource time;
-  private final PlanRecords records;
+
   private final GitPlans git;
   private final CallerRights callerRights;
 
@@ -83,8 +83,8 @@ final class PlanTools {
     this.context = context;
     this.caller = caller;
     this.time = time;
-    this.records = new PlanRecords(context.store());
-    this.git = new GitPlans(context, caller, records, time);
+
+    this.git = new GitPlans(context, caller, time);
     this.status = new PlanStatus(context, caller, runs, time, callerRights, end);
     this.execution = new PlanExecution(context, caller, runs, time, callerRights, status, end);
   }
@@ -200,7 +200,7 @@ final class PlanTools {
     if (id == null) {
       return List.of();
     }
-    PlanRecord earlier = records.findAssistantPlan(id);
+    PlanRecord earlier = context.plan(id);
     if (earlier == null
         || !status.isOwn(earlier)
         || earlier.state() != State.OPEN
@@ -215,8 +215,8 @@ final class PlanTools {
     return earlier.orders();
   }
 
-  private Set<Integer> planned() {
-    return new ReservedVmids(records.store()).all(context.manager().context().time().now());
+  private Set<Integer> planned() throws InterruptedException {
+    return context.manager().ask(PlanQueries.reservedVmids());
   }
 
   /**
@@ -224,7 +224,7 @@ final class PlanTools {
    * another client.
    */
   private @Nullable PlanRecord same(List<Order> before, Order asked) {
-    return records.assistantPlans().stream()
+    return context.manager().ask(PlanQueries.ofAssistants()).stream()
         .filter(one ->
             one.state() == State.PROPOSED || (one.state() == State.OPEN && status.isOwn(one)))
         .filter(one -> one.asked().equals(asked) && one.progress().done() == 0)
@@ -238,7 +238,7 @@ final class PlanTools {
     List<String> lines = new ArrayList<>();
     for (Json target : arguments.list("targets")) {
       String id = String.valueOf(target.asText());
-      PlanRecord storedPlan = records.findAssistantPlan(id);
+      PlanRecord storedPlan = context.plan(id);
       if (storedPlan == null) {
         return PlanStatus.unknown(id);
       }
@@ -247,7 +247,10 @@ final class PlanTools {
         continue;
       }
       boolean done =
-          status.isOwn(storedPlan) && records.expire(storedPlan, "The assistant has withdrawn it.");
+          status.isOwn(storedPlan)
+              && context
+                  .manager()
+                  .carryOut(StoredPlans.end(storedPlan, "The assistant has withdrawn it."));
       lines.add(
           "Plan "
               + storedPlan.id()
@@ -297,8 +300,7 @@ final class PlanTools {
   /** Returns the safety copy that a rollback goes to, unless a user's snapshot is newer. */
   private String newestWayBack(int vmid) throws InterruptedException {
     SafetyCopy copy =
-        ClusterCopies.read(context.manager().connection().observer(), new TreeSet<>(List.of(vmid)))
-            .wayBack(vmid);
+        context.manager().ask(ClusterCopies.of(new TreeSet<>(List.of(vmid)))).wayBack(vmid);
     return SnapshotTree.latestFirst(Objects.requireNonNullElse(context.snapshots(vmid), List.of()))
         .stream()
         .takeWhile(one ->
@@ -339,19 +341,20 @@ final class PlanTools {
   /** Returns the run that a target names. A run can also be identified by the id of its plan. */
   private String run(String target) {
     if (ObservedChange.isId(target)
-        && !new UndoRights(callerRights.user().rights())
-            .allow(new ChangeLog(context.store()).find(target))) {
+        && !context
+            .manager()
+            .records()
+            .ask(RunQueries.mayUndo(target), new Visibility(callerRights.user().rights()))) {
       throw Order.refused(UndoRights.REFUSAL);
     }
     if (target.equals("last")) {
-      return new History(context.store())
-          .names().stream()
-              .findFirst()
-              .orElseThrow(() ->
-                  new PivmException(
-                      ExitCode.FAILED, "Nothing to undo: PIVM hasn't changed anything yet."));
+      return context.manager().ask(RunQueries.names(1)).stream()
+          .findFirst()
+          .orElseThrow(() ->
+              new PivmException(
+                  ExitCode.FAILED, "Nothing to undo: PIVM hasn't changed anything yet."));
     }
-    PlanRecord storedPlan = records.findAssistantPlan(target);
+    PlanRecord storedPlan = context.plan(target);
     List<String> runs = storedPlan == null ? List.of() : storedPlan.progress().runs();
     if (storedPlan != null && runs.isEmpty()) {
       throw Order.refused("That plan has made no run, so there is nothing to undo.");
@@ -371,7 +374,7 @@ final class PlanTools {
 
   /** Returns why nothing can be planned now; null if planning is allowed. */
   private @Nullable ToolAnswer refusal() {
-    return AssistantPolicy.of(records.store()).mode() == AssistantPolicy.Mode.OBSERVE
+    return context.manager().ask(AssistantPolicy.STORED).mode() == AssistantPolicy.Mode.OBSERVE
         ? right(
             "Assistants only have read access here. A person can change that: pivm assistant allow"
                 + " propose")
@@ -396,7 +399,7 @@ final class PlanTools {
         return ToolAnswer.of(ToolPlanText.nothing(draft.orders().getLast()))
             .with(PlanData.needs(Needs.NOTHING));
       }
-      String outside = status.outside(draft);
+      String outside = draft.outside(callerRights.user());
       if (!outside.isEmpty()) {
         return right(outside + " Nothing was planned. Tell the user.");
       }

@@ -7,19 +7,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.answers.RightsQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.observe.UserPermissions;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.orders.assistant.ClientTokens;
+import pivm.engine.orders.ClusterRecords;
 import pivm.engine.orders.assistant.ClientTokens.Token;
 import pivm.engine.orders.assistant.UserRights;
+import pivm.engine.orders.records.AssistantClients;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.stored.PlanRecord.Needs;
 import pivm.engine.rails.Actor;
 import pivm.engine.run.workers.network.NetworkConfirmation;
-import pivm.engine.store.Store;
 import pivm.engine.store.StoreUnavailable;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
@@ -56,7 +56,7 @@ public final class ServedAssistants implements AssistantProvider {
     private final TimeSource time;
     private final AssistantTools assistant;
     private final Map<String, CachedRights> known = new ConcurrentHashMap<>();
-    private @Nullable Store store;
+    private @Nullable ClusterRecords records;
     private @Nullable RuntimeException away;
     private Instant askedAt = Instant.MIN;
 
@@ -78,7 +78,7 @@ public final class ServedAssistants implements AssistantProvider {
     private Token pass(String token) {
       Token pass;
       try {
-        pass = new ClientTokens(store()).find(token, time.now());
+        pass = records().ask(AssistantClients.owner(token, time.now())).orElse(null);
       } catch (StoreUnavailable unusable) {
         // The caller isn't known yet, and so doesn't learn the database's address.
         throw new ServiceUnavailable(
@@ -95,8 +95,8 @@ public final class ServedAssistants implements AssistantProvider {
      * the connection is only retried at intervals, so that repeated calls don't block other
      * clients.
      */
-    private synchronized Store store() {
-      Store existing = store;
+    private synchronized ClusterRecords records() {
+      ClusterRecords existing = records;
       if (existing != null) {
         return existing;
       }
@@ -105,8 +105,8 @@ public final class ServedAssistants implements AssistantProvider {
         throw why;
       }
       try (ClusterManager manager = ClusterManager.open(workspace, caller)) {
-        existing = manager.context().store();
-        store = existing;
+        existing = manager.records();
+        records = existing;
         return existing;
       } catch (PivmException | ProxmoxException unreachable) {
         away = unreachable;
@@ -175,7 +175,7 @@ public final class ServedAssistants implements AssistantProvider {
         return before.rights();
       }
       try (ClusterManager manager = ClusterManager.open(workspace, caller)) {
-        AccessRights rights = UserPermissions.rights(manager.connection().proxmox(), user, now);
+        AccessRights rights = manager.ask(new RightsQuery(user, now)).orElse(null);
         if (rights == null) {
           throw new AccessRefused(
               true, user + " is disabled, or PIVM can't read their permissions.");
@@ -185,6 +185,9 @@ public final class ServedAssistants implements AssistantProvider {
       } catch (ProxmoxException gone) {
         throw new AccessRefused(
             true, "Proxmox didn't return the permissions of " + user + ": " + gone.getMessage());
+      } catch (InterruptedException ended) {
+        Thread.currentThread().interrupt();
+        throw new IllegalStateException("the server ends", ended);
       }
     }
 

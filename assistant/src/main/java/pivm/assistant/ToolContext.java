@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.HealthQuery;
 import pivm.engine.answers.InventoryQuery;
+import pivm.engine.answers.records.PlanQueries;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.ClusterHealth;
@@ -25,6 +26,7 @@ import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.books.GitSource;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
+import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.report.DateText;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.request.Request;
@@ -75,6 +77,11 @@ final class ToolContext implements AutoCloseable {
 
   Store store() {
     return manager.context().store();
+  }
+
+  /** Finds an assistant's plan by its id or that of its run; null if there is none. */
+  @Nullable PlanRecord plan(String id) {
+    return manager.ask(PlanQueries.ofAssistant(id)).orElse(null);
   }
 
   ScheduleNotes schedules() {

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.InventoryQuery;
+import pivm.engine.answers.records.RunQueries;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.DeclaredContent;
@@ -25,8 +27,6 @@ import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.orders.records.PolicyChange;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.stored.PlanRecord;
-import pivm.engine.plan.stored.PlanRecords;
-import pivm.engine.run.history.History;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.git.GitException;
 import pivm.gitops.reason.ManifestCommits;
@@ -120,9 +120,9 @@ record UntrustedTool(ToolContext context, ManagerCaller caller, UserRights user)
     }
   }
 
-  private String description(String id) {
+  private String description(String id) throws InterruptedException {
     int vmid = id.matches("\\d{3,9}") ? Integer.parseInt(id) : 0;
-    ObservedGuest guest = context.manager().connection().observer().guest(vmid);
+    ObservedGuest guest = context.manager().ask(new InventoryQuery.One(vmid)).orElse(null);
     if (guest == null || guest.config() == null) {
       throw new PivmException(
           ExitCode.FAILED,
@@ -193,11 +193,12 @@ record UntrustedTool(ToolContext context, ManagerCaller caller, UserRights user)
 
   /** Returns the output of a run's tasks. */
   private String output(String id) {
-    PlanRecord storedPlan = new PlanRecords(context.store()).findAssistantPlan(id);
+    PlanRecord storedPlan = context.plan(id);
     String name = storedPlan == null || storedPlan.run().isEmpty() ? id : storedPlan.run();
     Run run =
-        new History(context.store())
-            .run(name)
+        context
+            .manager()
+            .ask(RunQueries.one(name))
             .orElseThrow(() ->
                 new PivmException(
                     ExitCode.FAILED, "No run was found for " + UntrustedText.value(id) + "."));

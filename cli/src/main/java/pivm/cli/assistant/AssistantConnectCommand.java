@@ -16,13 +16,15 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.ConnectionQuery;
+import pivm.engine.answers.RightsQuery;
 import pivm.engine.connect.SimulatedNodes;
 import pivm.engine.manifests.SafeFile;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.observe.UserPermissions;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.assistant.ClientTokens;
+import pivm.engine.orders.records.AssistantClients;
 import pivm.engine.text.ManifestFormatter;
 import pivm.engine.text.UserText;
 import pivm.proxmox.ProxmoxException;
@@ -89,7 +91,7 @@ public final class AssistantConnectCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) throws IOException {
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     String client = call.parsed().parameters().getFirst().toLowerCase(Locale.ROOT);
     if (!CLIENTS.contains(client)) {
       throw call.parsed().usage(client + " is unknown; use one of " + String.join(", ", CLIENTS));
@@ -148,17 +150,16 @@ public final class AssistantConnectCommand implements Command {
   }
 
   /** Creates a token for the client. The token's secret is shown once and isn't stored. */
-  private static void give(CommandCall call, String client) {
+  private static void give(CommandCall call, String client) throws InterruptedException {
     int days = call.parsed().number("--days", USUAL_DAYS, 1, 366);
     try (ClusterManager manager = call.manager()) {
-      String own = manager.connection().user();
+      String own = manager.ask(new ConnectionQuery()).user();
       // A token's ID consists of the user's name followed by the token's name.
       String usual = own == null ? "root@pam" : own.replaceFirst("!.*", "");
       String user = call.parsed().text("--user", usual);
-      Instant until = manager.context().time().now().plus(Duration.ofDays(days));
+      Instant until = manager.time().now().plus(Duration.ofDays(days));
       String token =
-          new ClientTokens(manager.context().store())
-              .give(client, user, call.caller().actor(), until);
+          manager.carryOut(AssistantClients.connect(client, user, call.caller().actor(), until));
       call.output().line("export " + token(call) + "=" + token);
       call.printProgress(
           "Set this variable in the client's environment; it won't be shown again. The"
@@ -184,11 +185,9 @@ public final class AssistantConnectCommand implements Command {
    * Returns true if the user can see the whole cluster, or if PIVM can't check this. In the latter
    * case, a missing permission only shows up later, as an error in the client.
    */
-  private static boolean seesAll(ClusterManager manager, String user) {
+  private static boolean seesAll(ClusterManager manager, String user) throws InterruptedException {
     try {
-      AccessRights rights =
-          UserPermissions.rights(
-              manager.connection().proxmox(), user, manager.context().time().now());
+      AccessRights rights = manager.ask(new RightsQuery(user, manager.time().now())).orElse(null);
       return rights != null && rights.has("/vms", "VM.Audit") && rights.has("/nodes", "Sys.Audit");
     } catch (ProxmoxException unavailable) {
       return true;

@@ -6,7 +6,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.orders.assistant.ClientTokens;
+import pivm.engine.orders.records.AssistantClients;
 
 /**
  * {@code pivm assistant disconnect}: revokes a client's token. The caller doesn't have to be a
@@ -22,12 +22,13 @@ public final class AssistantDisconnectCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) {
     String client = call.parsed().parameters().getFirst();
-    var passes = new ClientTokens(ReadOnlyStore.of(call).store());
-    if (passes.all().stream().noneMatch(one -> one.client().equals(client))) {
+    if (!ReadOnlyStore.of(call)
+        .records()
+        .carryOut(AssistantClients.disconnect(client, call.isDryRun()))) {
       throw new PivmException(ExitCode.FAILED, client + " has no token here.");
     }
     call.stopIfDryRun("revoke the token of " + client);
-    passes.end(client);
+
     call.output().line("The token of " + client + " was revoked.");
     return ExitCode.DONE;
   }

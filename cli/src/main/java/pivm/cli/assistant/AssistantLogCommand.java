@@ -7,6 +7,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.orders.assistant.CallLog;
+import pivm.engine.orders.records.AssistantClients;
 import pivm.engine.report.TextTable;
 
 /**
@@ -30,8 +31,9 @@ public final class AssistantLogCommand implements Command {
     ReadOnlyStore readOnlyStore = ReadOnlyStore.of(call);
     String client = call.parsed().text("--client");
     List<CallLog.Entry> all =
-        new CallLog(readOnlyStore.store())
-            .all().stream().filter(one -> client == null || one.client().equals(client)).toList();
+        readOnlyStore.records().ask(AssistantClients.calls()).stream()
+            .filter(one -> client == null || one.client().equals(client))
+            .toList();
     if (all.isEmpty() && !call.output().json()) {
       call.output().line("There are no requests from assistants yet.");
       return readOnlyStore.end();

@@ -30,7 +30,7 @@ public final class RunScheduledCommand implements Command {
             InterruptHandler.asking(
                 stop,
                 () -> call.printProgress("Stopping: waiting for the running steps to finish."))) {
-      var plans = new ScheduledPlans(manager.context().store());
+      var plans = ScheduledPlans.of(manager);
       TimeSource time = TimeSource.system();
       call.stopIfDryRun("start " + CountedNouns.of(plans.due(time.now()).size(), "plan"));
       plans

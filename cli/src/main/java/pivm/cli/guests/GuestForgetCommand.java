@@ -21,6 +21,7 @@ import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.keep.OfferLog;
+import pivm.engine.orders.records.IdentifyGuest;
 import pivm.proxmox.ProxmoxException;
 
 /** {@code pivm guest forget}: removes guests' entries, and leaves the guests as they are. */
@@ -67,9 +68,9 @@ record GuestForgetCommand(FollowedCluster followed) implements Command {
             "Stop managing " + named,
             "Nothing changes in Proxmox. To declare again what runs there: pivm import " + ids);
     if (exit == ExitCode.DONE) {
-      // Otherwise, a new entry with the same VMID would count as renaming the forgotten guest.
+
       try (ClusterManager manager = edit.manager()) {
-        manager.context().base().change(next -> next.forget(vmids));
+        manager.carryOut(new IdentifyGuest.Forget(vmids));
       } catch (PivmException | ProxmoxException | UncheckedIOException outOfReach) {
         call.printProgress(
             "warning: PIVM's record of earlier entries stays: " + outOfReach.getMessage());

@@ -1,6 +1,5 @@
 package pivm.cli.guests;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -44,7 +43,7 @@ public final class HoldCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
+  public ExitCode run(CommandCall call) throws InterruptedException {
     if (!hold) {
       Actors.needPerson(call, "release a guest from its hold");
     }
@@ -92,8 +91,8 @@ public final class HoldCommand implements Command {
     return all;
   }
 
-  private static ExitCode hold(CommandCall call, ClusterManager manager, SortedSet<Integer> guests)
-      throws IOException, InterruptedException {
+  private static ExitCode hold(
+      CommandCall call, ClusterManager manager, SortedSet<Integer> guests) {
     if (guests.isEmpty()) {
       call.output().line("No guest is declared.");
       return ExitCode.DONE;

@@ -1,18 +1,17 @@
 package pivm.cli.plan;
 
-import java.time.Instant;
 import java.util.List;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.records.PlanQueries;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.settings.UnitKeys;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.plan.result.PreparedPlan;
-import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.procedures.install.InstalledTimers;
 import pivm.engine.report.TextTable;
 import pivm.engine.request.Request;
@@ -32,13 +31,11 @@ record ApprovalsCommand(FollowedCluster followed) implements Command {
     List<UnreadPart> unread = List.of();
     try (ClusterManager manager =
         ClusterManager.open(applied == null ? call.workspace() : applied, call.caller())) {
-      Instant now = manager.context().time().now();
-      new PlanRecords(manager.context().store())
-          .reviewable().stream()
-              .filter(plan -> plan.waitsForPerson() && !plan.isExpired(now))
-              .forEach(plan ->
-                  table.row(
-                      plan.words(), plan.by(), call.workspace().command("approve " + plan.id())));
+      manager
+          .ask(PlanQueries.Pending.at(manager.time().now()))
+          .asked()
+          .forEach(plan ->
+              table.row(plan.words(), plan.by(), call.workspace().command("approve " + plan.id())));
       PreparedPlan open =
           applied != null
               ? CommitWork.open(manager, ResourceKinds.planned())

@@ -19,19 +19,20 @@ import pivm.cli.terminal.Prompt;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.records.PlanQueries;
+import pivm.engine.answers.records.RunQueries;
 import pivm.engine.connect.OwnLogin;
-import pivm.engine.manifests.Stores;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.plan.Step;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Decision;
 import pivm.engine.orders.apply.LoginNeed;
 import pivm.engine.orders.edit.FileDiffs;
+import pivm.engine.orders.records.StoredPlans;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.books.GitSource;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.stored.PlanRecord;
-import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
@@ -100,8 +101,7 @@ public final class ApproveCommand implements Command {
     PlanRecord storedPlan;
     try (ClusterManager manager =
         manifests == null ? manager(call) : ClusterManager.open(manifests, call.caller())) {
-      var records = new PlanRecords(manager.context().store());
-      storedPlan = find(records, id);
+      storedPlan = find(manager, id);
       call.stopIfDryRun(
           (declined == null ? "ask you to approve" : "decline")
               + " plan "
@@ -111,7 +111,10 @@ public final class ApproveCommand implements Command {
       if (storedPlan.actor() instanceof Actor.Assistant) {
         // An assistant may show a plan in its shell, and ask for approval before it tries to apply
         // it.
-        storedPlan = storedPlan.ofAssistant() ? storedPlan : records.ask(storedPlan);
+        storedPlan =
+            storedPlan.ofAssistant()
+                ? storedPlan
+                : manager.carryOut(StoredPlans.keep(storedPlan.tracked(PlanRecord.Needs.PERSON)));
       }
       if (storedPlan.ofAssistant() || storedPlan.order().start() != null) {
         return declined == null
@@ -144,11 +147,11 @@ public final class ApproveCommand implements Command {
    * null.
    */
   private @Nullable Workspace manifests(CommandCall call, String id) throws InterruptedException {
-    if (!Stores.usesDatabase(call.workspace())) {
+    if (!call.workspace().usesDatabase()) {
       return null;
     }
     try (ClusterManager manager = manager(call)) {
-      return find(new PlanRecords(manager.context().store()), id).isOfOtherManager(call.workspace())
+      return find(manager, id).isOfOtherManager(call.workspace())
           ? followed.appliedWorkspace(call)
           : null;
     }
@@ -209,13 +212,12 @@ public final class ApproveCommand implements Command {
     return ExitCode.DONE;
   }
 
-  private static ExitCode list(CommandCall call) {
+  private static ExitCode list(CommandCall call) throws InterruptedException {
     try (ClusterManager manager = manager(call)) {
-      List<Answer> approvals = manager.answers().approvals();
+      List<Answer> approvals = manager.ask(PlanQueries.answers(Answer::isApproval));
       if (!call.output().json()) {
         manager
-            .books()
-            .refusals()
+            .ask(PlanQueries.refusals())
             .forEach(one ->
                 call.output()
                     .line(
@@ -226,13 +228,8 @@ public final class ApproveCommand implements Command {
                             + ". To take that back: pivm approve --withdraw "
                             + one.question().id()));
       }
-      Instant now = manager.context().time().now();
       List<PlanRecord> scheduled =
-          new PlanRecords(manager.context().store())
-              .reviewable().stream()
-                  .filter(one ->
-                      one.state() == PlanRecord.State.OPEN && one.approved() && !one.isExpired(now))
-                  .toList();
+          manager.ask(PlanQueries.Pending.at(manager.time().now())).approved();
       if (approvals.isEmpty() && scheduled.isEmpty() && !call.output().json()) {
         call.output().line("No approved plan is waiting to be applied.");
         call.printProgress("To list what needs approval: pivm approvals");
@@ -256,17 +253,18 @@ public final class ApproveCommand implements Command {
     }
   }
 
-  private ExitCode withdraw(CommandCall call, String id) throws InterruptedException {
+  private ExitCode withdraw(CommandCall call, String id) throws IOException, InterruptedException {
     try (ClusterManager manager = manager(call)) {
-
-      var records = new PlanRecords(manager.context().store());
-      PlanRecord plan = records.findReviewable(id);
+      PlanRecord plan = manager.ask(PlanQueries.reviewable(id)).orElse(null);
       if (plan != null && plan.state() == PlanRecord.State.OPEN && plan.approved()) {
         return AssistantApproval.decline(call, manager, plan);
       }
-      Set<String> steps = steps(call, id.length() < SHORTEST_ID ? null : records.find(id));
+      Set<String> steps =
+          steps(
+              call,
+              id.length() < SHORTEST_ID ? null : manager.ask(PlanQueries.any(id)).orElse(null));
       List<Answer> found = answers(manager, id, steps);
-      String running = found.isEmpty() ? manager.changing() : null;
+      String running = found.isEmpty() ? manager.ask(RunQueries.inProgress()).orElse(null) : null;
       if (running != null) {
         throw new PivmException(
             ExitCode.FAILED,
@@ -292,13 +290,14 @@ public final class ApproveCommand implements Command {
   }
 
   /** A plan's id stands for its approvals or, if it has none, for its refusals. */
-  private static List<Answer> answers(ClusterManager manager, String id, Set<String> steps) {
+  private static List<Answer> answers(ClusterManager manager, String id, Set<String> steps)
+      throws InterruptedException {
     Predicate<Answer> named =
         one ->
             one.question().id().equals(id) || !Collections.disjoint(one.question().steps(), steps);
-    List<Answer> approvals = manager.answers().approvals().stream().filter(named).toList();
+    List<Answer> approvals = manager.ask(PlanQueries.answers(named.and(Answer::isApproval)));
     return approvals.isEmpty()
-        ? manager.books().refusals().stream().filter(named).toList()
+        ? manager.ask(PlanQueries.refusals()).stream().filter(named).toList()
         : approvals;
   }
 
@@ -323,17 +322,16 @@ public final class ApproveCommand implements Command {
     }
   }
 
-  private static PlanRecord find(PlanRecords records, String id) {
-    PlanRecord plan = records.find(id);
-    if (plan == null) {
-      throw new PivmException(
-          ExitCode.FAILED,
-          List.of(
-              "There is no plan " + id + ": plans are kept for 7 days.",
-              "To see the current differences: pivm plan"),
-          null);
-    }
-    return plan;
+  private static PlanRecord find(ClusterManager manager, String id) {
+    return manager
+        .ask(PlanQueries.any(id))
+        .orElseThrow(() ->
+            new PivmException(
+                ExitCode.FAILED,
+                List.of(
+                    "There is no plan " + id + ": plans are kept for 7 days.",
+                    "To see the current differences: pivm plan"),
+                null));
   }
 
   private ExitCode approve(CommandCall call, ClusterManager manager, PreparedPlan prepared)

@@ -13,11 +13,11 @@ import pivm.cli.terminal.PersonalLogin;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.records.PlanQueries;
 import pivm.engine.connect.OwnLogin;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
-import pivm.engine.orders.AssistantPlanDecline;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.OrderDraft;
 import pivm.engine.orders.PlanDraft;
@@ -26,10 +26,11 @@ import pivm.engine.orders.PlanRun;
 import pivm.engine.orders.RunObserver;
 import pivm.engine.orders.apply.LoginNeed;
 import pivm.engine.orders.assistant.UserRights;
+import pivm.engine.orders.records.DeclinePlan;
+import pivm.engine.orders.records.StoredPlans;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecord.State;
-import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.plan.stored.ScheduleOutlook;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
@@ -44,9 +45,9 @@ import pivm.engine.run.progress.RunEvent;
 final class AssistantApproval {
   /** Declines a plan, or cancels it if it is scheduled. */
   static ExitCode decline(CommandCall call, ClusterManager manager, PlanRecord storedPlan)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     String done =
-        switch (AssistantPlanDecline.decline(manager, storedPlan, call.caller().actor())) {
+        switch (manager.carryOut(new DeclinePlan(storedPlan))) {
           case DECLINED -> "Declined: ";
           case CANCELLED -> "Cancelled: ";
           case TOO_LATE ->
@@ -63,7 +64,6 @@ final class AssistantApproval {
   /** Approves a plan, including its manifest changes and their effects. */
   static ExitCode approve(CommandCall call, ClusterManager manager, PlanRecord storedPlan)
       throws IOException, InterruptedException {
-    var records = new PlanRecords(manager.context().store());
     if (storedPlan.state() != State.OPEN) {
       throw new PivmException(
           ExitCode.FAILED,
@@ -80,7 +80,7 @@ final class AssistantApproval {
     try (PlanDraft draft = PlanDraft.toApprove(manager, storedPlan)) {
       String why = draft.whyChanged(storedPlan);
       if (why != null) {
-        records.expire(storedPlan, why);
+        manager.carryOut(StoredPlans.end(storedPlan, why));
         throw new PivmException(
             ExitCode.FAILED,
             "Plan "
@@ -123,20 +123,20 @@ final class AssistantApproval {
       if (answers == null) {
         boolean declined =
             prompt.declined()
-                && AssistantPlanDecline.decline(manager, storedPlan, call.caller().actor())
-                    == AssistantPlanDecline.Outcome.DECLINED;
+                && manager.carryOut(new DeclinePlan(storedPlan)) == DeclinePlan.Outcome.DECLINED;
         call.printReason(
             declined ? "Declined; the assistant will be notified." : "Nothing was approved.");
         return ExitCode.UNCONFIRMED;
       }
       OwnLogin login = need.exists() ? need.checked(PersonalLogin.find(call, need)) : null;
       if (login != null) {
-        checkRights(login, manager, draft);
+        checkRights(new UserRights(login.account(), need.rights(login)), draft);
       }
       Actor person = login == null ? call.caller().actor() : login.person();
       Map<ObjectSecret, SecretReference> typed = Map.of();
       if (draft.next().lacksSecrets()) {
-        typed = TypedSecrets.ask(call, workspace, records.store(), draft.next().secrets());
+        typed =
+            TypedSecrets.ask(call, workspace, manager.records().store(), draft.next().secrets());
         try (PlanDraft filled = draft.withSecrets(manager, storedPlan, typed)) {
           record(filled, storedPlan, person, answers);
         }
@@ -215,10 +215,8 @@ final class AssistantApproval {
   }
 
   /** An approval in a Proxmox user's name only counts if that user may do all of it. */
-  private static void checkRights(OwnLogin login, ClusterManager manager, PlanDraft draft) {
-    String against =
-        draft.forbidden(
-            new UserRights(login.account(), login.rights(manager.connection().proxmox())));
+  private static void checkRights(UserRights user, PlanDraft draft) {
+    String against = draft.forbidden(user);
     if (!against.isEmpty()) {
       throw new PivmException(ExitCode.NOT_PERMITTED, against + " Nothing was approved.");
     }
@@ -272,13 +270,12 @@ final class AssistantApproval {
   private static ExitCode applyAndEnable(
       CommandCall call, ClusterManager manager, String id, List<String> timers)
       throws InterruptedException {
-    var records = new PlanRecords(manager.context().store());
-    PlanRecord plan = records.findAssistantPlan(id);
+    PlanRecord plan = manager.ask(PlanQueries.ofAssistant(id)).orElse(null);
     if (plan != null && plan.state() == State.OPEN && plan.approved()) {
       new PlanRun(manager, RunObserver.none()).run(plan);
     }
     // The assistant may have started the plan while the question was open.
-    plan = records.findAssistantPlan(id);
+    plan = manager.ask(PlanQueries.ofAssistant(id)).orElse(null);
     if (plan == null || plan.state() != State.DONE) {
       throw new PivmException(
           ExitCode.FAILED,

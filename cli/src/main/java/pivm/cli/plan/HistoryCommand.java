@@ -13,16 +13,17 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.records.RunQueries;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.plan.ChangeSummary;
+import pivm.engine.orders.ClusterRecords;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PastChanges;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
 import pivm.engine.run.display.CompletedWork;
-import pivm.engine.run.history.History;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm history}: lists past runs, or the steps of a single run. */
@@ -51,7 +52,7 @@ public final class HistoryCommand implements Command {
   public ExitCode run(CommandCall call) {
     List<ReadOnlyStore> stores = ReadOnlyStore.orAll(call);
     ExitCode end = stores.getFirst().end();
-    List<History> histories = stores.stream().map(one -> new History(one.store())).toList();
+    List<ClusterRecords> histories = stores.stream().map(ReadOnlyStore::records).toList();
     List<String> named = call.parsed().parameters();
     Run run = named.isEmpty() ? null : run(histories, named.getFirst());
     if (run != null) {
@@ -92,13 +93,14 @@ public final class HistoryCommand implements Command {
   }
 
   /** Returns the selected run; null if it doesn't exist. */
-  private static @Nullable Run run(List<History> histories, String id) {
-    List<Run> found = histories.stream().flatMap(one -> one.run(id).stream()).toList();
+  private static @Nullable Run run(List<ClusterRecords> histories, String id) {
+    List<Run> found =
+        histories.stream().flatMap(one -> one.ask(RunQueries.one(id)).stream()).toList();
     return found.size() == 1 ? found.getFirst() : null;
   }
 
   /** The newest first. */
-  private static Stream<Run> runs(CommandCall call, List<History> histories) {
+  private static Stream<Run> runs(CommandCall call, List<ClusterRecords> histories) {
     String before = call.parsed().text("--before");
     Run last = before == null ? null : run(histories, before);
     if (before != null && last == null) {
@@ -106,9 +108,9 @@ public final class HistoryCommand implements Command {
           .usage("--before " + before + " doesn't identify a run. To list them: pivm history");
     }
     return histories.size() == 1
-        ? histories.getFirst().before(last == null ? null : last.id())
+        ? histories.getFirst().ask(RunQueries.before(last == null ? null : last.id()))
         : histories.stream()
-            .flatMap(one -> one.runs().stream())
+            .flatMap(one -> one.ask(RunQueries.before(null)))
             .filter(one -> last == null || one.id().compareTo(last.id()) < 0)
             .sorted(Comparator.comparing(Run::id).reversed());
   }
@@ -136,10 +138,10 @@ public final class HistoryCommand implements Command {
   }
 
   private static TextTable forPeople(
-      CommandCall call, List<History> histories, List<Run> runs, @Nullable String guest) {
+      CommandCall call, List<ClusterRecords> histories, List<Run> runs, @Nullable String guest) {
     Map<String, List<String>> alike =
         histories.stream()
-            .flatMap(one -> one.names().stream())
+            .flatMap(one -> one.ask(RunQueries.names(Integer.MAX_VALUE)).stream())
             .collect(Collectors.groupingBy(HistoryCommand::shortest));
     TextTable.Builder table =
         TextTable.of("Run", "When", "By", "Result").noWrap("Run", "When").spare("By");

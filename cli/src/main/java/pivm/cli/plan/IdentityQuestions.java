@@ -8,7 +8,7 @@ import pivm.engine.model.identity.Fate;
 import pivm.engine.model.identity.GuestMatch;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.plan.pipeline.EntryIdentities;
+import pivm.engine.orders.records.IdentifyGuest;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
@@ -17,7 +17,7 @@ import pivm.engine.report.PrintableText;
 record IdentityQuestions(CommandCall call, ClusterManager manager) {
   /** Returns true if an answer was stored, so that the plan is out of date. */
   boolean ask(PlanningResult planned) {
-    if (!(manager.context().actor() instanceof Actor.Human) || call.parsed().has("--yes")) {
+    if (!(manager.caller().actor() instanceof Actor.Human) || call.parsed().has("--yes")) {
       return false;
     }
     boolean answered = false;
@@ -34,7 +34,7 @@ record IdentityQuestions(CommandCall call, ClusterManager manager) {
               .strip()
               .toLowerCase(Locale.ROOT);
       if (typed.matches("y|yes|n|no")) {
-        EntryIdentities.answer(manager.context(), match, guest, typed.startsWith("y"));
+        manager.carryOut(new IdentifyGuest(match, guest, typed.startsWith("y")));
         answered = true;
       }
     }

@@ -9,17 +9,18 @@ import pivm.cli.terminal.PersonalLogin;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.records.PlanQueries;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.PlanDraft;
 import pivm.engine.orders.apply.LoginNeed;
 import pivm.engine.orders.assistant.ApprovalNeed;
 import pivm.engine.orders.assistant.AssistantGate;
 import pivm.engine.orders.records.EmergencyStop;
+import pivm.engine.orders.records.StoredPlans;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.stored.LaterStart;
 import pivm.engine.plan.stored.Order;
 import pivm.engine.plan.stored.PlanRecord;
-import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.request.Request;
@@ -33,7 +34,7 @@ import pivm.proxmox.json.Json;
 record ScheduleFlow(CommandCall call, ClusterManager manager, boolean followsGit) {
 
   ExitCode run(Request request, String time) throws InterruptedException {
-    Instant now = manager.context().time().now();
+    Instant now = manager.time().now();
     Order order = Order.of(request).startingAt(start(time, now));
     Actor actor = call.caller().actor();
     try (PlanDraft draft = PlanDraft.of(manager.workspace(), List.of(order), call.caller())) {
@@ -77,9 +78,9 @@ record ScheduleFlow(CommandCall call, ClusterManager manager, boolean followsGit
   }
 
   private ExitCode store(PlanDraft draft, PlanRecord plan, PlanningResult planned) {
-    var records = new PlanRecords(manager.context().store());
+
     var prompt = new Prompt(call);
-    PlanRecord known = records.current(plan);
+    PlanRecord known = manager.ask(PlanQueries.current(plan));
     if (known.isScheduled()) {
       return scheduled(prompt, known);
     }
@@ -90,8 +91,12 @@ record ScheduleFlow(CommandCall call, ClusterManager manager, boolean followsGit
       }
       call.printReason(
           "\nNothing is scheduled yet: this needs a person's approval: pivm approve "
-              + records.keep(plan.with(PlanRecord.Progress.open(PlanRecord.Needs.PERSON))).id());
-      return printed(records.current(plan), ExitCode.UNCONFIRMED);
+              + manager
+                  .carryOut(
+                      StoredPlans.keep(
+                          plan.with(PlanRecord.Progress.open(PlanRecord.Needs.PERSON))))
+                  .id());
+      return printed(manager.ask(PlanQueries.current(plan)), ExitCode.UNCONFIRMED);
     }
     @Nullable List<Answer> answers = plain ? List.of() : prompt.approve(List.of(planned), false);
     if (answers == null) {
@@ -101,13 +106,13 @@ record ScheduleFlow(CommandCall call, ClusterManager manager, boolean followsGit
     LoginNeed need = LoginNeed.of(manager, draft.prepared());
     Actor approver =
         need.exists() ? need.checked(PersonalLogin.find(call, need)).person() : plan.actor();
-    PlanRecord kept = records.keep(plan);
+    PlanRecord kept = manager.carryOut(StoredPlans.keep(plan));
     if (!draft.approve(kept, approver, answers)) {
       throw new PivmException(
           ExitCode.FAILED,
           "Plan " + plan.id() + " has just been cancelled or started. Nothing was scheduled.");
     }
-    return scheduled(prompt, records.current(kept));
+    return scheduled(prompt, manager.ask(PlanQueries.current(kept)));
   }
 
   private ExitCode scheduled(Prompt prompt, PlanRecord plan) {

@@ -4,6 +4,7 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.records.RunQueries;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.PrintableText;
@@ -30,13 +31,9 @@ public final class UndoCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     try (ClusterManager manager = followed.acting(call)) {
-      Request.Undo request = manager.undo(call.parsed().parameters());
-      manager
-          .context()
-          .records()
-          .passedOver(call.parsed().parameters(), request)
-          .map(PrintableText::line)
-          .ifPresent(call::printReason);
+      var found = manager.ask(RunQueries.ToUndo.of(call.parsed().parameters()));
+      Request.Undo request = found.request();
+      found.passedOver().map(PrintableText::line).ifPresent(call::printReason);
       boolean manual = ObservedChange.isId(request.run());
       String undone = (manual ? "change " : "run ") + request.run();
       call.printProgress("Undoing " + undone + ".");

@@ -2,7 +2,9 @@ package pivm.engine.rails;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -278,5 +280,16 @@ public record Answer(
       return false;
     }
     return now.made().isAfter(Objects.requireNonNullElse(before.made(), question.issued()));
+  }
+
+  /** Finds a question that still needs a guest's name to be typed; null if there is none. */
+  public static @Nullable Question firstUntyped(
+      Collection<Question> questions, List<Answer> answers) {
+    return questions.stream()
+        .filter(Question::takesName)
+        .filter(question ->
+            answers.stream().noneMatch(one -> !one.isDecline() && one.answers(question)))
+        .findFirst()
+        .orElse(null);
   }
 }

@@ -26,10 +26,6 @@ public final class Stores {
   private static final String INSTALLATION = "installation";
   private static final int SHORTEST_KEY = 32;
 
-  public static boolean usesDatabase(Workspace workspace) {
-    return workspace.settings().text(StoreKeys.URL) != null;
-  }
-
   /** Returns the database's address; null if files are used. */
   public static @Nullable DatabaseAddress address(Workspace workspace) {
     String url = secret(workspace, StoreKeys.URL);

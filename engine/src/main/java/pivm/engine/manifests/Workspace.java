@@ -16,6 +16,7 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
+import pivm.engine.model.settings.StoreKeys;
 import pivm.engine.model.settings.VariablesFile;
 
 /**
@@ -207,6 +208,11 @@ public final class Workspace {
 
   public Map<String, String> options() {
     return options;
+  }
+
+  /** True if PIVM's records are in a database that several managers may share. */
+  public boolean usesDatabase() {
+    return settings().text(StoreKeys.URL) != null;
   }
 
   /** Shows a warning to the user. */

@@ -309,6 +309,10 @@ public final class ClusterManager extends ClusterSession {
     return new ClusterRecords(context().store());
   }
 
+  public <R> R carryOut(Instruction.Brief<R> instruction) {
+    return instruction.carryOut(this);
+  }
+
   public <R> R carryOut(RecordChange<R> change) {
     return change.write(context().store(), books());
   }

@@ -99,7 +99,7 @@ public final class OrderRequests {
       return update(targets, manager);
     }
     if (action == Action.UNDO && targets.size() == 1) {
-      return manager.undo(targets);
+      return manager.context().records().undo(targets, manager::guests);
     }
     if (action == Action.FETCH_IMAGES && !targets.equals(List.of(IMAGES))) {
       throw Order.refused("fetch_images takes " + IMAGES + " as its target.");

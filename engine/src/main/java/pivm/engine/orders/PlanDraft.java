@@ -20,6 +20,7 @@ import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.plan.Step;
 import pivm.engine.orders.assistant.ApprovalNeed;
+import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.ManagerCaller;
@@ -438,6 +439,21 @@ public final class PlanDraft implements AutoCloseable {
   @Override
   public void close() {
     orders.forEach(OrderDraft::close);
+  }
+
+  /**
+   * Says why an assistant's plan would be refused even with an approval, because of a limit or its
+   * user's rights; empty if an approval would be enough.
+   */
+  public String outside(UserRights user) {
+    AssistantPolicy policy = AssistantPolicy.of(context().store());
+    return orders.stream()
+        .map(one ->
+            ApprovalNeed.outside(
+                policy, one.order(), one.prepared() == null ? null : one.prepared().planned()))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElseGet(() -> forbidden(user));
   }
 
   /** Returns the reason why a user isn't allowed to apply the plan; empty if the user is. */

@@ -1,10 +1,8 @@
 package pivm.engine.plan;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -160,24 +158,6 @@ public class ClusterSession implements AutoCloseable {
           null);
     }
     return found.first();
-  }
-
-  /**
-   * Finds the run to undo.
-   *
-   * @param words a run's id or the end of it, followed by guests. If no run is given, the last run
-   *     that made changes is used. An incomplete undo is continued
-   * @throws PivmException if the run doesn't exist
-   */
-  public Request.Undo undo(List<String> words) {
-    return context().records().undo(words, this::guests);
-  }
-
-  /**
-   * Returns the runs that were fully undone since a given time, each with the run that undid it.
-   */
-  public SortedMap<String, String> undoneSince(Instant since) {
-    return context().records().undoneSince(since);
   }
 
   /**

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
@@ -188,7 +187,7 @@ public final class PlanApprovals {
   /** Returns the approvals that {@link #approve(Collection, List, Instant)} would store. */
   public static List<Answer> approvals(
       Collection<Question> questions, List<Answer> answers, Actor person, Instant at) {
-    Question missing = unanswered(questions, answers);
+    Question missing = Answer.firstUntyped(questions, answers);
     if (missing != null) {
       throw new IllegalArgumentException(missing.name() + " must be typed to approve this");
     }
@@ -215,20 +214,6 @@ public final class PlanApprovals {
               + " cannot approve removing parts of a guest that aren't listed in its entry: only a person can");
     }
     context.base().change(next -> next.complete(vmids));
-  }
-
-  /**
-   * Finds an unanswered question that requires the user to type a guest's name; null if there is
-   * none.
-   */
-  public static @Nullable Question unanswered(
-      Collection<Question> questions, List<Answer> answers) {
-    return questions.stream()
-        .filter(Question::takesName)
-        .filter(question ->
-            answers.stream().noneMatch(one -> !one.isDecline() && one.answers(question)))
-        .findFirst()
-        .orElse(null);
   }
 
   /**

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.RecordQuery;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.ObjectKind;
@@ -122,6 +123,10 @@ public record AgentState(
 
   public AgentState {
     reached = List.copyOf(reached);
+  }
+
+  public static RecordQuery<AgentState> stored() {
+    return (store, _) -> of(store);
   }
 
   /** Reads the state of a cluster. */

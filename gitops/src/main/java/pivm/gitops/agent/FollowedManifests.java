@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manifests.Stores;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.store.Store;
@@ -51,7 +50,7 @@ public final class FollowedManifests {
   public static CommitWorkspace applied(Workspace settings, Store store)
       throws InterruptedException {
     CommitWorkspace applied = of(settings, AgentState.of(store).applied());
-    if (Stores.usesDatabase(settings)) {
+    if (settings.usesDatabase()) {
       store.local().change(LAST_KNOWN, _ -> Json.of(applied.commit().id()));
     }
     return applied;
@@ -96,7 +95,7 @@ public final class FollowedManifests {
     try {
       RepositoryMirror mirror = repository.mirror();
       Commit commit = mirror.find(applied);
-      if (commit == null && Stores.usesDatabase(settings)) {
+      if (commit == null && settings.usesDatabase()) {
         // Another manager has applied it.
         mirror.fetch(repository.branch());
         commit = mirror.find(applied);

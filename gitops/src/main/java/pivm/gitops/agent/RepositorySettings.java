@@ -85,7 +85,7 @@ public record RepositorySettings(
         new AllowedSigners(path(settings, GitKeys.SIGNERS), path(settings, GitKeys.KEYRING)),
         settings.duration(GitKeys.INTERVAL),
         ManagedClusters.folder(workspace).resolve(TextDigest.of(url, DIGITS)),
-        Stores.usesDatabase(workspace) ? Stores.installation(workspace) : null);
+        workspace.usesDatabase() ? Stores.installation(workspace) : null);
   }
 
   /** Opens its local copy. */

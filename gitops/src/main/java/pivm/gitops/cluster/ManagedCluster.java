@@ -86,7 +86,7 @@ public record ManagedCluster(String name, boolean alone, Workspace settings) {
       return;
     }
     String note = endpoint() + "\n" + identity + "\n";
-    if (Stores.usesDatabase(settings)) {
+    if (settings.usesDatabase()) {
       new SharedClusters(settings, Stores.installation(settings)).identify(name, note);
     }
     try {

@@ -82,7 +82,7 @@ public final class ManagedClusters {
 
   /** Without the database, this machine's copies still tell how to reach the clusters. */
   private void fetch() {
-    if (!fetched && Stores.usesDatabase(workspace) && !SharedClusters.isWatched(state)) {
+    if (!fetched && workspace.usesDatabase() && !SharedClusters.isWatched(state)) {
       try {
         shared().fetch();
       } catch (UncheckedIOException away) {
@@ -100,14 +100,14 @@ public final class ManagedClusters {
 
   /** Passes a cluster's new settings on to the other managers, if there are any. */
   public void share(String name) {
-    if (Stores.usesDatabase(workspace)) {
+    if (workspace.usesDatabase()) {
       shared().share(name);
     }
   }
 
   /** Removes a cluster's settings, for all managers. */
   public void remove(ManagedCluster cluster) throws IOException {
-    if (Stores.usesDatabase(workspace)
+    if (workspace.usesDatabase()
         || Files.exists(cluster.file().resolveSibling(LocalSettings.MARK))) {
       shared().remove(cluster.name());
     }

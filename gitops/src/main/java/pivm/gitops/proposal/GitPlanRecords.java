@@ -9,6 +9,7 @@ import pivm.engine.PivmException;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.ClusterRecords;
 import pivm.engine.orders.assistant.ApprovalNeed;
 import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.plan.ManagerCaller;
@@ -29,7 +30,7 @@ import pivm.proxmox.TimeSource;
  * @param settings the git agent's settings
  */
 public record GitPlanRecords(
-    Workspace settings, PlanRecords records, ManagerCaller caller, TimeSource time) {
+    Workspace settings, ClusterRecords records, ManagerCaller caller, TimeSource time) {
   private static final int DIGITS = 6;
 
   /**
@@ -55,7 +56,7 @@ public record GitPlanRecords(
         proposals.draft(
             proposals.changes(order.edits()), PlanTopic.title(order.words()), caller.actor());
     String outside =
-        ApprovalNeed.outside(AssistantPolicy.of(records.store()), order, draft.planned());
+        ApprovalNeed.outside(records.ask(AssistantPolicy.STORED), order, draft.planned());
     if (outside != null) {
       throw new PivmException(ExitCode.NOT_PERMITTED, List.of(outside), null);
     }
@@ -65,8 +66,10 @@ public record GitPlanRecords(
     PlanRecord plan = PlanRecord.of(id, asked, List.of(order), settings, caller.actor(), "", now);
     String merging = Objects.requireNonNullElse(sentProposal.page(), sentProposal.merging());
     PlanRecord planRecord =
-        records.keep(
-            plan.with(plan.progress().to(PlanRecord.State.PROPOSED, draft.commit().id(), merging)));
+        new PlanRecords(records.store())
+            .keep(
+                plan.with(
+                    plan.progress().to(PlanRecord.State.PROPOSED, draft.commit().id(), merging)));
     return new Proposed(planRecord, draft.lines(), draft.planned());
   }
 

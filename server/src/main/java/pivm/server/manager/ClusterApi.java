@@ -292,7 +292,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     AccessRights rights = visitors.rights(visitor);
     ClusterCache.View view = cache.view();
     int questions = PlanApi.changes(PlanApi.answerable(view, rights));
-    Overview.Assistants plans = Assistants.of(view.store(), rights);
+    Overview.Assistants plans = Assistants.of(view.records(), rights);
     PageHeader.Unconfirmed network = urgent(rights);
     return new PageHeader(
         name(),

@@ -125,7 +125,7 @@ final class GuestApi implements GuestService {
     GuestDetails details = details(view, line).seenBy(new Visibility(rights));
     List<RestorePoint> saved = saved(details);
     DesiredGuest entry = view.planned().desired().guest(vmid);
-    List<RunLine> history = RunIndex.forGuest(view.store(), vmid, MOST_RUNS).seenBy(rights);
+    List<RunLine> history = RunIndex.forGuest(view.records(), vmid, MOST_RUNS).seenBy(rights);
     List<GuestView.Field> fields = GuestFields.of(details.guest(), entry, view.report());
     RehearsalResult rehearsal = new RehearsalRecords(view.store()).of(details.guest());
     var offers = new GuestOffers(view, rights);

@@ -159,7 +159,7 @@ record OverviewBuilder(
         rights.has("/nodes", GuestApi.ALL),
         held(view),
         faultyCommit ? null : first(view, here.size(), proposals.size()),
-        Assistants.of(view.store(), rights));
+        Assistants.of(view.records(), rights));
   }
 
   /** Names the worst trouble, and a second one if that is all. */

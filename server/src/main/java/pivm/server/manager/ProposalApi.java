@@ -13,7 +13,6 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.rails.Actor;
-import pivm.engine.store.Store;
 import pivm.engine.store.secret.ClusterKey;
 import pivm.engine.store.secret.SealedSecret;
 import pivm.gitops.agent.AgentState;
@@ -72,9 +71,7 @@ public final class ProposalApi implements ProposalService {
 
   /** Everyone who could change a guest in Proxmox may propose a change to its declaration. */
   public static boolean may(AccessRights rights, int vmid) {
-    return rights.everything()
-        || (new Visibility(rights).seesGuest(vmid)
-            && rights.on("/vms/" + vmid).stream().anyMatch(one -> one.startsWith("VM.Config.")));
+    return new Visibility(rights).mayEditGuest(vmid);
   }
 
   /** True if the user may create a guest with any free VMID. */
@@ -353,8 +350,8 @@ public final class ProposalApi implements ProposalService {
   }
 
   /** True if the git agent has taken a commit, or a later one. */
-  public boolean isApplied(String commit, Store store) {
-    String applied = AgentState.of(store).applied();
+  public boolean isApplied(String commit, AgentState agent) {
+    String applied = agent.applied();
     return applied != null
         && cache.keep(
             List.of(applied, commit),

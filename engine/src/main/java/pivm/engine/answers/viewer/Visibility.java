@@ -62,6 +62,13 @@ public record Visibility(AccessRights rights) {
     return vmid == 0 ? seesEverything() : rights.has("/vms/" + vmid, GUEST);
   }
 
+  /** True if the reader may ask for a change to a guest's entry. */
+  public boolean mayEditGuest(int vmid) {
+    return rights.everything()
+        || (seesGuest(vmid)
+            && rights.on("/vms/" + vmid).stream().anyMatch(one -> one.startsWith("VM.Config.")));
+  }
+
   public boolean sees(Address address) {
     return switch (address.kind()) {
       case Address.GUESTS, Address.REHEARSALS -> seesGuest(address.owner());

@@ -60,9 +60,13 @@ public record LoginNeed(ClusterSession manager, List<PlanningResult> plans) {
         : OwnLogin.connected(manager.connection(), manager.workspace());
   }
 
+  public AccessRights rights(OwnLogin login) {
+    return login.rights(manager.connection().proxmox());
+  }
+
   /** Says why Proxmox wouldn't let a person make the changes to access; empty if it would. */
   public String against(OwnLogin login) {
-    AccessRights rights = login.rights(manager.connection().proxmox());
+    AccessRights rights = rights(login);
     return plans.stream()
         .map(one ->
             PermissionCheck.of(one.request(), rights)

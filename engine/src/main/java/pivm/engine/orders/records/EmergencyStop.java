@@ -12,6 +12,9 @@ import pivm.proxmox.TimeSource;
 
 /** Stops all assistants, or lets them go on. The front end checks who may do the latter. */
 public record EmergencyStop(boolean on) implements RecordChange<EmergencyStop.Result> {
+  /** Answers whether the stop is on, and only brings this machine's copy up to date. */
+  public static final RecordChange<Boolean> READ = (_, books) -> books.assistantsStopped();
+
   /** Brings the stop up to date everywhere, and returns the assistants' rules. */
   public static final RecordChange<AssistantPolicy> SHARE = AssistantPolicy::shared;
 

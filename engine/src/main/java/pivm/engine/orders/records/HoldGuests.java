@@ -25,7 +25,7 @@ import pivm.engine.rails.Hold;
  */
 public record HoldGuests(
     SortedSet<Integer> vmids, DesiredState entries, String by, Instant now, @Nullable Instant until)
-    implements Instruction<HoldGuests.Result> {
+    implements Instruction.Brief<HoldGuests.Result> {
   /**
    * @param held the new holds
    * @param left why each of the other guests has none

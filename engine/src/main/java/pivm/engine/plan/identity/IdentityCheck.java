@@ -112,7 +112,7 @@ public record IdentityCheck(
   private SeenGuests seen() {
     return new SeenGuests(
         // On a node, the address is the same for all clusters.
-        Stores.usesDatabase(workspace) && connection.node() == null
+        workspace.usesDatabase() && connection.node() == null
             ? Stores.installation(workspace)
             : new FileStore(StateFolder.of(workspace)),
         Objects.requireNonNullElse(workspace.settings().text(SettingKeys.ENDPOINT), "this node"));

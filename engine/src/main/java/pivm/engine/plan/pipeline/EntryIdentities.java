@@ -328,12 +328,4 @@ public final class EntryIdentities {
         .map(Hold::vmid)
         .collect(Collectors.toSet());
   }
-
-  /** Remembers a person's word on whether a guest is the one that its entry had. */
-  public static void answer(
-      PipelineContext context, GuestMatch match, ObservedGuest guest, boolean same) {
-    Instant now = context.time().now();
-    GuestIdentity identity = same ? GuestIdentity.of(guest, now) : match.earlier().asGone().at(now);
-    context.base().change(next -> next.identify(match.vmid(), identity));
-  }
 }

@@ -15,7 +15,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.kinds.collection.DeclaredContent;
 import pivm.engine.manifests.StateFolder;
-import pivm.engine.manifests.Stores;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.TextDigest;
@@ -282,14 +281,14 @@ public record PlanRecord(
    * its place.
    */
   public boolean isOfOtherManager(Workspace current) {
-    return Stores.usesDatabase(current)
+    return current.usesDatabase()
         && CHECKOUT.matcher(directory.toString()).matches()
         && !(directory.startsWith(StateFolder.of(current)) && Files.isDirectory(directory));
   }
 
   /** True if only another machine has its manifests. */
   public boolean isElsewhere(Workspace current) {
-    return Stores.usesDatabase(current) && !Files.isDirectory(workspace(current).directory());
+    return current.usesDatabase() && !Files.isDirectory(workspace(current).directory());
   }
 
   public Actor actor() {

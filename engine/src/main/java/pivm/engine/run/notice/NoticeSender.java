@@ -256,7 +256,7 @@ public final class NoticeSender {
   }
 
   private static Document memory(Workspace workspace) {
-    return Stores.usesDatabase(workspace)
+    return workspace.usesDatabase()
         ? sharedMemory(workspace, Stores.installation(workspace))
         : localMemory(workspace);
   }

@@ -1,5 +1,6 @@
 package pivm.server.manager.assistant;
 
+import java.io.IOException;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -10,11 +11,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.answers.records.PlanQueries;
+import pivm.engine.answers.records.RunQueries;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.OwnLogin;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.TextDigest;
-import pivm.engine.orders.AssistantPlanDecline;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.OrderDraft;
 import pivm.engine.orders.PlanDraft;
@@ -22,14 +24,13 @@ import pivm.engine.orders.PlanNotes;
 import pivm.engine.orders.apply.LoginNeed;
 import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.orders.edit.FileTexts;
-import pivm.engine.plan.PlanApprovals;
+import pivm.engine.orders.records.DeclinePlan;
+import pivm.engine.orders.records.StoredPlans;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.stored.Order;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecord.State;
-import pivm.engine.plan.stored.PlanRecords;
-import pivm.engine.plan.stored.Task;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
@@ -39,7 +40,6 @@ import pivm.engine.report.plan.ConsequenceLine;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.root.RootEffect;
-import pivm.engine.request.Request;
 import pivm.proxmox.ProxmoxException;
 import pivm.server.manager.ManagerFactory;
 import pivm.server.manager.UserLookup;
@@ -70,59 +70,29 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
   }
 
   private interface PlanAction<T> {
-    T of(ClusterManager manager, PlanRecords records, PlanRecord stored)
-        throws InterruptedException;
+    T of(ClusterManager manager, PlanRecord stored) throws IOException, InterruptedException;
   }
 
   private <T> T use(Person person, String id, PlanAction<T> use) {
-    try (ClusterManager manager = managers.open(person.actor())) {
-      var records = new PlanRecords(manager.context().store());
-      PlanRecord stored = records.findReviewable(id);
-      if (stored == null || !sees(person.rights(), stored)) {
-        throw new AccessRefused(
-            false,
-            "This plan no longer exists, or you don't have permission to see everything it"
-                + " affects. Plans are kept for 7 days.");
-      }
-      return use.of(manager, records, stored);
+    try {
+      return managers.as(
+          person.visitor(),
+          manager ->
+              use.of(
+                  manager,
+                  manager
+                      .records()
+                      .ask(PlanQueries.reviewable(id), new Visibility(person.rights()))
+                      .orElseThrow(() ->
+                          new AccessRefused(
+                              false,
+                              "This plan no longer exists, or you don't have permission to see everything it"
+                                  + " affects. Plans are kept for 7 days."))));
     } catch (PivmException failure) {
       throw AccessRefused.of(failure);
     } catch (ProxmoxException away) {
       throw new AccessRefused(false, "Proxmox can't be reached: " + away.getMessage());
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", interrupted);
     }
-  }
-
-  /**
-   * True if a person may see a plan. This requires permission to see every guest that the plan
-   * affects, or all guests if it affects none.
-   */
-  static boolean sees(AccessRights rights, PlanRecord stored) {
-    if (new Visibility(rights).seesEverything()) {
-      return true;
-    }
-    List<String> guests = new ArrayList<>();
-    for (Order order : stored.orders()) {
-      order
-          .edits()
-          .forEach(edit ->
-              guests.addAll(List.of(edit.isOfGuests() ? edit.id().split(",") : new String[] {""})));
-      Task task = order.task();
-      if (task != null) {
-        guests.addAll(task.targets());
-      } else if (order.request() instanceof Request.Act act) {
-        act.vmids().forEach(vmid -> guests.add(vmid.toString()));
-      } else if (order.request() != null) {
-        guests.add("");
-      }
-    }
-    return !guests.isEmpty()
-        && guests.stream()
-            .allMatch(one ->
-                one.matches("[1-9]\\d{2,8}")
-                    && new Visibility(rights).seesGuest(Integer.parseInt(one)));
   }
 
   public AssistantPlan plan(LoggedInUser visitor, AccessRights rights, String id) {
@@ -130,9 +100,10 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
     return use(
         person,
         id,
-        (manager, records, stored) -> {
+        (manager, stored) -> {
           if (stored.state() != State.OPEN || stored.approved()) {
-            boolean ended = stored.state() == State.RUNNING && manager.changing() == null;
+            boolean ended =
+                stored.state() == State.RUNNING && manager.ask(RunQueries.inProgress()).isEmpty();
             if (starter.isQueued(stored.id()) && stored.state() == State.OPEN) {
               return view(stored, "It is being applied.", null);
             }
@@ -141,8 +112,8 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
           try (PlanDraft draft = PlanDraft.toApprove(manager, stored)) {
             String why = draft.whyChanged(stored);
             if (why != null) {
-              boolean waited = records.expire(stored, why);
-              PlanRecord now = records.current(stored);
+              boolean waited = manager.carryOut(StoredPlans.end(stored, why));
+              PlanRecord now = manager.ask(PlanQueries.current(stored));
               return view(
                   now, waited ? why + " Ask the assistant to plan again." : state(now), null);
             }
@@ -203,7 +174,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
       PreparedPlan prepared = order.prepared();
       if (prepared != null) {
         PlanningResult planned = prepared.planned();
-        var dates = new DateText(ZoneId.systemDefault(), manager.context().time().now(), false);
+        var dates = new DateText(ZoneId.systemDefault(), manager.time().now(), false);
         // The requested change may require moving other guests.
         var filter = new PlanFilter(planned, person.rights());
         groups.addAll(filter.of(PlanGroup.of(report(planned), dates)));
@@ -353,7 +324,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
     return use(
         person,
         id,
-        (manager, records, stored) -> {
+        (manager, stored) -> {
           if (stored.state() != State.OPEN || stored.approved()) {
             return new RequestResult(false, "It can no longer be approved. " + state(stored));
           }
@@ -369,8 +340,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
               return new RequestResult(false, against + " Nothing was approved.");
             }
             List<Answer> answers = answers(draft.prepared(), typed, backup);
-            Question missing =
-                PlanApprovals.unanswered(questions(draft.prepared()).toList(), answers);
+            Question missing = Answer.firstUntyped(questions(draft.prepared()).toList(), answers);
             if (missing != null) {
               return new RequestResult(
                   false,
@@ -415,7 +385,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
     return use(
         person,
         id,
-        (manager, records, stored) -> {
+        (manager, stored) -> {
           // A user with all permissions can also cancel a plan that can no longer be computed.
           if (stored.state() == State.OPEN && stored.approved() && !rights.everything()) {
             try (PlanDraft draft = PlanDraft.toApprove(manager, stored)) {
@@ -425,11 +395,11 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
               }
             }
           }
-          return switch (AssistantPlanDecline.decline(manager, stored, person.actor())) {
+          return switch (manager.carryOut(new DeclinePlan(stored))) {
             case DECLINED -> new RequestResult(true, "Declined.");
             case CANCELLED -> new RequestResult(true, "Cancelled.");
             case TOO_LATE -> {
-              PlanRecord now = records.current(stored);
+              PlanRecord now = manager.ask(PlanQueries.current(stored));
               yield new RequestResult(false, "It can no longer be declined. " + state(now));
             }
           };

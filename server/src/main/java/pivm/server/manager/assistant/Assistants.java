@@ -1,15 +1,15 @@
 package pivm.server.manager.assistant;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.records.PlanQueries;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.orders.ClusterRecords;
 import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.orders.records.EmergencyStop;
 import pivm.engine.plan.stored.PlanRecord;
-import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.plan.stored.PlanTopic;
-import pivm.engine.store.Store;
+import pivm.proxmox.TimeSource;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.Overview;
 import pivm.server.service.Overview.PendingPlan;
@@ -21,10 +21,11 @@ public final class Assistants {
   private static final String PRIVILEGE = "Sys.Modify";
 
   /** Returns null if no AI assistant has planned anything yet, and nobody has scheduled a plan. */
-  public static Overview.@Nullable Assistants of(Store store, AccessRights rights) {
-    AssistantPolicy policy = AssistantPolicy.of(store);
-    List<PlanRecord> plans = new PlanRecords(store).reviewable();
-    if (!policy.stopped() && plans.isEmpty()) {
+  public static Overview.@Nullable Assistants of(ClusterRecords records, AccessRights rights) {
+    AssistantPolicy policy = records.ask(AssistantPolicy.STORED);
+    PlanQueries.Pending plans =
+        records.ask(PlanQueries.Pending.at(TimeSource.system().now()), new Visibility(rights));
+    if (!policy.stopped() && !plans.any()) {
       return null;
     }
     String may =
@@ -33,23 +34,11 @@ public final class Assistants {
           case PROPOSE -> "Assistants may create plans, but a person must approve each one.";
           case OPERATE -> "Assistants may apply changes that need no approval.";
         };
-    List<PendingPlan> asked =
-        plans.stream()
-            .filter(one -> one.waitsForPerson() && AssistantPlans.sees(rights, one))
-            .map(Assistants::line)
-            .toList();
-    List<PendingPlan> scheduled =
-        plans.stream()
-            .filter(one -> one.isScheduled() && AssistantPlans.sees(rights, one))
-            .map(Assistants::line)
-            .toList();
     return new Overview.Assistants(
-        policy.stopped()
-            ? "All are stopped."
-            : plans.stream().anyMatch(PlanRecord::ofAssistant) ? may : "",
+        policy.stopped() ? "All are stopped." : plans.ofAssistants() ? may : "",
         policy.stopped(),
-        asked,
-        scheduled);
+        plans.asked().stream().map(Assistants::line).toList(),
+        plans.approved().stream().filter(PlanRecord::isScheduled).map(Assistants::line).toList());
   }
 
   private static PendingPlan line(PlanRecord plan) {

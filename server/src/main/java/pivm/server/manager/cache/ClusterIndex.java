@@ -52,7 +52,7 @@ public final class ClusterIndex {
   private boolean isAhead(ClusterCache.View view) {
     String commit =
         tracker.isRecent(RECORDING) && cache.databaseAway() == null
-            ? tracker.commit(view.store())
+            ? tracker.commit(view.records())
             : "";
     return !view.commit().startsWith(commit) && !commits.descends(view.commit(), commit);
   }
@@ -83,7 +83,8 @@ public final class ClusterIndex {
     if (cache.databaseAway() != null) {
       return known;
     }
-    RunIndex now = cache.keep("runs", ClusterCache.AT_ONCE, () -> RunIndex.of(view.store(), known));
+    RunIndex now =
+        cache.keep("runs", ClusterCache.AT_ONCE, () -> RunIndex.of(view.records(), known));
     runs = now;
     return now;
   }

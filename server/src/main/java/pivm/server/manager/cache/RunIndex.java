@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.records.RunQueries;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
@@ -16,11 +17,10 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.StepStatus;
+import pivm.engine.orders.ClusterRecords;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PastChanges;
 import pivm.engine.run.display.CompletedWork;
-import pivm.engine.run.history.History;
-import pivm.engine.store.Store;
 import pivm.server.manager.run.RunDigest;
 import pivm.server.service.RunLine;
 import pivm.server.service.RunLine.Result;
@@ -42,17 +42,17 @@ public record RunIndex(List<Entry> entries) {
   /**
    * @param before the previous index, so that finished runs aren't read again
    */
-  static RunIndex of(Store store, RunIndex before) {
+  static RunIndex of(ClusterRecords records, RunIndex before) {
     Map<String, Entry> known = new HashMap<>();
     before.entries().stream()
         .filter(Entry::over)
         .forEach(one -> known.put(one.digest().run().id(), one));
-    var history = new History(store);
+
     List<Entry> past = new ArrayList<>();
     // Damaged journals are skipped, so more names are read than are shown.
-    for (String name : history.names(2 * MOST)) {
+    for (String name : records.ask(RunQueries.names(2 * MOST))) {
       Entry one = known.get(name);
-      Entry read = one == null ? entry(history.named(name), 0) : one;
+      Entry read = one == null ? entry(records.ask(RunQueries.named(name)).orElseThrow(), 0) : one;
       if (read != null) {
         past.add(read);
       }
@@ -64,9 +64,9 @@ public record RunIndex(List<Entry> entries) {
   }
 
   /** Returns the changes of one guest. */
-  public static RunIndex forGuest(Store store, int vmid, int most) {
+  public static RunIndex forGuest(ClusterRecords records, int vmid, int most) {
     List<Entry> past = new ArrayList<>();
-    for (Run run : new History(store).runsAffecting(vmid)) {
+    for (Run run : records.ask(RunQueries.affecting(vmid))) {
       Entry read = entry(run, vmid);
       if (read != null) {
         past.add(read);

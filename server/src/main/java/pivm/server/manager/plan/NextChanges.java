@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.records.PlanQueries;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Obstacle;
@@ -54,8 +55,8 @@ public record NextChanges(
 
   public static NextChanges of(PlanningResult all, ClusterManager manager)
       throws InterruptedException {
-    List<Answer> declines = manager.answers().declines();
-    if (AgentState.of(manager.context().store()).applied() == null) {
+    List<Answer> declines = manager.ask(PlanQueries.answers(Answer::isDecline));
+    if (manager.ask(AgentState.stored()).applied() == null) {
       return whole(all, declines);
     }
     Plan whole = all.request().plan();

@@ -237,7 +237,7 @@ public final class PlanApi implements PlanService {
   private void check(PageRequest request, AccessRights rights) {
     PageRequests.check(request, rights);
     if (request.action() == Action.UNDO) {
-      PastRuns.checkUndo(cache.view().store(), request.object(), rights);
+      PastRuns.checkUndo(cache.view().records(), request.object(), rights);
     }
   }
 

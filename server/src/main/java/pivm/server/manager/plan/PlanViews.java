@@ -230,7 +230,8 @@ public record PlanViews(
         return "Undo the change of " + manual.name();
       }
       return request.heading(
-          seen.dates().moment(PastRuns.start(PastRuns.find(seen.store(), request.object())).at()));
+          seen.dates()
+              .moment(PastRuns.start(PastRuns.find(seen.records(), request.object())).at()));
     }
     List<PlanView.Row> asked =
         userPlan.parts().stream()

@@ -123,7 +123,7 @@ public record HistoryApi(ClusterCache cache, ClusterIndex index, TimeSource time
       Instant since = recent.start() == null ? null : recent.start().at();
       waits.add(new Wait("", false, "Running now", recent.title(), "", since, "/run", "Follow"));
     }
-    Overview.Assistants plans = Assistants.of(overview.view().store(), rights);
+    Overview.Assistants plans = Assistants.of(overview.view().records(), rights);
     if (plans != null) {
       plans.asked().forEach(one -> waits.add(waitFor(one, true)));
       plans.scheduled().forEach(one -> waits.add(waitFor(one, false)));
@@ -167,7 +167,7 @@ public record HistoryApi(ClusterCache cache, ClusterIndex index, TimeSource time
             ? Map.of()
             : index.commits().applied(view, all.seenBy(rights), filter);
     RunIndex runs =
-        vmid == 0 ? all : RunIndex.forGuest(view.store(), vmid, Math.min(most, MOST_OF_GUEST));
+        vmid == 0 ? all : RunIndex.forGuest(view.records(), vmid, Math.min(most, MOST_OF_GUEST));
     List<ChangeLine> lines = new ArrayList<>();
     runs.digests(rights)
         .limit(most)

@@ -3,21 +3,19 @@ package pivm.server.manager.run;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.UndoRights;
+import pivm.engine.answers.records.RunQueries;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
-import pivm.engine.memory.RunChanges;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.plan.ChangeSummary;
@@ -25,15 +23,12 @@ import pivm.engine.model.plan.StepId;
 import pivm.engine.model.plan.StepIds;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
-import pivm.engine.plan.record.RequestRecords;
+import pivm.engine.orders.ClusterRecords;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.result.TextUndo;
 import pivm.engine.rails.Verdict;
 import pivm.engine.report.PastChanges;
 import pivm.engine.run.display.CurrentAction;
-import pivm.engine.run.history.History;
-import pivm.engine.store.Store;
-import pivm.engine.store.observed.ChangeLog;
 import pivm.server.manager.ProposalApi;
 import pivm.server.manager.cache.RunIndex;
 import pivm.server.manager.plan.PageRequests;
@@ -50,9 +45,9 @@ public final class PastRuns {
   /**
    * @throws AccessRefused if the run doesn't exist
    */
-  public static Run find(Store store, String id) {
-    return new History(store)
-        .run(id)
+  public static Run find(ClusterRecords records, String id) {
+    return records
+        .ask(RunQueries.one(id))
         .orElseThrow(() -> new AccessRefused(false, "Run " + id + " no longer exists."));
   }
 
@@ -65,50 +60,15 @@ public final class PastRuns {
   }
 
   /**
-   * Returns the objects that a run's record tells of. A record without any may be about anything.
-   */
-  public static Set<Address> objects(Run run) {
-    var objects = new HashSet<Address>();
-    JournalRecord.RunStarted start = run.started();
-    if (start != null) {
-      start.summaries().forEach(change -> objects.add(change.about().address()));
-    }
-    run.steps().forEach(step -> objects.add(step.id().address()));
-    return objects.isEmpty() ? Set.of(Address.NONE) : objects;
-  }
-
-  /**
-   * An undo also changes the guests' manifest entries, so it requires permission to propose such
-   * changes.
-   */
-  static boolean mayUndo(Run run, AccessRights rights) {
-    return run.ended() != null && RunChanges.of(run).canBeUndone() && mayRevert(run, rights);
-  }
-
-  private static boolean mayRevert(Run run, AccessRights rights) {
-    return UndoScope.of(run, RunChanges.of(run)).allows(rights);
-  }
-
-  /**
    * @throws AccessRefused unless the user may undo the run, or the change in Proxmox
    */
-  public static void checkUndo(Store store, String id, AccessRights rights) {
-    if (ObservedChange.isId(id)) {
-      if (!new UndoRights(rights).allow(new ChangeLog(store).find(id))) {
-        throw new AccessRefused(false, UndoRights.REFUSAL);
-      }
-      return;
-    }
-    if (new History(store)
-        .run(id)
-        .filter(run -> run.id().equals(id) && mayUndo(run, rights))
-        .filter(_ ->
-            RequestRecords.in(store).of(id).forward().stream()
-                .allMatch(run -> mayRevert(run, rights)))
-        .isEmpty()) {
+  public static void checkUndo(ClusterRecords records, String id, AccessRights rights) {
+    if (!records.ask(RunQueries.mayUndo(id), new Visibility(rights))) {
       throw new AccessRefused(
           false,
-          "There is no such run to undo, or you don't have permission to undo it: this requires VM.Config.* on all guests in the run.");
+          ObservedChange.isId(id)
+              ? UndoRights.REFUSAL
+              : "There is no such run to undo, or you don't have permission to undo it: this requires VM.Config.* on all guests in the run.");
     }
   }
 

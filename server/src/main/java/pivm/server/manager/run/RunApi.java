@@ -4,19 +4,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.records.RunQueries;
+import pivm.engine.answers.records.UndoScope;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
-import pivm.engine.plan.record.RequestRecords;
-import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.engine.run.follow.StopSignal;
-import pivm.engine.run.history.History;
-import pivm.engine.store.Store;
 import pivm.server.manager.UserLookup;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.ClusterIndex;
@@ -88,10 +86,9 @@ public record RunApi(
     RunView view = now;
     Set<Address> objects = tracker.objects();
     if (!shown.isEmpty()) {
-      Store store = cache.view().store();
-      Run run = PastRuns.find(store, shown);
+      Run run = PastRuns.find(cache.view().records(), shown);
       tracker.read(run);
-      objects = current ? objects : PastRuns.objects(run);
+      objects = current ? objects : UndoScope.objects(run);
       view =
           (current ? tracker.view(index::name) : PastRuns.view(run, index::name))
               .with(
@@ -124,7 +121,7 @@ public record RunApi(
     Run run =
         now.id().isEmpty() || now.steps().size() > MOST_STEPS
             ? null
-            : new History(cache.view().store()).run(now.id()).orElse(null);
+            : cache.view().records().ask(RunQueries.one(now.id())).orElse(null);
     if (run != null && run.started() != null) {
       tracker.read(run);
       now = tracker.view(index::name).with(start(run, rights), List.of());
@@ -177,13 +174,13 @@ public record RunApi(
     JournalRecord.RunStarted start = PastRuns.start(run);
     Actor actor = Actor.parse(start.actor());
     String commit = start.commit();
-    var records = RequestRecords.in(view.store());
-    String undoneBy = records.undoneSince(start.at()).get(run.id());
+    RunQueries.Facts facts = view.records().ask(RunQueries.Facts.of(run), new Visibility(rights));
+    String undoneBy = facts.undoneBy();
     CommitLine line =
         commit == null
             ? null
             : index.commits().line(commit, new PlanFilter(view.planned(), rights));
-    Request.Undo undo = records.requested(run).undoes();
+    Request.Undo undo = facts.undoes();
     String purpose =
         undo != null
             ? ObservedChange.isId(undo.run())
@@ -198,8 +195,8 @@ public record RunApi(
         RunIndex.result(run, run.changes()),
         actor instanceof Actor.Commit ? "" : actor.displayName(),
         line,
-        new PlanRecords(view.store()).approvers(run, 0),
-        undoneBy == null && PastRuns.mayUndo(run, rights),
+        facts.approvers(),
+        facts.undoable() && run.ended() != null,
         undoneBy == null ? null : new RunView.Undo(undoneBy, Run.shortId(undoneBy)),
         PastRuns.openDrain(run, view.planned().inventory(), rights));
   }

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import pivm.engine.answers.records.UndoScope;
 import pivm.engine.memory.Run;
 import pivm.engine.memory.RunChanges;
 import pivm.engine.model.action.Action;

@@ -28,7 +28,6 @@ import pivm.engine.rails.Actor;
 import pivm.engine.report.DateText;
 import pivm.engine.request.Request;
 import pivm.engine.run.follow.StopSignal;
-import pivm.engine.store.Store;
 import pivm.gitops.agent.AgentState;
 import pivm.proxmox.ProxmoxException;
 import pivm.server.manager.ManagerFactory;
@@ -184,14 +183,15 @@ public final class RunStarter {
         commit,
         user,
         manager -> {
-          Store store = manager.context().store();
           for (int idle = 0;
-              idle < AGENT_POLLS && !closed && !proposals.isApplied(commit, store);
+              idle < AGENT_POLLS
+                  && !closed
+                  && !proposals.isApplied(commit, manager.ask(AgentState.stored()));
               idle += tracker.isRunning() ? 0 : 1) {
             Thread.sleep(AGENT_POLL);
           }
-          AgentState state = AgentState.of(store);
-          if (!proposals.isApplied(commit, store)) {
+          AgentState state = manager.ask(AgentState.stored());
+          if (!proposals.isApplied(commit, state)) {
             tracker.conclude(
                 "Merged, but the git agent hasn't applied it yet. Any approval has to be given again, under Changes > Plan.");
             return;

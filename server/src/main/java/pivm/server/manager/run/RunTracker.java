@@ -17,6 +17,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.records.RunQueries;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.operation.Operation;
@@ -24,6 +25,7 @@ import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.plan.StepIds;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
+import pivm.engine.orders.ClusterRecords;
 import pivm.engine.report.DateText;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanReport;
@@ -31,11 +33,9 @@ import pivm.engine.report.plan.PlanSign;
 import pivm.engine.run.display.CurrentAction;
 import pivm.engine.run.display.RunProgress;
 import pivm.engine.run.follow.StopSignal;
-import pivm.engine.run.history.History;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.run.progress.StepResult;
-import pivm.engine.store.Store;
 import pivm.proxmox.TimeSource;
 import pivm.server.service.ChangeCounter;
 import pivm.server.service.RunView;
@@ -361,11 +361,11 @@ public final class RunTracker implements RunEventListener {
   /**
    * Returns the commit that the run applies; empty if there is none, or the run has no record yet.
    */
-  public synchronized String commit(Store store) {
+  public synchronized String commit(ClusterRecords records) {
     if (commit == null && !run.isEmpty()) {
       commit =
-          new History(store)
-              .run(run)
+          records
+              .ask(RunQueries.one(run))
               .map(Run::started)
               .map(start -> Objects.requireNonNullElse(start.commit(), ""))
               .orElse(null);

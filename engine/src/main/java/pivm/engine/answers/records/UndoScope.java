@@ -1,4 +1,4 @@
-package pivm.server.manager.run;
+package pivm.engine.answers.records;
 
 import java.util.HashSet;
 import java.util.Set;
@@ -7,22 +7,22 @@ import java.util.stream.Stream;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.memory.RunChanges;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.operation.RequiredPrivileges;
-import pivm.server.manager.ProposalApi;
 
 /** What a user must be allowed to see and change to undo a run. */
 public record UndoScope(Set<Address> seen, Set<Address> changed, Set<RequiredPrivileges> needed) {
 
   /** An undo also takes back the edits that a run never got to. */
-  static UndoScope of(Run run, RunChanges changes) {
+  public static UndoScope of(Run run, RunChanges changes) {
     var changed = new HashSet<Address>();
     run.notDone().forEach(step -> changed.add(step.address()));
     changes.guests().keySet().forEach(vmid -> changed.add(Address.guest(vmid)));
-    Set<Address> seen = Set.copyOf(PastRuns.objects(run));
+    Set<Address> seen = Set.copyOf(objects(run));
     return new UndoScope(
         seen,
         changed.equals(seen) ? seen : Set.copyOf(changed),
@@ -31,7 +31,20 @@ public record UndoScope(Set<Address> seen, Set<Address> changed, Set<RequiredPri
             .collect(Collectors.toUnmodifiableSet()));
   }
 
-  boolean allows(AccessRights rights) {
+  /**
+   * Returns the objects that a run's record tells of. A record without any may be about anything.
+   */
+  public static Set<Address> objects(Run run) {
+    var objects = new HashSet<Address>();
+    JournalRecord.RunStarted start = run.started();
+    if (start != null) {
+      start.summaries().forEach(change -> objects.add(change.about().address()));
+    }
+    run.steps().forEach(step -> objects.add(step.id().address()));
+    return objects.isEmpty() ? Set.of(Address.NONE) : objects;
+  }
+
+  public boolean allows(AccessRights rights) {
     return changed.stream().allMatch(object -> mayChange(object, rights))
         && needed.stream().allMatch(one -> one.holds(rights))
         && seen.stream().allMatch(new Visibility(rights)::sees);
@@ -39,7 +52,7 @@ public record UndoScope(Set<Address> seen, Set<Address> changed, Set<RequiredPri
 
   private static boolean mayChange(Address object, AccessRights rights) {
     if (object.isGuest()) {
-      return ProposalApi.may(rights, object.vmid());
+      return new Visibility(rights).mayEditGuest(object.vmid());
     }
     ClusterCollection row = ClusterCollections.find(object.kind());
     return row != null ? row.toChange(object.id()).holds(rights) : rights.has("/", "Sys.Modify");

@@ -1,6 +1,9 @@
-package pivm.engine.orders;
+package pivm.engine.orders.records;
 
 import pivm.engine.PivmException;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Instruction;
+import pivm.engine.orders.PlanDraft;
 import pivm.engine.orders.apply.PlanDecision;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.result.PlanningResult;
@@ -10,8 +13,11 @@ import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.rails.Actor;
 import pivm.proxmox.ProxmoxException;
 
-/** Declines an assistant's plan, or cancels it if it is approved. Every front end uses this. */
-public final class AssistantPlanDecline {
+/**
+ * Declines a stored plan, or cancels it if it is approved. Only a person may decline. The front end
+ * checks its user's permissions.
+ */
+public record DeclinePlan(PlanRecord plan) implements Instruction<DeclinePlan.Outcome> {
   /** What happened to the plan. */
   public enum Outcome {
     DECLINED,
@@ -20,13 +26,9 @@ public final class AssistantPlanDecline {
     TOO_LATE
   }
 
-  /**
-   * Declines or cancels a plan. The caller checks the user's permissions.
-   *
-   * @throws IllegalArgumentException if the plan isn't approved and the actor is not a person
-   */
-  public static Outcome decline(ClusterSession manager, PlanRecord plan, Actor actor)
-      throws InterruptedException {
+  @Override
+  public Outcome carryOut(ClusterManager manager) throws InterruptedException {
+    Actor actor = manager.caller().actor();
     var records = new PlanRecords(manager.context().store());
     boolean ended =
         plan.approved()
@@ -36,14 +38,13 @@ public final class AssistantPlanDecline {
       return Outcome.TOO_LATE;
     }
     if (actor instanceof Actor.Human) {
-      declineChanges(manager, plan);
+      declineChanges(manager);
     }
     return plan.approved() ? Outcome.CANCELLED : Outcome.DECLINED;
   }
 
   /** Otherwise a timer could make the same changes, or the assistant could make them in parts. */
-  private static void declineChanges(ClusterSession manager, PlanRecord plan)
-      throws InterruptedException {
+  private void declineChanges(ClusterSession manager) throws InterruptedException {
     try (PlanDraft draft = PlanDraft.toApprove(manager, plan)) {
       for (PreparedPlan prepared : draft.prepared()) {
         PlanningResult shown = prepared.planned();
@@ -59,6 +60,4 @@ public final class AssistantPlanDecline {
                   + unplanned.getMessage());
     }
   }
-
-  private AssistantPlanDecline() {}
 }
