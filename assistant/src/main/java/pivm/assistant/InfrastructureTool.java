@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.answers.AccessQueries;
 import pivm.engine.answers.ObjectStates;
 import pivm.engine.answers.cluster.ImageQuery;
 import pivm.engine.answers.cluster.NodeQuery;
@@ -35,7 +36,6 @@ import pivm.engine.report.plan.PlanReport;
 import pivm.engine.request.Request;
 import pivm.proxmox.GroupEntry;
 import pivm.proxmox.InterfaceEntry;
-import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
@@ -366,10 +366,6 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
             .collect(Collectors.joining(", "));
   }
 
-  private Proxmox proxmox() {
-    return context.manager().connection().proxmox();
-  }
-
   /** Returns {@code schedule=Sun 04:00, reboot=never}. */
   private static String words(Json.Obj settings) {
     return settings.members().entrySet().stream()
@@ -427,9 +423,9 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
     return one.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  private Map<String, String> groupMembers() {
+  private Map<String, String> groupMembers() throws InterruptedException {
     Map<String, String> members = new HashMap<>();
-    for (GroupEntry group : GroupEntry.read(proxmox())) {
+    for (GroupEntry group : context.manager().ask(AccessQueries.GROUPS)) {
       List<String> users = group.users().stream().map(UntrustedText::value).toList();
       members.put(group.name(), users.isEmpty() ? "none" : NameList.some(users, MOST_MEMBERS));
     }

@@ -10,9 +10,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.GuestSearch;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkCard;
-import pivm.engine.observe.GuestFinder;
 import pivm.engine.report.NameList;
 import pivm.proxmox.config.Subnet;
 
@@ -26,13 +26,13 @@ record NetworkSegments(ToolContext context) {
 
   private record Member(ObservedGuest guest, NetworkCard card) {}
 
-  List<String> lines() {
-    var connection = context.manager().connection();
-    GuestFinder.Result result =
-        new GuestFinder(connection.proxmox(), connection.observer())
-            .find(context.seen(), List.of(), true);
+  List<String> lines() throws InterruptedException {
+    // This aspect reads every configuration, and nothing else.
+    GuestSearch.Listing result =
+        context.manager().ask(new GuestSearch(context.seen(), List.of(), "start", _ -> true));
     SortedMap<String, List<Member>> segments = new TreeMap<>();
-    for (ObservedGuest guest : result.guests()) {
+    for (ObservedGuest guest :
+        result.guests().stream().sorted(Comparator.comparingInt(ObservedGuest::vmid)).toList()) {
       for (NetworkCard card : NetworkCard.of(guest.config())) {
         String segment = card.segment();
         if (segment != null) {

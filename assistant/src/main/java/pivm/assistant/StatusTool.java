@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import pivm.engine.answers.GuestSearch;
 import pivm.engine.answers.PromiseReport;
 import pivm.engine.answers.cluster.NodeQuery;
 import pivm.engine.answers.cluster.NodeQuery.Part;
@@ -25,11 +26,8 @@ import pivm.engine.model.inventory.NodeTask;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.observe.LoadReader;
-import pivm.engine.orders.ScheduledPlans;
 import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.plan.stored.PlanRecord;
-import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
@@ -39,6 +37,7 @@ import pivm.engine.report.LoadJson;
 import pivm.engine.report.NameList;
 import pivm.engine.report.TroubleText;
 import pivm.engine.text.SpelledNumbers;
+import pivm.gitops.agent.StatusReport;
 import pivm.proxmox.NodeStatus;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
@@ -55,6 +54,7 @@ record StatusTool(ToolContext context) {
     Collection<GuestState> states = GuestStates.of(context.report(), context.dates()).values();
     Inventory seen = context.seen();
     ClusterHealth health = context.health(seen);
+    var assistants = context.manager().ask(StatusReport.Assistants.in(context.workspace()));
     if (!node.isEmpty()) {
       Node found =
           seen.nodes().values().stream()
@@ -75,7 +75,8 @@ record StatusTool(ToolContext context) {
                       Part.STATUS,
                       Part.STORAGES,
                       Part.MONTH));
-      return ToolAnswer.of(one(one.getFirst(), health, seen)).with(data(health, seen, one));
+      return ToolAnswer.of(one(one.getFirst(), health, seen))
+          .with(data(health, seen, one, assistants));
     }
     List<NodeReport> nodes =
         context.manager().ask(new NodeQuery(seen, seen.nodes().keySet(), Part.HOUR));
@@ -140,8 +141,8 @@ record StatusTool(ToolContext context) {
     lines.addAll(storages(context.manager().ask(new StorageQuery(seen))));
     lines.add(guests(seen, states));
     lines.addAll(new StateNotes(context).all());
-    lines.addAll(waiting());
-    return ToolAnswer.of(lines).with(data(health, seen, nodes));
+    lines.addAll(waiting(assistants, seen));
+    return ToolAnswer.of(lines).with(data(health, seen, nodes, assistants));
   }
 
   private String risk(ClusterHealth.Risk risk, Inventory seen) {
@@ -158,11 +159,12 @@ record StatusTool(ToolContext context) {
   }
 
   /** Lists the guests that use almost all of their cores. */
-  private List<String> busy(Inventory seen) {
+  private List<String> busy(Inventory seen) throws InterruptedException {
     List<String> busy = new ArrayList<>();
     try {
-      new LoadReader(context.manager().connection().proxmox())
-          .cpus()
+      context
+          .manager()
+          .ask(new GuestSearch.Cpus())
           .forEach((vmid, cpu) -> {
             ObservedGuest guest = seen.guest(vmid);
             if (guest != null && cpu >= BUSY) {
@@ -181,8 +183,11 @@ record StatusTool(ToolContext context) {
     return busy.isEmpty() ? List.of() : List.of("Busy: " + NameList.some(busy, MOST_PLANS) + ".");
   }
 
-  private Json.Obj data(ClusterHealth health, Inventory seen, List<NodeReport> nodes) {
-    AssistantPolicy policy = AssistantPolicy.of(context.store());
+  private static Json.Obj data(
+      ClusterHealth health,
+      Inventory seen,
+      List<NodeReport> nodes,
+      StatusReport.Assistants assistants) {
     // The schema promises a text, so a standalone node stands for its cluster.
     String name =
         Objects.requireNonNullElse(health.cluster(), String.join(", ", seen.nodes().keySet()));
@@ -192,17 +197,16 @@ record StatusTool(ToolContext context) {
       form.put("quorum", quorate);
     }
     List<Json> plans =
-        new PlanRecords(context.store())
-            .assistantPlans().stream()
-                .filter(PlanRecord::waitsForPerson)
-                .map(one -> Json.of(one.id()))
-                .toList();
+        assistants.plans().stream()
+            .filter(PlanRecord::waitsForPerson)
+            .map(one -> Json.of(one.id()))
+            .toList();
     return form.put(
             "nodes", Json.array(nodes.stream().map(one -> node(one, health, seen)).toList()))
         .put("guests", seen.guests().size())
         .put("waiting", Json.array(plans))
-        .put("may", policy.mode().word())
-        .put("stopped", context.manager().books().assistantsStopped())
+        .put("may", assistants.policy().mode().word())
+        .put("stopped", assistants.stopped())
         .build();
   }
 
@@ -360,24 +364,22 @@ record StatusTool(ToolContext context) {
     }
   }
 
-  private List<String> waiting() {
-    List<PlanRecord> all = new PlanRecords(context.store()).assistantPlans();
+  private static List<String> waiting(StatusReport.Assistants assistants, Inventory seen) {
+    List<PlanRecord> all = assistants.plans();
     List<String> lines = new ArrayList<>();
     plans(
         lines,
         "Approved, for apply_plan: ",
         all,
         one -> isOpen(one) && one.approved() && !one.isScheduled());
-    new ScheduledPlans(context.store())
-        .lines(context.workspace())
-        .forEach(line -> lines.add(UntrustedText.sentence(line, context.seen())));
+    assistants.scheduled().forEach(line -> lines.add(UntrustedText.sentence(line, seen)));
     plans(lines, "Needs a person's approval: ", all, PlanRecord::waitsForPerson);
     plans(
         lines,
         "Proposed in git (show_plan shows if it is merged): ",
         all,
         one -> one.state() == PlanRecord.State.PROPOSED);
-    AssistantPolicy policy = AssistantPolicy.of(context.store());
+    AssistantPolicy policy = assistants.policy();
     lines.add(
         "You may: "
             + policy.mode().word()
@@ -390,7 +392,7 @@ record StatusTool(ToolContext context) {
                       : " (apply what needs no approval).";
             }
             + (policy.limits().words().isEmpty() ? "" : " Only " + policy.limits().words() + ".")
-            + (policy.stopped() ? " **A person has stopped all assistants.**" : ""));
+            + (assistants.stopped() ? " **A person has stopped all assistants.**" : ""));
     return lines;
   }
 

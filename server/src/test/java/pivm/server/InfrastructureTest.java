@@ -72,7 +72,7 @@ class InfrastructureTest {
       assertThat(root.post("/settle", form).statusCode()).isEqualTo(303);
       site.await(() -> root.get("/networks").body().contains("are in sync with the manifests"));
       assertThat(root.post("/settle", form).body())
-          .contains("No network change is pending on pve-1");
+          .contains("Nothing is pending on pve-1: the last change was already confirmed.");
     }
   }
 

@@ -7,10 +7,8 @@ import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.InventoryQuery;
-import pivm.engine.connect.NodeAccess;
 import pivm.engine.kinds.guest.create.DefaultStorage;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.orders.ClusterManager;
 import pivm.proxmox.ProxmoxException;
 
@@ -92,9 +90,7 @@ public final class StorageQuestion {
    * Returns null if no cluster is configured, since the manifest folder can be created without one.
    */
   private @Nullable Inventory cluster() throws InterruptedException {
-    if (call.settings().text(SettingKeys.ENDPOINT) == null
-        && call.settings().text(SettingKeys.PMXCFS) == null
-        && NodeAccess.here() == null) {
+    if (!ClusterManager.isConfigured(call.workspace())) {
       return null;
     }
     try (ClusterManager manager = call.manager()) {

@@ -10,7 +10,6 @@ import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.run.workers.image.LastSourceCheck;
-import pivm.engine.store.Store;
 import pivm.engine.text.SpelledTime;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
@@ -24,13 +23,14 @@ import pivm.proxmox.json.Json;
 record ImageSummary(int declared, boolean wrong, @Nullable LastSourceCheck lastCheck) {
 
   /** Returns null if no images are declared. */
-  static @Nullable ImageSummary of(CommandCall call, Store store) throws IOException {
+  static @Nullable ImageSummary of(CommandCall call, @Nullable LastSourceCheck lastCheck)
+      throws IOException {
     ReadManifest<DesiredImages> read =
         ManifestFile.of(call.workspace(), ResourceKinds.IMAGES).read(KnownKeys.builtIn());
     int declared = read.value().images().size();
     return declared == 0 && !read.hasErrors()
         ? null
-        : new ImageSummary(declared, read.hasErrors(), LastSourceCheck.read(store));
+        : new ImageSummary(declared, read.hasErrors(), lastCheck);
   }
 
   String text() {

@@ -3,7 +3,6 @@ package pivm.cli.nodes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
 import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.terminal.Command;
@@ -42,7 +41,7 @@ public final class ImagesListCommand implements Command {
     StoredFiles stored;
     try (ClusterManager manager = new FollowedRepository().manager(call)) {
       Inventory inventory = manager.ask(InventoryQuery.OUTLINE);
-      VisibilityNote.warn(call, inventory, manager.connection().user());
+      VisibilityNote.warn(call, inventory, manager);
       states =
           manager.ask(new ImageQuery(inventory, true)).stream()
               .filter(one -> one.os().contains(name))
@@ -50,8 +49,7 @@ public final class ImagesListCommand implements Command {
       stored =
           call.output().json()
               ? new StoredFiles(List.of(), List.of())
-              : StoredFiles.read(
-                  manager.connection().observer(), inventory, Set.of("iso", "vztmpl", "import"));
+              : manager.ask(new ImageQuery.Stored(inventory));
     }
     if (call.output().json()) {
       call.output().json(Json.array(states.stream().map(ImagesListCommand::form).toList()));

@@ -3,29 +3,21 @@ package pivm.cli.nodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import pivm.cli.plan.PlanPrinter;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.answers.BackupCoverage;
-import pivm.engine.answers.ClusterMetrics;
-import pivm.engine.answers.HealthQuery;
-import pivm.engine.answers.forecast.RebuildForecasts;
+import pivm.engine.answers.cluster.ClusterMetrics;
 import pivm.engine.manifests.SafeFile;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.observe.trouble.TroubleReader;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.report.MetricsText;
-import pivm.engine.request.Request;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.TimeSource;
 
 /**
  * {@code pivm metrics}: writes metrics for Prometheus, in the format of node_exporter's textfile
@@ -77,18 +69,7 @@ public final class MetricsCommand implements Command {
 
   private static void add(ClusterManager opened, MetricsText metrics) throws InterruptedException {
     try (ClusterManager manager = opened) {
-      PlanningResult planned = manager.plan(Request.Reconcile.usual()).planned();
-      ClusterMetrics.add(
-          metrics,
-          planned,
-          PlanPrinter.report(planned),
-          manager.context().store(),
-          TimeSource.system().now());
-      metrics.health(manager.ask(new HealthQuery(planned.inventory(), TroubleReader.Depth.QUICK)));
-      metrics.backups(BackupCoverage.recent(manager, planned.inventory()));
-      metrics.rebuild(
-          new RebuildForecasts(manager, RebuildForecasts.Depth.SUMMARY)
-              .ifReadable(planned.inventory()));
+      manager.ask(ClusterMetrics.QUERY).addTo(metrics);
     }
   }
 }

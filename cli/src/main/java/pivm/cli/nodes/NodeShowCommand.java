@@ -50,7 +50,7 @@ final class NodeShowCommand implements Command {
                 "All: pivm nodes"),
             null);
       }
-      VisibilityNote.warn(call, seen, manager.connection().user());
+      VisibilityNote.warn(call, seen, manager);
       report =
           manager
               .ask(

@@ -49,7 +49,7 @@ public final class NodesCommand implements Command {
     RebalancingMove relief;
     try (ClusterManager manager = call.manager()) {
       seen = manager.ask(InventoryQuery.OUTLINE);
-      VisibilityNote.warn(call, seen, manager.connection().user());
+      VisibilityNote.warn(call, seen, manager);
       nodes = manager.ask(new NodeQuery(seen, seen.nodes().keySet(), NodeQuery.Part.HOUR));
       relief = output.json() ? null : manager.ask(new NodeQuery.Relief(seen)).orElse(null);
     }

@@ -1,7 +1,6 @@
 package pivm.cli.nodes;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.install.NextTimers;
@@ -15,15 +14,8 @@ import pivm.cli.terminal.CommandOutput;
 import pivm.cli.terminal.Prompt;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.BackupCoverage;
-import pivm.engine.answers.CatchUp;
-import pivm.engine.answers.HealthQuery;
-import pivm.engine.answers.LastUpdates;
-import pivm.engine.connect.ClusterConnection;
 import pivm.engine.connect.NodeAccess;
-import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.memory.Run;
-import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.FileSystemUse;
 import pivm.engine.model.inventory.Inventory;
@@ -31,36 +23,21 @@ import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Change;
-import pivm.engine.model.settings.GitKeys;
-import pivm.engine.observe.trouble.TroubleReader;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.orders.InterruptedPlans;
-import pivm.engine.orders.ScheduledPlans;
-import pivm.engine.plan.books.GitSource;
 import pivm.engine.plan.result.PlanningResult;
-import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.procedures.maintenance.OutOfService;
-import pivm.engine.procedures.rehearsal.LeftoverCopies;
 import pivm.engine.report.BackupJson;
 import pivm.engine.report.BackupText;
 import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
-import pivm.engine.report.DateText;
 import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.SameReasons;
 import pivm.engine.report.TroubleText;
 import pivm.engine.report.plan.DiskGrowth;
 import pivm.engine.report.plan.PlanReport;
-import pivm.engine.request.Request;
-import pivm.engine.run.history.History;
-import pivm.engine.run.history.NodeOutages;
 import pivm.engine.run.notice.NoticeSender;
-import pivm.engine.store.Store;
-import pivm.gitops.agent.AgentState;
-import pivm.gitops.agent.CommitWork;
-import pivm.gitops.agent.SyncStatus;
-import pivm.proxmox.TimeSource;
+import pivm.gitops.agent.StatusReport;
 import pivm.proxmox.json.Json;
 
 /**
@@ -81,65 +58,22 @@ public final class StatusCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    if (!ClusterConnection.isConfigured(
+    if (!ClusterManager.isConfigured(
         call.hasOwnManifests() ? call.workspace() : call.connected())) {
       NodeAccess.requireMounted();
       return unconnected(call);
     }
-    PlanningResult planned;
-    PreparedPlan open;
-    Store store;
-    Run last;
-    List<String> waiting;
-    String holder;
-    List<OutOfService> out;
-    BackupStatus backups;
-    ClusterHealth health;
+    StatusReport status;
     try (ClusterManager manager = followed.manager(call)) {
-      planned = manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS)).planned();
-      open =
-          manager.workspace().settings().text(GitKeys.URL) == null
-              ? null
-              : CommitWork.open(manager);
-      store = manager.context().store();
-      if (new Prompt(call).present()) {
-        manager.ask(CatchUp.IF_CHEAP);
-      }
-      last = new History(store).before(null).findFirst().orElse(null);
-      waiting = new ArrayList<>(manager.unfinished());
-      waiting.addAll(new InterruptedPlans(manager).unfinished());
-      waiting.addAll(new ScheduledPlans(store).lines(call.workspace()));
-      waiting.addAll(new ScheduledPlans(store).unsuccessful(planned.request().now()));
-      List<String> copies = LeftoverCopies.lines(planned.inventory());
-      if (!copies.isEmpty() && manager.changing() == null) {
-        waiting.addAll(copies);
-      }
-      health = manager.ask(new HealthQuery(planned.inventory(), TroubleReader.Depth.QUICK));
-      backups = BackupCoverage.recent(manager, planned.inventory());
-      out = manager.maintenance().outOfService(planned.inventory());
-      holder = last != null && last.ended() == null ? manager.changing() : null;
+      status =
+          manager.ask(new StatusReport.Summarize(call.workspace(), new Prompt(call).present()));
     }
-    VisibilityNote.warn(call, planned.inventory(), planned.request().access().identity());
+    VisibilityNote.warn(
+        call, status.planned().inventory(), status.planned().request().access().identity());
     if (call.output().json()) {
-      call.output()
-          .json(
-              form(call, store, planned, health, last, waiting)
-                  .with("backups", BackupJson.gaps(backups))
-                  .with(
-                      "outOfService",
-                      Json.array(out.stream().map(one -> (Json) one.form()).toList())));
+      call.output().json(form(call, status));
     } else {
-      show(
-          call,
-          store,
-          planned,
-          health,
-          open == null ? null : open.planned(),
-          last,
-          holder,
-          waiting,
-          out,
-          backups);
+      show(call, status);
     }
     return ExitCode.DONE;
   }
@@ -160,24 +94,14 @@ public final class StatusCommand implements Command {
     return ExitCode.DONE;
   }
 
-  private void show(
-      CommandCall call,
-      Store store,
-      PlanningResult planned,
-      ClusterHealth health,
-      @Nullable PlanningResult commit,
-      @Nullable Run last,
-      @Nullable String holder,
-      List<String> waiting,
-      List<OutOfService> out,
-      BackupStatus backups)
-      throws IOException {
+  private void show(CommandCall call, StatusReport status) throws IOException {
+    PlanningResult planned = status.planned();
+    ClusterHealth health = status.health();
     CommandOutput output = call.output();
     Inventory seen = planned.inventory();
-    PlanReport report = PlanPrinter.report(planned);
     List<ClusterHealth.Risk> risks = health.pressing(call.settings().railPolicy()).risks();
     var text = new TroubleText(output.dates());
-    var rows = new StatusRows(output.screen(), planned, commit, followed.declaredIn(call));
+    var rows = new StatusRows(output.screen(), planned, status.commit(), followed.declaredIn(call));
     rows.offline(seen);
     rows.some("Broken", health.broken().stream().map(text::line).toList());
     rows.states(planned.desired().guests().size());
@@ -192,7 +116,7 @@ public final class StatusCommand implements Command {
     if (!unread.isEmpty()) {
       rows.add("Not checked", NameList.some(unread, 3) + "; pivm health says why");
     }
-    for (OutOfService one : out) {
+    for (OutOfService one : status.outOfService()) {
       String command = "pivm node maintenance " + one.node();
       rows.add(
           "Maintenance",
@@ -203,46 +127,33 @@ public final class StatusCommand implements Command {
                   ? ". To bring it back: " + command + " --end"
                   : ". Not all of its guests have moved: " + command + " [--end]"));
     }
-    BackupText.withoutUnproven(backups).forEach(one -> rows.add("Backups", one));
-    List<String> ended = new ScheduledPlans(store).unsuccessful(planned.request().now());
-    SameReasons.ofLines(waiting)
-        .forEach(one -> rows.add(ended.contains(one) ? "Ended" : "Open", one));
+    BackupText.withoutUnproven(status.backups()).forEach(one -> rows.add("Backups", one));
+    SameReasons.ofLines(status.waiting())
+        .forEach(one -> rows.add(status.ended().contains(one) ? "Ended" : "Open", one));
     NoticeSender.undelivered(call.workspace()).forEach(one -> rows.add("Notices", one));
-    if (last != null) {
-      rows.add("Last run", lastRun(call, last, holder));
+    if (status.last() != null) {
+      rows.add("Last run", lastRun(call, status.last(), status.holder()));
     }
-    ImageSummary images = ImageSummary.of(call, store);
+    ImageSummary images = ImageSummary.of(call, status.imageCheck());
     if (images != null) {
       rows.add("Images", images.text());
     }
-    for (LastUpdates.Summary one :
-        LastUpdates.read(store, null, TimeSource.system().now()).summaries()) {
-      rows.add(one.label(), one.text());
-    }
+    status.updates().forEach(one -> rows.add(one.label(), one.text()));
     NextTimers timers = NextTimers.of(call);
     if (timers != null) {
       rows.add("Timers", timers.text(output.dates()));
     }
-    output.line(rows.answer(headline(store, seen, output.dates()), seen, health));
+    var headline =
+        new ClusterHeadline().add(seen, status.offlineSince(), output.dates(), _ -> true);
+    if (status.refusal() != null) {
+      headline.add(ClusterConcern.FAULTY_COMMIT, PrintableText.line(status.refusal()));
+    }
+    output.line(rows.answer(headline, seen, health));
     output.text(rows.text());
-    String next = next(planned, report, risks, last, holder);
+    String next = next(status, rows.report(), risks);
     if (!next.isEmpty()) {
       output.line("\nNext: " + next);
     }
-  }
-
-  /** Returns the parts of the summary that are independent of the plan. */
-  private static ClusterHeadline headline(Store store, Inventory seen, DateText dates) {
-    var headline =
-        new ClusterHeadline()
-            .add(seen, NodeOutages.seen(store, seen, dates.now()), dates, _ -> true);
-    if (GitSource.of(store) != null) {
-      SyncStatus git = AgentState.of(store).shown(store);
-      if (git.state() == SyncStatus.State.REFUSED) {
-        headline.add(ClusterConcern.FAULTY_COMMIT, PrintableText.line(git.sentence()));
-      }
-    }
-    return headline;
   }
 
   private static String lastRun(CommandCall call, Run last, @Nullable String holder) {
@@ -252,12 +163,10 @@ public final class StatusCommand implements Command {
   }
 
   private static String next(
-      PlanningResult planned,
-      PlanReport report,
-      List<ClusterHealth.Risk> risks,
-      @Nullable Run last,
-      @Nullable String holder) {
-    if (last != null && holder != null) {
+      StatusReport status, PlanReport report, List<ClusterHealth.Risk> risks) {
+    PlanningResult planned = status.planned();
+    Run last = status.last();
+    if (last != null && status.holder() != null) {
       return "pivm history " + last.id() + "     shows what the run has done so far";
     }
     if (last != null && last.ended() == null) {
@@ -317,28 +226,21 @@ public final class StatusCommand implements Command {
     return "";
   }
 
-  private static Json.Obj form(
-      CommandCall call,
-      Store store,
-      PlanningResult planned,
-      ClusterHealth health,
-      @Nullable Run last,
-      List<String> waiting)
-      throws IOException {
+  private static Json.Obj form(CommandCall call, StatusReport status) throws IOException {
+    PlanningResult planned = status.planned();
+    ClusterHealth health = status.health();
     Inventory seen = planned.inventory();
-    PlanReport report = PlanPrinter.report(planned);
+    PlanReport report = planned.report();
     Boolean quorate = seen.cluster().quorate();
     Json.Builder updates = Json.object();
-    LastUpdates.read(store, null, TimeSource.system().now())
-        .summaries()
-        .forEach(one -> updates.put(one.part().word(), one.form()));
-    ImageSummary images = ImageSummary.of(call, store);
+    status.updates().forEach(one -> updates.put(one.part().word(), one.form()));
+    ImageSummary images = ImageSummary.of(call, status.imageCheck());
     NextTimers timers = NextTimers.of(call);
     return Json.object()
         .put("updates", updates.build())
         .put("images", images == null ? Json.Null.NULL : images.form())
         .put("timers", timers == null ? Json.Null.NULL : timers.form())
-        .put("waits", Json.array(waiting.stream().map(Json::of).toList()))
+        .put("waits", Json.array(status.waiting().stream().map(Json::of).toList()))
         .put(
             "notices",
             Json.array(NoticeSender.undelivered(call.workspace()).stream().map(Json::of).toList()))
@@ -360,7 +262,11 @@ public final class StatusCommand implements Command {
         .put("risks", health.risks().size())
         .put("broken", TroubleText.json(health.broken()))
         .put("notChecked", HealthCommand.form(health.unknown()))
-        .put("lastRun", last == null ? null : last.id())
+        .put("lastRun", status.last() == null ? null : status.last().id())
+        .put("backups", BackupJson.gaps(status.backups()))
+        .put(
+            "outOfService",
+            Json.array(status.outOfService().stream().map(OutOfService::form).toList()))
         .build();
   }
 }

@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import pivm.cli.plan.PlanPrinter;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
@@ -56,14 +55,14 @@ final class StatusRows {
     this.source = source;
     this.review = planned.request();
     this.screen = screen;
-    this.report = PlanPrinter.report(planned);
+    this.report = planned.report();
     ReviewedPlan asking = (commit == null ? planned : commit).reviewed();
     this.declined = asking.declined();
     this.questions =
         declined.isEmpty() ? asking.openConfirmations().size() : asking.undecided().size();
     Map<GuestState, List<String>> others = GuestStates.names(report, screen.dates());
     if (commit != null) {
-      states.putAll(GuestStates.names(PlanPrinter.report(commit), screen.dates()));
+      states.putAll(GuestStates.names(commit.report(), screen.dates()));
       states.values().forEach(names -> others.values().forEach(all -> all.removeAll(names)));
     }
     others.forEach((state, names) ->
@@ -73,6 +72,10 @@ final class StatusRows {
                 _ -> new ArrayList<>())
             .addAll(names));
     states.values().removeIf(List::isEmpty);
+  }
+
+  PlanReport report() {
+    return report;
   }
 
   /**

@@ -47,7 +47,7 @@ record FirewallListCommand(FollowedCluster followed) implements Command {
       var edits = new FirewallAdoption(manager);
       if (call.parsed().parameters().isEmpty()) {
         Inventory seen = edits.observe(ObservationRequest.of(new TreeSet<>()));
-        VisibilityNote.warn(call, seen, manager.connection().user());
+        VisibilityNote.warn(call, seen, manager);
         edits
             .readAll(seen, seen.guests().keySet(), unread::add)
             .forEach(one -> {

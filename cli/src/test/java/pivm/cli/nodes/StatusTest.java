@@ -30,6 +30,8 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
 import pivm.simulator.api.call.SimResponse;
+import pivm.simulator.state.Access;
+import pivm.simulator.state.User;
 
 /** The status summary apart from the guests: pending work and the next events. */
 class StatusTest {
@@ -67,6 +69,28 @@ class StatusTest {
         .filter(line -> line.startsWith(begin))
         .map(line -> line.substring(begin.length()).strip())
         .toList();
+  }
+
+  @Test
+  void aNodeIsShownAsFarAsTheTokenMayReadIt() {
+    simulation
+        .cluster()
+        .change(all -> {
+          all.access()
+              .addUser("ops@pve")
+              .tokens()
+              .put("t", new User.Token("secret", false, 0, null));
+          all.access().grant(new Access.Entry("/vms", "user", "ops@pve", "PVEAuditor", true));
+          all.access().grant(new Access.Entry("/storage", "user", "ops@pve", "PVEAuditor", true));
+        });
+    InProcess.Result shown =
+        InProcess.in(folder)
+            .with(InProcess.over(simulation, "PIVM_TOKEN", "ops@pve!t=secret"))
+            .run("node", "show", NODE);
+
+    assertThat(shown.exit()).as(shown.toString()).isEqualTo(ExitCode.PARTLY_DONE);
+    assertThat(shown.out()).contains("online", "local").doesNotContain("kernel");
+    assertThat(shown.err()).contains("status of pve-1", "Sys.Audit");
   }
 
   private static Json.Obj json(InProcess pivm) {

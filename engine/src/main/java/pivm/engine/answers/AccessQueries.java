@@ -26,6 +26,7 @@ import pivm.engine.plan.ClusterSession;
 import pivm.engine.rails.GrantCommands;
 import pivm.engine.report.AccessAnswer;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.GroupEntry;
 import pivm.proxmox.Proxmox;
 
 /**
@@ -37,6 +38,11 @@ import pivm.proxmox.Proxmox;
  */
 public record AccessQueries(
     Proxmox proxmox, @Nullable String connected, Inventory seen, Instant now) {
+  /** The groups with their members. */
+  public static final Query<List<GroupEntry>> GROUPS =
+      (cluster, viewer) ->
+          viewer.seesPermissions() ? GroupEntry.read(cluster.connection().proxmox()) : List.of();
+
   /**
    * Fails if the words make no sense, or name something that doesn't exist.
    *

@@ -5,9 +5,21 @@ import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.connect.NodeAccess;
 import pivm.engine.plan.ClusterSession;
+import pivm.proxmox.ClusterStatus;
 
 /** Asks how PIVM reaches the cluster, for messages. It takes no call. */
 public record ConnectionQuery() implements Query<ConnectionQuery.Facts> {
+  /** Makes the cheapest call, and fails if Proxmox doesn't answer it. */
+  public static final Query<Boolean> ANSWERS =
+      (cluster, _) -> {
+        cluster.connection().proxmox().version();
+        return true;
+      };
+
+  /** The name of the cluster, or of a standalone node. It takes one call. */
+  public static final Query<String> TITLE =
+      (cluster, _) -> ClusterStatus.read(cluster.connection().proxmox()).title();
+
   /**
    * @param user the user or token; null if unknown
    * @param place the cluster's name or address

@@ -47,6 +47,14 @@ public record InventoryQuery(ObservationRequest request) implements Query<Invent
     }
   }
 
+  /** Adds the configurations that an inventory lacks, which takes a call for each guest. */
+  public record Configured(Inventory seen) implements Query<Inventory> {
+    @Override
+    public Inventory answer(ClusterSession cluster, Visibility viewer) {
+      return cluster.connection().observer().withAddresses(seenBy(seen, viewer));
+    }
+  }
+
   /** Every guest's name, node, tags and pool, which takes one call. */
   public record Listed() implements Query<List<ObservedGuest>> {
     @Override

@@ -85,6 +85,11 @@ public final class ClusterManager extends ClusterSession {
     return new ClusterManager(workspace, caller, connect(workspace, manyReads), forPower);
   }
 
+  /** True if the settings name a cluster, or this machine is a node. */
+  public static boolean isConfigured(Workspace workspace) {
+    return ClusterConnection.isConfigured(workspace);
+  }
+
   /** See {@link ClusterConnection#forManyReads}. */
   public static ClusterManager openForManyReads(Workspace workspace, ManagerCaller caller) {
     return open(workspace, caller, true, false);

@@ -14,7 +14,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.edit.ManifestDifference;
 import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.plan.result.PreparedPlan;
@@ -71,12 +71,12 @@ public final class CommitWork {
    * @param manager reads the manifests of the applied commit
    * @return null if nothing is left
    */
-  public static @Nullable PreparedPlan open(ClusterManager manager) throws InterruptedException {
+  public static @Nullable PreparedPlan open(ClusterSession manager) throws InterruptedException {
     return open(manager, ResourceKinds.applied());
   }
 
-  /** Like {@link #open(ClusterManager)}, for guests and the given kinds. */
-  public static @Nullable PreparedPlan open(ClusterManager manager, List<ResourceKind<?>> kinds)
+  /** Like {@link #open(ClusterSession)}, for guests and the given kinds. */
+  public static @Nullable PreparedPlan open(ClusterSession manager, List<ResourceKind<?>> kinds)
       throws InterruptedException {
     RequestedFields left = AgentState.of(manager.context().store()).requested();
     RequestedFields usual = left.ofGuests(left.guests());

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.ConnectionQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.inventory.AccessRights;
@@ -19,7 +20,6 @@ import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.store.StoreUnavailable;
 import pivm.gitops.proposal.Proposals;
-import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.https.Endpoint;
@@ -219,8 +219,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     if (!neighbours.name().isEmpty()) {
       return neighbours.name();
     }
-    return cache.lasting(
-        "name", manager -> ClusterStatus.read(manager.connection().proxmox()).title());
+    return cache.lasting("name", manager -> manager.ask(ConnectionQuery.TITLE));
   }
 
   /**

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.HealthQuery;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.PromiseReport;
 import pivm.engine.answers.timeline.PrecedingChanges;
 import pivm.engine.answers.viewer.Visibility;
@@ -298,7 +299,7 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
         cache.shortly(
             "users of inactive storages",
             ClusterCache.SLOWLY,
-            manager -> manager.connection().observer().withAddresses(inventory));
+            manager -> manager.ask(new InventoryQuery.Configured(inventory)));
     return read == null ? inventory : read;
   }
 

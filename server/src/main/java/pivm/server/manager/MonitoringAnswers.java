@@ -1,9 +1,10 @@
 package pivm.server.manager;
 
 import java.time.Duration;
-import pivm.engine.answers.ClusterMetrics;
+import java.time.Instant;
+import pivm.engine.answers.ConnectionQuery;
+import pivm.engine.answers.cluster.ClusterMetrics;
 import pivm.engine.connect.CountedProxmox;
-import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
@@ -30,13 +31,7 @@ record MonitoringAnswers(ClusterCache cache, UserLookup visitors, String cluster
       return !cache.isAway();
     }
     try {
-      return cache.get(
-          "ready",
-          FRESH,
-          manager -> {
-            manager.connection().proxmox().version();
-            return true;
-          });
+      return cache.get("ready", FRESH, manager -> manager.ask(ConnectionQuery.ANSWERS));
     } catch (AccessRefused | ProxmoxException | IllegalStateException away) {
       return false;
     }
@@ -58,18 +53,23 @@ record MonitoringAnswers(ClusterCache cache, UserLookup visitors, String cluster
     if (!cluster.isEmpty()) {
       metrics.on(cluster);
     }
-    ClusterMetrics.add(metrics, view.planned(), view.report(), view.store(), view.dates().now());
+
     Inventory seen = view.planned().inventory();
     NodeConditions conditions = ClusterRisks.conditions(cache, seen);
-    if (conditions != null) {
-      metrics.health(
-          ClusterHealth.of(seen, same -> same, view.limits(), conditions, view.dates().now()));
-    }
-    BackupStatus backups = BackupsApi.known(cache, view);
-    if (backups != null) {
-      metrics.backups(backups);
-    }
-    metrics.rebuild(new RebuildApi(cache, view).known());
+    Instant now = view.dates().now();
+    ClusterHealth health =
+        conditions == null
+            ? null
+            : ClusterHealth.of(seen, same -> same, view.limits(), conditions, now);
+    ClusterMetrics.of(
+            view.planned(),
+            view.report(),
+            view.store(),
+            now,
+            health,
+            BackupsApi.known(cache, view),
+            new RebuildApi(cache, view).known())
+        .addTo(metrics);
     AgentState git = AgentState.of(view.store());
     if (git.seen() != null) {
       boolean behind = !git.seen().equals(git.carriedOut());

@@ -26,13 +26,11 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.SettleNetwork;
-import pivm.engine.plan.NetworkParts;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.plan.PlanReport.StepState;
 import pivm.engine.run.workers.network.StagedStore;
-import pivm.engine.run.workers.network.UnfinishedNetworkChange;
 import pivm.proxmox.InterfaceEntry;
 import pivm.proxmox.TimeSource;
 import pivm.server.manager.cache.ClusterCache;
@@ -74,17 +72,9 @@ final class NetworkApi implements ManagedKinds.Source {
   }
 
   private List<Unconfirmed> unconfirmed(ClusterManager manager) throws InterruptedException {
-    NetworkParts parts = manager.networks();
-    List<Unconfirmed> open = new ArrayList<>();
-    for (UnfinishedNetworkChange one :
-        UnfinishedNetworkChange.findAll(
-            parts.networks(), parts.store(), parts.back(), manager.context().shell(), null)) {
-      Integer left = one.left();
-      if (one.applied() && left != null) {
-        open.add(new Unconfirmed(one.node(), time.now().plusSeconds(left)));
-      }
-    }
-    return open;
+    return manager.ask(NodeQuery.UNCONFIRMED).entrySet().stream()
+        .map(one -> new Unconfirmed(one.getKey(), time.now().plusSeconds(one.getValue())))
+        .toList();
   }
 
   NetworksView networks(AccessRights rights) {

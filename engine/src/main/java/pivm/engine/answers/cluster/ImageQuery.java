@@ -1,7 +1,9 @@
 package pivm.engine.answers.cluster;
 
 import java.util.List;
+import java.util.Set;
 import pivm.engine.answers.Query;
+import pivm.engine.answers.StoredFiles;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.image.ImageState;
 import pivm.engine.model.inventory.Inventory;
@@ -19,6 +21,16 @@ public record ImageQuery(Inventory seen, boolean withUses) implements Query<List
     var images = cluster.images();
     var read = withUses ? images.withUses(seen) : images.observe(seen);
     return seenBy(read.states(cluster.declared().guests(), seen), viewer);
+  }
+
+  /** The images on all storages, whether they are declared or not. */
+  public record Stored(Inventory seen) implements Query<StoredFiles> {
+    @Override
+    public StoredFiles answer(ClusterSession cluster, Visibility viewer) {
+      viewer.requireEverything();
+      return StoredFiles.read(
+          cluster.connection().observer(), seen, Set.of("iso", "vztmpl", "import"));
+    }
   }
 
   /** Filters a listing that several viewers share. */

@@ -3,7 +3,9 @@ package pivm.engine.answers.cluster;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -24,8 +26,10 @@ import pivm.engine.observe.NodeDefaultsReading;
 import pivm.engine.observe.ParallelReads;
 import pivm.engine.observe.trouble.NodeLog;
 import pivm.engine.plan.ClusterSession;
+import pivm.engine.plan.NetworkParts;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.move.RebalancingMove;
+import pivm.engine.run.workers.network.UnfinishedNetworkChange;
 import pivm.proxmox.InterfaceEntry;
 import pivm.proxmox.NodeDns;
 import pivm.proxmox.NodeStatus;
@@ -156,6 +160,21 @@ public record NodeQuery(Inventory seen, Collection<String> names, Set<Part> part
           .read(filter);
     }
   }
+
+  /** The seconds until each node reverts a change to its network that nobody has confirmed. */
+  public static final Query<Map<String, Integer>> UNCONFIRMED =
+      (cluster, viewer) -> {
+        NetworkParts parts = cluster.networks();
+        var open = new LinkedHashMap<String, Integer>();
+        for (var one :
+            UnfinishedNetworkChange.findAll(
+                parts.networks(), parts.store(), parts.back(), cluster.context().shell(), null)) {
+          if (one.applied() && one.left() != null && viewer.seesFigures(one.node())) {
+            open.put(one.node(), one.left());
+          }
+        }
+        return open;
+      };
 
   /** The time zones of the online nodes. */
   public record Zones(Inventory seen) implements Query<Collection<ZoneId>> {
