@@ -11,6 +11,9 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.GrowthQuery;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.kind.FirewallAdoption;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.firewall.FirewallScope;
@@ -24,14 +27,12 @@ import pivm.engine.model.manifest.edit.FirewallEditor;
 import pivm.engine.model.manifest.edit.RepeatedFields;
 import pivm.engine.model.manifest.schema.FieldNames;
 import pivm.engine.model.plan.RunOptions;
-import pivm.engine.observe.LoadReader;
 import pivm.engine.orders.edit.EditCompletion;
 import pivm.engine.orders.edit.FileTexts;
 import pivm.engine.orders.edit.FreeAddresses;
 import pivm.engine.orders.edit.NewGuestFields;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.plan.stored.Order;
-import pivm.engine.report.plan.DiskGrowth;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
@@ -64,7 +65,7 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
         edits.add(new EditCompletion(context.manager(), earlier).of(edit));
       } else if (edit.createsGuest()) {
         edits.addAll(
-            new NewGuestCompletion(context, planned, asked.edits().size() == 1)
+            new ServiceGuest(context, planned, asked.edits().size() == 1 && before.isEmpty())
                 .created(named(edit)));
       } else if (edit.verb() == Edit.Verb.CHANGE) {
         Edit resolved = resolveTargets(named(edit));
@@ -84,7 +85,7 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
    * Extends a completed request so that it also grows file systems, provided that the request
    * changes disks and PIVM can grow the file systems on those disks.
    */
-  Order withFileSystems(Order order) {
+  Order withFileSystems(Order order) throws InterruptedException {
     List<Integer> vms =
         order.edits().stream()
             .filter(one ->
@@ -93,7 +94,9 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
             .flatMap(one -> one.guests().stream())
             .filter(this::isVm)
             .toList();
-    return !vms.isEmpty() && vms.stream().allMatch(this::canGrow)
+    return !vms.isEmpty()
+            && vms.stream().allMatch(context::mayGrowFileSystems)
+            && context.manager().ask(new GrowthQuery(vms))
         ? order.with(new RunOptions(order.options().oneByOne(), true))
         : order;
   }
@@ -102,11 +105,11 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
    * Refuses a change to the storage of an existing disk, because it would only update the manifest
    * without moving the disk.
    */
-  private void keepsStorage(Edit change) {
+  private void keepsStorage(Edit change) throws InterruptedException {
     for (String word : change.set()) {
       Matcher named = STORAGE.matcher(word);
       for (int vmid : named.matches() ? change.guests() : Set.<Integer>of()) {
-        ObservedGuest guest = context.manager().connection().observer().guest(vmid);
+        ObservedGuest guest = guest(vmid);
         List<GuestDisk> disks = guest == null ? List.of() : GuestDisk.of(guest);
         if (!disks.isEmpty()
             && disks.stream().noneMatch(disk -> named.group(1).equals(disk.storage()))) {
@@ -179,18 +182,13 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
         .toList();
   }
 
+  private @Nullable ObservedGuest guest(int vmid) throws InterruptedException {
+    return context.manager().ask(new InventoryQuery.One(vmid)).orElse(null);
+  }
+
   private boolean isVm(int vmid) {
     ObservedGuest guest = context.seen().guest(vmid);
     return guest != null && guest.type() == GuestType.QEMU;
-  }
-
-  private boolean canGrow(int vmid) {
-    ObservedGuest guest = context.manager().connection().observer().guest(vmid);
-    return guest != null
-        && context.mayGrowFileSystems(vmid)
-        && new LoadReader(context.manager().connection().proxmox())
-            .fileSystems(guest, new ArrayList<>()).stream()
-                .anyMatch(one -> DiskGrowth.of(guest, one).byAgent());
   }
 
   /**
@@ -211,7 +209,7 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
    * Converts relative amounts to absolute values, keeps a disk's other options, and creates one
    * change for each group of guests that end up with the same values.
    */
-  private List<Edit> absolute(Edit change, List<Edit> earlier) {
+  private List<Edit> absolute(Edit change, List<Edit> earlier) throws InterruptedException {
     List<String> words = change.set();
     if (words.stream().noneMatch(CurrentValues::isPartial)) {
       return List.of(change);
@@ -228,9 +226,7 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
               .toList();
       boolean diskOption = entry != null && CurrentValues.setsFirstDiskOption(entry, all);
       ObservedGuest seen =
-          diskOption || words.stream().anyMatch(EntryFields::isRelative)
-              ? context.manager().connection().observer().guest(vmid)
-              : null;
+          diskOption || words.stream().anyMatch(EntryFields::isRelative) ? guest(vmid) : null;
       if (diskOption && seen != null && seen.config() == null) {
         throw Order.refused(
             "the options of the disk of "

@@ -3,7 +3,6 @@ package pivm.cli.guests;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.OwnSshKey;
@@ -24,7 +23,7 @@ record DefaultLogin(
     String template,
     List<String> requested,
     NewGuestDefaults defaults) {
-  void addTo(Map<String, String> fields) throws IOException {
+  void addTo(List<String> fields) throws IOException {
     boolean container = type == GuestType.LXC;
     if (container
         ? NewGuestDefaults.isClone(template)
@@ -45,9 +44,9 @@ record DefaultLogin(
               + " gets your key "
               + key
               + ".");
-      fields.put(
-          container ? "ssh_keys" : "cloud_init.sshkeys",
-          UserText.forUnix(SafeFile.read(key)).strip());
+      fields.add(
+          (container ? "ssh_keys=" : "cloud_init.sshkeys=")
+              + UserText.forUnix(SafeFile.read(key)).strip());
     }
   }
 

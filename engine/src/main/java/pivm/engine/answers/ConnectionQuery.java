@@ -24,13 +24,19 @@ public record ConnectionQuery() implements Query<ConnectionQuery.Facts> {
    * @param user the user or token; null if unknown
    * @param place the cluster's name or address
    * @param node the node on which PIVM runs as root; null for none
+   * @param hasRoot true if PIVM can run commands as root on the nodes
    */
-  public record Facts(@Nullable String user, String place, @Nullable String node) {}
+  public record Facts(
+      @Nullable String user, String place, @Nullable String node, boolean hasRoot) {}
 
   @Override
   public Facts answer(ClusterSession cluster, Visibility viewer) {
     ClusterConnection connection = cluster.connection();
     NodeAccess node = connection.node();
-    return new Facts(connection.user(), connection.place(), node == null ? null : node.node());
+    return new Facts(
+        connection.user(),
+        connection.place(),
+        node == null ? null : node.node(),
+        connection.hasRoot());
   }
 }

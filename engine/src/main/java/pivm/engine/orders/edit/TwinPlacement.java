@@ -1,4 +1,4 @@
-package pivm.assistant;
+package pivm.engine.orders.edit;
 
 import java.util.Map;
 import java.util.Set;
@@ -12,10 +12,11 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.Observer;
+import pivm.engine.plan.ClusterSession;
 import pivm.engine.rails.move.NodePlacement;
 
 /** Chooses a node for a guest that is modelled on another, so that they don't fail together. */
-record TwinPlacement(ToolContext context) {
+record TwinPlacement(ClusterSession cluster, Inventory seen) {
   /**
    * Returns the best node other than the model's; null if none is suitable, which leaves the choice
    * to the planner. A node isn't suitable if it is under heavy load, or if the image's storage
@@ -24,12 +25,12 @@ record TwinPlacement(ToolContext context) {
    * @param image the volume that the node must already have; null if it will be fetched
    */
   @Nullable String node(int model, @Nullable String image) {
-    Observer observer = context.manager().connection().observer();
+    Observer observer = cluster.connection().observer();
     ObservedGuest guest = observer.guest(model);
     if (guest == null || guest.config() == null) {
       return null;
     }
-    Inventory seen = context.seen();
+
     var others = new TreeMap<>(seen.nodes());
     others.values().removeIf(node -> !node.online() || node.name().equals(guest.node()));
     Storage source = image == null ? null : seen.storage(image.split(":", 2)[0]);
@@ -56,7 +57,7 @@ record TwinPlacement(ToolContext context) {
         NodePlacement.choose(
             NodePlacement.Requirements.like(guest, volumes),
             read.withNodes(suitable),
-            context.workspace().settings().railPolicy(),
+            cluster.workspace().settings().railPolicy(),
             Map.of());
     return choice instanceof NodePlacement.Chosen(String node, _) ? node : null;
   }
