@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.InventoryQuery;
+import pivm.engine.answers.cluster.TaskReport;
 import pivm.engine.answers.records.RunQueries;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -22,7 +23,6 @@ import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.observe.TaskLists;
 import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.orders.records.PolicyChange;
 import pivm.engine.plan.ManagerCaller;
@@ -30,8 +30,6 @@ import pivm.engine.plan.stored.PlanRecord;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.git.GitException;
 import pivm.gitops.reason.ManifestCommits;
-import pivm.proxmox.ProxmoxTasks;
-import pivm.proxmox.TimeSource;
 import pivm.proxmox.Upid;
 import pivm.proxmox.config.SecretText;
 
@@ -132,22 +130,15 @@ record UntrustedTool(ToolContext context, ManagerCaller caller, UserRights user)
     return text == null ? "" : text;
   }
 
-  private String log(String id) {
-    String task =
-        id.matches("\\p{XDigit}{8}")
-            ? new TaskLists(context.manager().connection().proxmox(), context.seen(), _ -> {})
-                .find(id)
-                .upid()
-                .text()
-            : id;
-    Upid upid = Upid.parse(task);
-    if (upid == null || !task.matches(TASK)) {
+  private String log(String id) throws InterruptedException {
+    boolean isShort = id.matches("\\p{XDigit}{8}");
+    if (!isShort && (Upid.parse(id) == null || !id.matches(TASK))) {
       throw new PivmException(
           ExitCode.FAILED,
           "A task id starts with UPID: and ends with a colon, or is the short id in cluster_status.");
     }
-    var tasks = new ProxmoxTasks(context.manager().connection().proxmox(), TimeSource.system());
-    return String.join("\n", tasks.lines(upid, 0, 2000));
+    return String.join(
+        "\n", context.manager().ask(new TaskReport.Log(id, isShort ? context.seen() : null, 2000)));
   }
 
   /** Although a person merged the manifest, parts of its text may come from imported guests. */

@@ -2,6 +2,7 @@ package pivm.engine.answers;
 
 import java.time.Instant;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.timeline.Timeline;
@@ -13,7 +14,7 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.ClusterSession;
 
 /**
- * Asks for all changes since a time that PIVM's account may see, and for what has undone them.
+ * Asks for all changes since a time that the viewer may see, and for what has undone them.
  *
  * @param guests empty for all. The latest changes of the others are only known from Proxmox's logs
  * @param seen a fresh inventory, to read nothing but the logs; null to read the cluster first
@@ -31,6 +32,9 @@ public record ChangesQuery(Instant since, SortedSet<Integer> guests, @Nullable I
             ? seen
             : cluster.changes().read(guests.isEmpty() ? named.andOthers() : named, unread::add);
     Timeline all = TimelineReader.of(cluster, read).since(since).withGaps(unread);
+    if (!viewer.seesEverything()) {
+      all = new Timeline(all.seenBy(viewer.rights()), List.of());
+    }
     return new Changes(all, TimelineUndos.of(all, cluster.context().records().undoneSince(since)));
   }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -21,7 +22,10 @@ import pivm.engine.model.trouble.TaskResult;
 import pivm.engine.observe.TaskLists;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.report.SameReasons;
+import pivm.proxmox.ProxmoxTasks;
 import pivm.proxmox.TaskQuery;
+import pivm.proxmox.TimeSource;
+import pivm.proxmox.Upid;
 
 /**
  * Proxmox's tasks, the newest first. A log may name any object, so they are for viewers who see
@@ -75,6 +79,25 @@ public record TaskReport(List<Task> tasks, List<UnreadPart> unread) {
             Stream.concat(missing.lines().stream(), SameReasons.unread(unread).stream()).toList(),
             missing);
       }
+    }
+  }
+
+  /**
+   * The first lines of a task's log.
+   *
+   * @param id a short id, or a UPID, whose task the nodes needn't list any more
+   * @param seen only needed for a short id
+   */
+  public record Log(String id, @Nullable Inventory seen, int lines) implements Query<List<String>> {
+    @Override
+    public List<String> answer(ClusterSession cluster, Visibility viewer) {
+      viewer.requireEverything();
+      Upid task =
+          seen == null
+              ? Objects.requireNonNull(Upid.parse(id))
+              : lists(cluster, viewer, seen, _ -> {}).find(id).upid();
+      return new ProxmoxTasks(cluster.connection().proxmox(), TimeSource.system())
+          .lines(task, 0, lines);
     }
   }
 

@@ -13,8 +13,10 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Instruction;
+import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.edit.NamedGuest;
 import pivm.engine.plan.pipeline.EntryIdentities;
+import pivm.engine.rails.Actor;
 
 /** Records a person's word on whether a guest is the one that its entry was written for. */
 public record IdentifyGuest(GuestMatch match, ObservedGuest guest, boolean same)
@@ -22,6 +24,7 @@ public record IdentifyGuest(GuestMatch match, ObservedGuest guest, boolean same)
   /** Reads a guest, and throws a {@link PivmException} if that can't be said about it. */
   public static Query<IdentifyGuest> checked(int vmid, boolean same) {
     return (cluster, _) -> {
+      requirePerson(cluster);
       DesiredGuest entry = cluster.declared().guests().guest(vmid);
       if (entry == null) {
         throw new PivmException(
@@ -50,8 +53,16 @@ public record IdentifyGuest(GuestMatch match, ObservedGuest guest, boolean same)
     };
   }
 
+  private static void requirePerson(ClusterSession cluster) {
+    if (!(cluster.caller().actor() instanceof Actor.Human)) {
+      throw new PivmException(
+          ExitCode.NOT_PERMITTED, "Only a person can say whether a guest was replaced.");
+    }
+  }
+
   @Override
   public Boolean carryOut(ClusterManager manager) {
+    requirePerson(manager);
     Instant now = manager.time().now();
     GuestIdentity identity = same ? GuestIdentity.of(guest, now) : match.earlier().asGone().at(now);
     manager.context().base().change(next -> next.identify(match.vmid(), identity));
