@@ -7,6 +7,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.plan.books.GitSource;
+import pivm.gitops.agent.Following;
 import pivm.gitops.agent.SyncStatus;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
@@ -50,8 +51,11 @@ final class ClusterSelection {
   /** Returns null if the cluster follows no repository, or can't be asked. */
   private static @Nullable GitSource followedElsewhere(CommandCall call) {
     try (ClusterManager manager = call.manager()) {
-      return manager.books().source().read();
+      return manager.ask(Following.SOURCE).orElse(null);
     } catch (PivmException | ProxmoxException unreachable) {
+      return null;
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
       return null;
     }
   }

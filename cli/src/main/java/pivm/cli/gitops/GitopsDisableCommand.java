@@ -4,36 +4,17 @@ import java.io.IOException;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
-import pivm.engine.PivmException;
-import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.guest.compare.GuestValues;
-import pivm.engine.model.inventory.Address;
-import pivm.engine.model.inventory.Cluster;
-import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.plan.RequestedFields;
-import pivm.engine.model.plan.Step;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.orders.apply.ActionHolds;
 import pivm.engine.plan.books.GitSource;
-import pivm.engine.plan.result.PlanningResult;
-import pivm.engine.rails.Hold;
-import pivm.engine.request.Request;
-import pivm.engine.run.history.DriftLog;
-import pivm.engine.store.Store;
-import pivm.gitops.agent.AgentState;
-import pivm.gitops.agent.FollowedManifests;
+import pivm.gitops.agent.Following;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
-import pivm.proxmox.ProxmoxException;
 
 /** {@code pivm gitops disable}: stops applying commits. */
 public final class GitopsDisableCommand implements Command {
@@ -63,11 +44,10 @@ public final class GitopsDisableCommand implements Command {
     }
   }
 
-  /** Removes the record that a lost or removed agent has left in the cluster. */
   private static ExitCode endWithoutAgent(CommandCall call)
       throws IOException, InterruptedException {
     try (ClusterManager manager = call.manager()) {
-      GitSource source = manager.books().source().read();
+      GitSource source = manager.ask(Following.SOURCE).orElse(null);
       if (source == null) {
         call.output().line("This machine finds no repository that the cluster follows.");
         return ExitCode.DONE;
@@ -79,22 +59,7 @@ public final class GitopsDisableCommand implements Command {
                   + "? This doesn't stop an agent that still runs elsewhere.")) {
         return ExitCode.UNCONFIRMED;
       }
-      manager.books().source().removeEverywhere();
-      if (!manager.connection().hasRoot()) {
-        call.printProgress(
-            "note: if the agent was on a node, run this there too, or PIVM on the nodes goes on refusing to apply.");
-      }
-      if (manager.source() != null) {
-        throw new PivmException(
-            ExitCode.FAILED,
-            List.of(
-                "The cluster still follows git: Proxmox didn't delete the pool "
-                    + Cluster.SOURCE_POOL
-                    + ", which records that.",
-                "The pool must be empty, and you need Pool.Allocate on it."),
-            null);
-      }
-      AgentState.forget(manager.context().store());
+      manager.carryOut(Following.END_WITHOUT_AGENT);
     }
     call.output().line("The cluster no longer follows git. Guests stay as they are.");
     call.printProgress("Next: pivm plan");
@@ -116,9 +81,19 @@ public final class GitopsDisableCommand implements Command {
         cluster.alone()
             ? InstalledManifests.refresh(call, cluster, LocalDateTime.now(ZoneId.systemDefault()))
             : null;
-    keepManualChanges(call, cluster, manager.context().store());
-    manager.follow(null);
-    AgentState.forget(manager.context().store());
+    Following.Ended ended = manager.carryOut(Following.END);
+    if (!ended.held().isEmpty()) {
+      call.output()
+          .line(
+              "On hold, so that no timer reverts any manual changes: "
+                  + ended.held()
+                  + ". Edit their entries, or run: pivm guest release GUEST");
+    }
+    if (ended.unchecked() != null) {
+      call.printReason(
+          "warning: the next apply reverts any manual changes, and PIVM can't check for them: "
+              + ended.unchecked());
+    }
     new ManagedClusters(call.workspace()).remove(cluster);
     call.output().line(cluster.sentence("Commits are no longer applied."));
     if (installed != null) {
@@ -129,56 +104,5 @@ public final class GitopsDisableCommand implements Command {
     }
     call.printProgress("Next: pivm plan");
     return ExitCode.DONE;
-  }
-
-  /** Unlike the agent, a timer applies whole entries. */
-  private static void keepManualChanges(CommandCall call, ManagedCluster cluster, Store store)
-      throws InterruptedException {
-    try (ClusterManager manager =
-        ClusterManager.open(
-            FollowedManifests.confirmed(cluster.settings(), store), call.caller())) {
-      var held =
-          ActionHolds.untilMerged(
-              manager,
-              call.caller().actor(),
-              Hold.Cause.CHANGED,
-              "manual changes kept",
-              changed(manager, store));
-      if (!held.entries().isEmpty()) {
-        call.output()
-            .line(
-                "On hold, so that no timer reverts any manual changes: "
-                    + held.subjects()
-                    + ". Edit their entries, or run: pivm guest release GUEST");
-      }
-    } catch (PivmException | ProxmoxException unread) {
-      call.printReason(
-          "warning: the next apply reverts any manual changes, and PIVM can't check for them: "
-              + unread.getMessage());
-    }
-  }
-
-  /** Returns the guests that may have manual changes. */
-  private static SortedSet<Integer> changed(ClusterManager manager, Store store)
-      throws InterruptedException {
-    try {
-      PlanningResult planned = manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS)).planned();
-      RequestedFields waiting = FollowedManifests.waiting(store);
-      var changed = new TreeSet<Integer>();
-      DriftLog.fields(planned.plan()).stream()
-          .filter(field -> !GuestValues.covers(waiting.ofGuest(field.vmid()), field.path()))
-          .forEach(field -> changed.add(field.vmid()));
-      changed.retainAll(
-          planned.plan().steps().stream().map(Step::vmid).collect(Collectors.toSet()));
-      planned.plan().coverage().unseen().stream()
-          .map(unread -> unread.about().address())
-          .filter(Address::isGuest)
-          .forEach(guest -> changed.add(guest.vmid()));
-      return changed;
-    } catch (ProxmoxException unread) {
-      return manager.declared().guests().guests().stream()
-          .map(DesiredGuest::vmid)
-          .collect(Collectors.toCollection(TreeSet::new));
-    }
   }
 }

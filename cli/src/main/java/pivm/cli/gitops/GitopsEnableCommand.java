@@ -17,6 +17,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.ConnectedCluster;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.settings.GitKeys;
@@ -24,16 +25,12 @@ import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingSource;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.plan.books.GitSource;
-import pivm.engine.plan.edit.ManifestDifference;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.request.Request;
-import pivm.engine.store.Store;
-import pivm.gitops.agent.AgentState;
 import pivm.gitops.agent.CommitWork;
 import pivm.gitops.agent.FollowPreview;
-import pivm.gitops.agent.FollowedManifests;
+import pivm.gitops.agent.Following;
 import pivm.gitops.agent.RepositorySettings;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
@@ -102,7 +99,7 @@ public final class GitopsEnableCommand implements Command {
     }
     FollowPreview preview = preview(call, settings, draft, prompt);
     try (ClusterManager manager = ClusterManager.open(preview.workspace(), call.caller())) {
-      requireNoOtherAgent(clusters, manager.connection().cluster(), name);
+      requireNoOtherAgent(clusters, manager.ask(ConnectedCluster.QUERY).fingerprint(), name);
       PreparedPlan shown = manager.plan(request(call, preview, clusters, name, manager));
       PlanningResult planned = shown.planned();
       preview.check(planned.inventory());
@@ -115,20 +112,9 @@ public final class GitopsEnableCommand implements Command {
               + " from now on, starting with this plan?")) {
         return ExitCode.UNCONFIRMED;
       }
-      Store store = manager.context().store();
       var confirmed = CommitWork.confirmed(preview.commit(), shown, preview.workspace());
-      manager.base().record(shown);
       settings.take(draft);
-      clusters.find(name).reach();
-      AgentState.begin(store, confirmed);
-      var source =
-          new GitSource(
-              repository.address().name(),
-              repository.branch(),
-              manager.context().actor().label(),
-              manager.context().time().now(),
-              null);
-      manager.follow(source);
+      manager.carryOut(new Following.Begin(clusters.find(name), repository, shown, confirmed));
     }
     begin(call, repository, clusters.find(name));
     return ExitCode.DONE;
@@ -161,10 +147,6 @@ public final class GitopsEnableCommand implements Command {
                 + call.workspace().command("guest restore " + entry.vmid())));
   }
 
-  /**
-   * A switch to another branch or repository changes what differs between the two, as a commit
-   * does.
-   */
   private static Request request(
       CommandCall call,
       FollowPreview preview,
@@ -172,18 +154,8 @@ public final class GitopsEnableCommand implements Command {
       String name,
       ClusterManager manager)
       throws InterruptedException {
-    Store store = manager.context().store();
-    if (GitSource.of(store) == null || !Files.exists(clusters.place(name))) {
-      return preview.request();
-    }
     try {
-      Workspace before = FollowedManifests.confirmed(clusters.find(name).settings(), store);
-      return preview
-          .request()
-          .only(
-              FollowedManifests.waiting(store)
-                  .and(ManifestDifference.between(before, preview.workspace()))
-                  .from(List.of()));
+      return manager.ask(new Following.FirstRequest(preview, clusters, name));
     } catch (PivmException unreadable) {
       call.printReason(
           "warning: the applied commit can't be read, so this plan also reverts any manual changes.");

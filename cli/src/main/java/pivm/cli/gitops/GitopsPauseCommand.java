@@ -1,9 +1,9 @@
 package pivm.cli.gitops;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -12,10 +12,8 @@ import pivm.engine.ExitCode;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.plan.books.GitSource;
-import pivm.gitops.agent.AgentState;
-import pivm.gitops.agent.FollowedManifests;
+import pivm.gitops.agent.Following;
 import pivm.gitops.cluster.ManagedCluster;
-import pivm.gitops.git.Commit;
 import pivm.proxmox.TimeSource;
 
 /** {@code pivm gitops suspend} and {@code pivm gitops resume}. */
@@ -37,13 +35,12 @@ public final class GitopsPauseCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) throws InterruptedException {
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     Actors.needPerson(call, suspends ? "suspend the agent" : "resume the agent");
     ManagedCluster cluster = ClusterSelection.one(call);
     Workspace settings = cluster.settings();
     try (ClusterManager manager = ClusterManager.open(settings, call.caller())) {
-      GitSource source =
-          Objects.requireNonNull(manager.source(), "a configured cluster must have a git source");
+      GitSource source = manager.ask(Following.SOURCE).orElseThrow();
       call.stopIfDryRun(
           (suspends ? "stop" : "resume") + " applying the commits of " + source.repository());
       return suspends
@@ -53,12 +50,14 @@ public final class GitopsPauseCommand implements Command {
   }
 
   private static ExitCode suspend(
-      CommandCall call, ManagedCluster cluster, ClusterManager manager, GitSource source) {
+      CommandCall call, ManagedCluster cluster, ClusterManager manager, GitSource source)
+      throws IOException, InterruptedException {
     Instant now = TimeSource.system().now();
     Duration time = call.parsed().time("--for");
     Instant until = time == null ? Instant.MAX : now.plus(time);
     String by = Actors.of(call.shell()).label();
-    manager.follow(source.paused(new GitSource.Pause(by, now, until)));
+    manager.carryOut(
+        new Following.Change(source.paused(new GitSource.Pause(by, now, until)), null));
     call.output()
         .line(
             cluster.sentence(
@@ -72,13 +71,10 @@ public final class GitopsPauseCommand implements Command {
 
   private static ExitCode resume(
       CommandCall call, ManagedCluster cluster, ClusterManager manager, GitSource source)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     List<String> words = call.parsed().parameters();
-    if (!words.isEmpty()) {
-      Commit from = FollowedManifests.commit(cluster.settings(), words.getFirst());
-      AgentState.accept(manager.context().store(), from.id());
-    }
-    manager.follow(source.paused(null));
+    manager.carryOut(
+        new Following.Change(source.paused(null), words.isEmpty() ? null : words.getFirst()));
     call.output()
         .line(
             cluster.sentence(

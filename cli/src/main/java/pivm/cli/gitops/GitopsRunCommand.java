@@ -22,8 +22,7 @@ import pivm.gitops.agent.SyncStatus;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
 import pivm.gitops.fleet.Fleet;
-import pivm.gitops.proposal.GitProposals;
-import pivm.proxmox.TimeSource;
+import pivm.gitops.proposal.Proposals;
 
 /** {@code pivm gitops run}: runs the git agent until it is stopped. */
 public final class GitopsRunCommand implements Command {
@@ -125,9 +124,7 @@ public final class GitopsRunCommand implements Command {
   /** Shows what the newest commit still asks for. */
   private static ExitCode preview(CommandCall call) throws InterruptedException {
     ManagedCluster cluster = ClusterSelection.one(call);
-    PlanningResult planned =
-        new GitProposals(cluster.settings(), CommandCall.version(), TimeSource.system())
-            .unapplied(cluster.store());
+    PlanningResult planned = Proposals.of(cluster, CommandCall.version()).unapplied(cluster);
     if (planned == null) {
       call.stopIfDryRun("find the newest commit applied");
       return ExitCode.DONE;

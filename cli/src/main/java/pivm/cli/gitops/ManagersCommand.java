@@ -7,12 +7,10 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manifests.Stores;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.NameList;
 import pivm.engine.report.TextTable;
 import pivm.engine.store.RecordCodec;
-import pivm.engine.store.postgres.Database;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
 import pivm.gitops.fleet.Roster;
@@ -29,8 +27,8 @@ final class ManagersCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) {
-    Database database = Stores.database(call.workspace());
-    if (database == null) {
+    Roster roster = Roster.of(call.workspace());
+    if (roster == null) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
           List.of(
@@ -38,7 +36,7 @@ final class ManagersCommand implements Command {
               "To list its clusters: pivm gitops status"),
           null);
     }
-    Roster roster = Roster.read(database.leases());
+
     List<String> names =
         new ManagedClusters(call.workspace())
             .selected().stream().map(ManagedCluster::name).toList();

@@ -13,6 +13,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.ClusterCopies;
 import pivm.engine.answers.InventoryQuery;
+import pivm.engine.answers.records.HoldsQuery;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.orders.ClusterManager;
@@ -54,7 +55,7 @@ public final class RollbackCommand implements Command {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
       String named = call.parsed().text("--to", words.size() > 1 ? words.get(1) : "");
       Request request = request(call, manager, vmid, named);
-      Hold before = manager.books().holds().get(vmid);
+      Hold before = manager.ask(new HoldsQuery()).get(vmid);
       var flow = new ApplyFlow(call, manager, request);
       ExitCode exit = flow.apply();
       if (exit == ExitCode.DONE && request instanceof Request.Restore) {
@@ -69,7 +70,7 @@ public final class RollbackCommand implements Command {
             new ActionFlow(call, manager, followed)
                 .runNext(new Request.Act(vmid, new GuestActionPlanner.Start()));
       }
-      Hold hold = manager.books().holds().get(vmid);
+      Hold hold = manager.ask(new HoldsQuery()).get(vmid);
       if (hold != null && !hold.equals(before)) {
         call.printProgress(
             "Guest "

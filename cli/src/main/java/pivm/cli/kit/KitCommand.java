@@ -14,6 +14,7 @@ import pivm.engine.procedures.kit.KitDestination;
 import pivm.engine.procedures.kit.KitRecord;
 import pivm.engine.store.RecordCodec;
 import pivm.gitops.cluster.ManagedCluster;
+import pivm.gitops.kit.KitRun;
 
 /** {@code pivm kit}: writes a recovery kit, or prints its sheet. */
 final class KitCommand implements Command {
@@ -47,14 +48,13 @@ final class KitCommand implements Command {
     call.stopIfDryRun("write a recovery kit to " + CountedNouns.of(destinations.size(), "place"));
     try (ClusterManager manager =
         ClusterManager.openForManyReads(call.connected(), call.caller())) {
-      KitRun run = KitRun.of(manager, followed, destinations, true);
+      KitRun run = manager.carryOut(new KitRun.Write(followed, destinations, true));
       if (call.output().json()) {
-        call.output().json(run.json());
+        call.output().json(KitText.json(run));
         return run.exit();
       }
-      run.print(call);
-      KitRecord last = KitRecord.read(manager.context().store());
-      if (run.exit() != ExitCode.FAILED && last != null && last.verified() == null) {
+      KitText.print(call, run);
+      if (run.exit() != ExitCode.FAILED && !run.verified()) {
         call.printProgress("\nTo prove that your offline key opens it: pivm kit verify");
       }
       return run.exit();

@@ -14,6 +14,7 @@ import pivm.engine.procedures.kit.KitDestination;
 import pivm.engine.procedures.kit.KitRecord;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
+import pivm.gitops.kit.KitRun;
 
 /** The commands of the recovery kit, and what they share. */
 public final class KitCommands {
@@ -80,11 +81,13 @@ public final class KitCommands {
   }
 
   static KitRecord last(CommandCall call, String advice) {
-    KitRecord last = KitRecord.read(ReadOnlyStore.of(call).store());
-    if (last == null) {
-      throw new PivmException(
-          ExitCode.FAILED, List.of("This machine knows no kit of the cluster.", advice), null);
-    }
-    return last;
+    return ReadOnlyStore.of(call)
+        .records()
+        .ask(KitRun.LAST)
+        .orElseThrow(() ->
+            new PivmException(
+                ExitCode.FAILED,
+                List.of("This machine knows no kit of the cluster.", advice),
+                null));
   }
 }

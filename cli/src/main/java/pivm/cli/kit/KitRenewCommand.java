@@ -14,6 +14,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.ProxmoxFailure;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.ConnectedCluster;
 import pivm.engine.connect.ClusterName;
 import pivm.engine.connect.NodeAccess;
 import pivm.engine.manifests.Workspace;
@@ -26,6 +27,7 @@ import pivm.engine.run.notice.Notice;
 import pivm.engine.store.RecordCodec;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
+import pivm.gitops.kit.KitRun;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
@@ -71,13 +73,13 @@ final class KitRenewCommand implements Command {
       return;
     }
     try (ClusterManager manager = ClusterManager.openForManyReads(workspace, call.caller())) {
-      if (renewed.add(manager.identityCheck().fingerprint())) {
-        KitRun run = KitRun.of(manager, followed, destinations, false);
+      if (renewed.add(manager.ask(ConnectedCluster.QUERY).fingerprint())) {
+        KitRun run = manager.carryOut(new KitRun.Write(followed, destinations, false));
         ends.add(run.exit());
         if (call.output().json()) {
-          results.add(run.json());
+          results.add(KitText.json(run));
         } else {
-          run.print(call);
+          KitText.print(call, run);
         }
         notify(call, workspace, run.problems());
       }

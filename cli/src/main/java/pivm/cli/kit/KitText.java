@@ -5,13 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import pivm.cli.terminal.CommandCall;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.procedures.kit.Kit;
 import pivm.engine.procedures.kit.KitRecord;
 import pivm.engine.procedures.kit.KitSummary;
+import pivm.engine.procedures.kit.KitWriter;
 import pivm.engine.report.WrappedText;
 import pivm.engine.store.RecordCodec;
 import pivm.gitops.git.Commit;
+import pivm.gitops.kit.KitRun;
 import pivm.proxmox.json.Json;
 
 /** Describes a kit without its secrets. */
@@ -22,6 +25,21 @@ final class KitText {
     return RecordCodec.COMMON
         .write(kit.summary())
         .with("guests", RecordCodec.COMMON.json(kit.guests()));
+  }
+
+  static Json json(KitRun run) {
+    return RecordCodec.COMMON.write(run.outcome()).with("kit", json(run.kit()));
+  }
+
+  static void print(CommandCall call, KitRun run) {
+    KitWriter.Outcome outcome = run.outcome();
+    outcome.written().forEach(copy -> call.output().line("Wrote " + copy.path()));
+    outcome.current().forEach(copy -> call.printProgress(copy.path() + " is up to date."));
+    if (!outcome.written().isEmpty() && !call.quiet()) {
+      contents(run.kit()).forEach(call.output()::line);
+    }
+    run.risks().forEach(risk -> call.printProgress("warning: " + risk));
+    (call.quiet() ? run.problems() : outcome.failures()).forEach(call::printReason);
   }
 
   static List<String> contents(Kit kit) {

@@ -9,13 +9,11 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.connect.ClusterConnection;
+import pivm.engine.orders.ClusterRecords;
 import pivm.engine.procedures.kit.Kit;
 import pivm.engine.procedures.kit.KitLocation;
-import pivm.engine.procedures.kit.KitRecord;
 import pivm.engine.procedures.kit.KitSummary;
-import pivm.engine.store.Store;
-import pivm.proxmox.TimeSource;
+import pivm.gitops.kit.KitRun;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm kit verify}: proves that the person's offline key opens a kit. */
@@ -66,15 +64,10 @@ final class KitVerifyCommand implements Command {
   /** This needs no cluster, and does nothing on a machine that doesn't manage it. */
   private static void remember(CommandCall call, KitSummary opened) {
     try {
-      Store store = ClusterConnection.remembered(call.workspace(), opened.cluster());
-      KitRecord last = KitRecord.read(store);
-      if (last != null) {
-        KitRecord.verified(store, opened, TimeSource.system().now());
-        if (!last.summary().recipient().equals(opened.recipient())) {
-          call.printReason(
-              "warning: the newest kit needs another key, " + last.summary().recipient() + ".");
-        }
-      }
+      ClusterRecords.remembered(call.workspace(), opened.cluster())
+          .carryOut(new KitRun.Verified(opened))
+          .ifPresent(
+              key -> call.printReason("warning: the newest kit needs another key, " + key + "."));
     } catch (PivmException | UncheckedIOException failed) {
       call.printProgress("warning: the check isn't recorded: " + failed.getMessage());
     }

@@ -200,7 +200,7 @@ record UpdateCommand(@Nullable Part part) implements Command {
 
   private ExitCode last(CommandCall call, Part which) {
     ReadOnlyStore stored = ReadOnlyStore.of(call);
-    Json.Arr last = LastUpdates.read(stored.store(), null, TimeSource.system().now()).of(which);
+    Json.Arr last = stored.records().ask(new LastUpdates.Since(null)).of(which);
     GuestType type = which.type();
     if (call.output().json()) {
       call.output().json(last);

@@ -135,8 +135,7 @@ final class AssistantApproval {
       Actor person = login == null ? call.caller().actor() : login.person();
       Map<ObjectSecret, SecretReference> typed = Map.of();
       if (draft.next().lacksSecrets()) {
-        typed =
-            TypedSecrets.ask(call, workspace, manager.records().store(), draft.next().secrets());
+        typed = TypedSecrets.ask(call, workspace, manager, draft.next().secrets());
         try (PlanDraft filled = draft.withSecrets(manager, storedPlan, typed)) {
           record(filled, storedPlan, person, answers);
         }

@@ -4,6 +4,8 @@ import java.util.List;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.ConnectedCluster;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.forecast.RebuildForecasts;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ObservationRequest;
@@ -21,13 +23,13 @@ import pivm.engine.report.RebuildReport;
 record DryRun(CommandCall call) {
   private static final int WIDEST_SUBJECT = 24;
 
-  ExitCode show(ClusterManager manager) {
-    if (!manager.connection().hasApi()) {
+  ExitCode show(ClusterManager manager) throws InterruptedException {
+    if (!manager.ask(ConnectedCluster.QUERY).hasApi()) {
       throw call.parsed()
           .usage(
               "backups are read through the API, which --pmxcfs alone doesn't reach; add --endpoint");
     }
-    Inventory seen = manager.connection().observer().observe(ObservationRequest.everything());
+    Inventory seen = manager.ask(new InventoryQuery(ObservationRequest.everything()));
     RebuildForecast forecast =
         new RebuildForecasts(manager, RebuildForecasts.Depth.FRESH)
             .of(seen, call.parsed().text("--lost"));

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import pivm.cli.install.Machine;
 import pivm.cli.kit.OfflineKeyOption;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -13,7 +14,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.connect.ClusterConnection;
+import pivm.engine.answers.ConnectedCluster;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.plan.record.LostGuest;
@@ -23,10 +24,9 @@ import pivm.engine.procedures.kit.Kit;
 import pivm.engine.procedures.kit.KitLocation;
 import pivm.engine.procedures.kit.KitRestore;
 import pivm.engine.rebuild.Rebuild;
+import pivm.engine.rebuild.RebuildPlaces;
 import pivm.engine.rebuild.RebuildResult;
 import pivm.engine.rebuild.RebuildStart;
-import pivm.engine.store.FileStore;
-import pivm.engine.store.Store;
 
 /** Shows a rebuild, has a person confirm it, and runs or continues it. */
 public record RebuildFlow(CommandCall call) {
@@ -41,7 +41,7 @@ public record RebuildFlow(CommandCall call) {
       @Override
       public ExitCode run(CommandCall call) throws IOException, InterruptedException {
         var rebuild = new RebuildFlow(call);
-        if (!rebuild.isUnfinished()) {
+        if (!rebuild.places().hasUnfinished(call.caller())) {
           return resume.run(call);
         }
         call.stopIfDryRun("continue the rebuild");
@@ -50,33 +50,22 @@ public record RebuildFlow(CommandCall call) {
     };
   }
 
-  private boolean isUnfinished() {
-    if (!ClusterConnection.isConfigured(call.workspace())) {
-      // A rebuild is never made with the git agent's connection.
-      return false;
-    }
-    try (ClusterManager manager =
-        ClusterManager.open(new RebuildPlaces(call).connected(), call.caller())) {
-      return RebuildRecord.isUnfinished(manager.identityCheck());
-    }
+  private RebuildPlaces places() {
+    return new RebuildPlaces(call.workspace(), () -> Machine.isSetUp(call));
   }
 
   public ExitCode run() throws IOException, InterruptedException {
     RebuildStart.needPerson(call.caller().actor());
     RebuildChoices choices = RebuildOptions.choices(call.parsed());
-    try (ClusterManager first =
-            ClusterManager.open(new RebuildPlaces(call).connected(), call.caller());
-        var _ =
-            new FileStore(first.context().store().downloads().resolve("rebuild")).lock("rebuild")) {
+    try (ClusterManager first = ClusterManager.open(places().connected(), call.caller());
+        var _ = RebuildStart.lock(first)) {
       return run(first, choices);
-    } catch (Store.Busy busy) {
-      throw new PivmException(ExitCode.FAILED, List.of(String.valueOf(busy.getMessage())), busy);
     }
   }
 
   private ExitCode run(ClusterManager first, RebuildChoices choices)
       throws IOException, InterruptedException {
-    RebuildRecord earlier = RebuildRecord.read(first.context().store());
+    RebuildRecord earlier = RebuildStart.earlier(first);
     Path file = kitFile(first, earlier);
     Path key =
         path(
@@ -99,27 +88,30 @@ public record RebuildFlow(CommandCall call) {
     if (earlier == null) {
       checkOldCluster(start);
     }
-    var places = new RebuildPlaces(call);
+    RebuildPlaces places = places();
     Path manifests =
         earlier != null && Files.exists(earlier.manifests())
             ? earlier.manifests()
-            : places.manifests(kit, first.connection());
+            : places.manifests(
+                kit,
+                call.shell().directory(),
+                call.parsed().given("--dir"),
+                first,
+                call::printReason);
     Workspace workspace = places.reading(manifests);
-    String fingerprint = first.identityCheck().fingerprint();
+    String fingerprint = first.ask(ConnectedCluster.QUERY).fingerprint();
     RebuildRecord record;
     try (ClusterManager manager = ClusterManager.open(workspace, call.caller())) {
-      if (!manager.identityCheck().fingerprint().equals(fingerprint)) {
+      if (!manager.ask(ConnectedCluster.QUERY).fingerprint().equals(fingerprint)) {
         throw new PivmException(
             ExitCode.BLOCKED,
             "Nothing was changed: the settings in "
                 + manifests
                 + " lead to another cluster. Correct them, then run it again.");
       }
-      record = new RebuildStart(manager, kit).record(earlier, manifests, file, key, choices);
-      if (earlier == null
-          || (file != null
-              && (earlier.kit() == null || !file.normalize().equals(earlier.kit().normalize())))
-          || !(earlier.ended() || RebuildRecord.isUnfinished(manager.identityCheck()))) {
+      var fitted = new RebuildStart(manager, kit);
+      record = fitted.record(earlier, manifests, file, key, choices);
+      if (fitted.needsConfirmation(earlier, file)) {
         new RebuildText(call).overview(record, kit, manager);
         if (!confirmed(fingerprint) || !mayWriteFiles(kit)) {
           return ExitCode.UNCONFIRMED;
@@ -130,7 +122,7 @@ public record RebuildFlow(CommandCall call) {
       return ExitCode.UNCONFIRMED;
     }
     if (kit != null && !record.ended()) {
-      places.forgetConnection(manifests, first.connection());
+      places.forgetConnection(manifests, first);
     }
     RebuildResult result =
         Rebuild.run(
@@ -151,7 +143,7 @@ public record RebuildFlow(CommandCall call) {
     }
     KitLocation location = KitLocation.find(named, call.shell().directory());
     Optional.ofNullable(location.warning()).ifPresent(call::printReason);
-    return location.onThisMachine(manager.context().store().downloads().resolve("rebuild"));
+    return location.onThisMachine(RebuildStart.downloads(manager));
   }
 
   private @Nullable Path path(String option, @Nullable Path before) {

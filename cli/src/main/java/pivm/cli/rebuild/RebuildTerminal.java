@@ -12,16 +12,15 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
-import pivm.engine.connect.NodeAccess;
-import pivm.engine.manifests.StateFolder;
+import pivm.engine.answers.ConnectedCluster;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.apply.ApplyClient;
 import pivm.engine.plan.record.RebuildRecord;
 import pivm.engine.procedures.install.InstallLayout;
 import pivm.engine.procedures.kit.Kit;
-import pivm.engine.procedures.kit.KitRestore;
 import pivm.engine.procedures.kit.KitSummary;
 import pivm.engine.rebuild.RebuildClient;
+import pivm.engine.rebuild.RebuildStart;
 import pivm.engine.request.Request;
 
 /** Follows a rebuild in the terminal, and sets PIVM up at its end. */
@@ -38,13 +37,13 @@ record RebuildTerminal(CommandCall call, ClusterManager cluster, @Nullable Kit k
   }
 
   @Override
-  public List<String> startServices(RebuildRecord record) throws IOException {
+  public List<String> startServices(RebuildRecord record) throws IOException, InterruptedException {
     if (kit == null) {
       return List.of();
     }
-    NodeAccess node = cluster.connection().node();
     boolean installed =
-        node != null && node.folder() == null && Files.isExecutable(Path.of(InstallLayout.PROGRAM));
+        cluster.ask(ConnectedCluster.QUERY).onNode()
+            && Files.isExecutable(Path.of(InstallLayout.PROGRAM));
     if (installed) {
       stage("Timers");
     }
@@ -58,7 +57,7 @@ record RebuildTerminal(CommandCall call, ClusterManager cluster, @Nullable Kit k
             : "To set up PIVM's token and timers: pivm setup --dir " + folder);
     KitSummary.Repository git = kit.summary().repository();
     if (git != null && git.followed()) {
-      new KitRestore(kit).agent(cluster.context().store(), StateFolder.of(cluster.workspace()));
+      RebuildStart.restoreAgent(cluster, kit);
       List<String> enable =
           new ArrayList<>(List.of("gitops", "enable", git.url(), "--branch", git.branch()));
       enable.addAll(git.folder().isEmpty() ? List.of() : List.of("--folder", git.folder()));

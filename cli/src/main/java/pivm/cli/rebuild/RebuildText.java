@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.PlanPrinter;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.ConnectedCluster;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.orders.ClusterManager;
@@ -27,7 +29,9 @@ import pivm.proxmox.json.JsonText;
 
 /** What a rebuild prints before and after its run. */
 record RebuildText(CommandCall call) {
-  void overview(RebuildRecord record, @Nullable Kit kit, ClusterManager manager) {
+  void overview(RebuildRecord record, @Nullable Kit kit, ClusterManager manager)
+      throws InterruptedException {
+    ConnectedCluster cluster = manager.ask(ConnectedCluster.QUERY);
     List<String> lines = new ArrayList<>();
     lines.add(
         kit == null
@@ -46,7 +50,7 @@ record RebuildText(CommandCall call) {
                 + " their logins, storages, datacenter objects and images",
             "  2. These guests, from surviving disks or else their newest usable backups:"));
     Set<Integer> present =
-        manager.connection().observer().listed().stream()
+        manager.ask(new InventoryQuery.Listed()).stream()
             .map(ObservedGuest::vmid)
             .collect(Collectors.toSet());
     for (LostGuest guest : record.guests()) {
@@ -88,8 +92,8 @@ record RebuildText(CommandCall call) {
         List.of(
             "The old cluster must stay off.",
             "",
-            "The CA of " + manager.connection().place() + " has the fingerprint",
-            "  " + manager.identityCheck().fingerprint(),
+            "The CA of " + cluster.place() + " has the fingerprint",
+            "  " + cluster.fingerprint(),
             "Compare it with that of pve-root-ca.pem, on a new node's console: pvenode cert info"));
     lines.forEach(line -> call.printReason(PrintableText.line(line)));
   }

@@ -27,7 +27,7 @@ import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.plan.edit.ManifestTexts;
+import pivm.engine.orders.ManifestHome;
 import pivm.engine.store.secret.SealedSecret;
 import pivm.engine.store.secret.SecretSource;
 import pivm.engine.store.secret.SecretUnavailable;
@@ -181,7 +181,9 @@ public final class SecretEncryptCommand implements Command {
 
   private static void store(CommandCall call, ManifestChange change, List<String> recipients)
       throws IOException {
-    List<Path> written = ManifestTexts.write(call.workspace(), List.of(change)).files();
+    List<Path> written =
+        new ManifestHome(call.workspace(), ManifestHome.Kind.FOLDER, call.caller())
+            .write(List.of(change));
     new ManifestVersions(call.workspace()).forget();
     call.output()
         .line(

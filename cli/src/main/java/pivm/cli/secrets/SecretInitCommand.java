@@ -1,7 +1,6 @@
 package pivm.cli.secrets;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
@@ -10,10 +9,10 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manifests.Workspace;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.store.Store;
+import pivm.engine.orders.SecretKeys;
 import pivm.engine.store.secret.AgeKey;
-import pivm.engine.store.secret.ClusterKey;
 
 /** {@code pivm secret init}: creates the key for a cluster's encrypted secrets. */
 public final class SecretInitCommand implements Command {
@@ -27,30 +26,38 @@ public final class SecretInitCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) throws IOException {
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     boolean rotate = call.parsed().has("--rotate");
     if (rotate) {
       Actors.needPerson(call, "do this");
     }
-    Store store;
     try (ClusterManager manager = call.manager()) {
-      store = manager.context().store();
+      return run(call, manager, rotate);
     }
-    ClusterKey known = ClusterKey.read(store);
-    if (known == null && rotate) {
+  }
+
+  private static ExitCode run(CommandCall call, ClusterManager manager, boolean rotate)
+      throws IOException, InterruptedException {
+    List<String> known = manager.ask(SecretKeys.RECIPIENTS);
+    if (known.isEmpty() && rotate) {
       throw new PivmException(
           ExitCode.FAILED,
           "This machine has no key to replace. Run the command where PIVM applies the manifests.");
     }
-    List<Path> manifests = rotate ? SecretRotation.manifests(call) : List.of();
+    SecretKeys.Reseal reseal = null;
+    if (rotate) {
+      // Fails outside a manifest folder.
+      SecretRecipients.read(call);
+      reseal = SecretKeys.Reseal.below(SecretRecipients.folder(call.workspace()));
+    }
     call.stopIfDryRun(
         rotate
             ? "replace both keys, and encrypt the secrets again"
-            : known == null
+            : known.isEmpty()
                 ? "create the cluster's key and an offline one"
                 : "write the list of recipients");
-    if (known != null && !rotate) {
-      SecretRecipients.write(call.workspace(), known.recipients());
+    if (!known.isEmpty() && !rotate) {
+      SecretRecipients.write(call.workspace(), known);
       call.output()
           .line(
               "The key already exists. Its recipients are in "
@@ -58,26 +65,39 @@ public final class SecretInitCommand implements Command {
                   + ".");
       return ExitCode.DONE;
     }
-    ClusterKey clusterKey = create(call, call.workspace(), store, rotate);
-    if (rotate) {
-      return SecretRotation.reseal(call, manifests, clusterKey);
+    create(call, call.workspace(), manager, rotate);
+    if (reseal == null) {
+      call.printProgress("Next: pivm secret encrypt GUEST");
+      return ExitCode.DONE;
     }
-    call.printProgress("Next: pivm secret encrypt GUEST");
-    return ExitCode.DONE;
+    SecretKeys.Resealed done = manager.carryOut(reseal);
+    done.leftOut()
+        .forEach(one ->
+            call.shell()
+                .err()
+                .println(
+                    "left out: a secret in "
+                        + call.shell().relative(one.getKey())
+                        + ": "
+                        + one.getValue()));
+    call.output()
+        .line(
+            "Encrypted "
+                + CountedNouns.of(done.secrets(), "secret")
+                + " again. The old keys still decrypt older commits, so if one has leaked, change the secrets too.");
+    return done.leftOut().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }
 
   /** Creates the keys, prints the offline one, and lists both in a manifest folder. */
-  static ClusterKey create(CommandCall call, Workspace manifests, Store store, boolean rotate)
+  static List<String> create(
+      CommandCall call, Workspace manifests, ClusterManager manager, boolean rotate)
       throws IOException {
     AgeKey offline = AgeKey.fresh();
-    ClusterKey clusterKey =
-        rotate
-            ? ClusterKey.rotate(store, offline.recipient())
-            : ClusterKey.make(store, offline.recipient());
-    if (!clusterKey.recipients().contains(offline.recipient())) {
-      SecretRecipients.write(manifests, clusterKey.recipients());
+    List<String> recipients = manager.carryOut(new SecretKeys.Make(offline.recipient(), rotate));
+    if (!recipients.contains(offline.recipient())) {
+      SecretRecipients.write(manifests, recipients);
       call.output().line("Another command has just created the key.");
-      return clusterKey;
+      return recipients;
     }
     // Print the offline key first, because it isn't stored anywhere and is never shown again.
     call.output()
@@ -86,12 +106,12 @@ public final class SecretInitCommand implements Command {
     call.output().line("");
     call.output().line(offline.secret());
     call.output().line("");
-    SecretRecipients.write(manifests, clusterKey.recipients());
+    SecretRecipients.write(manifests, recipients);
     call.output()
         .line(
             "The list of recipients for secrets is in "
                 + call.shell().relative(SecretRecipients.file(manifests))
                 + ". Commit this file.");
-    return clusterKey;
+    return recipients;
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -19,9 +20,12 @@ final class SecretRecipients {
 
   private SecretRecipients() {}
 
+  static Path folder(Workspace workspace) {
+    return Objects.requireNonNullElse(workspace.tree(), workspace.directory());
+  }
+
   static Path file(Workspace workspace) {
-    Path tree = workspace.tree();
-    return (tree == null ? workspace.directory() : tree).resolve(FILE);
+    return folder(workspace).resolve(FILE);
   }
 
   static List<String> read(CommandCall call) throws IOException {

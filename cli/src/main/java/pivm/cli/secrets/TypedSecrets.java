@@ -3,6 +3,7 @@ package pivm.cli.secrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
@@ -11,10 +12,10 @@ import pivm.engine.PivmException;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.SecretKeys;
 import pivm.engine.orders.edit.OpenSecret;
 import pivm.engine.report.PrintableText;
-import pivm.engine.store.Store;
-import pivm.engine.store.secret.ClusterKey;
 import pivm.engine.store.secret.SealedSecret;
 
 /** Asks for secrets at the terminal, without echo. */
@@ -31,10 +32,10 @@ public final class TypedSecrets {
    * @throws PivmException unless the person gives all of them
    */
   public static Map<ObjectSecret, SecretReference> ask(
-      CommandCall call, Workspace manifests, Store store, Map<OpenSecret, String> open)
-      throws IOException {
+      CommandCall call, Workspace manifests, ClusterManager manager, Map<OpenSecret, String> open)
+      throws IOException, InterruptedException {
     var prompt = new Prompt(call);
-    ClusterKey key = key(call, prompt, manifests, store);
+    List<String> recipients = recipients(call, prompt, manifests, manager);
     Map<ObjectSecret, SecretReference> sealed = new HashMap<>();
     open.forEach((secret, destination) -> {
       String value =
@@ -52,7 +53,7 @@ public final class TypedSecrets {
       if (problem != null) {
         throw new PivmException(ExitCode.FAILED, UNAPPROVED + ": the secret " + problem + ".");
       }
-      sealed.put(secret.use(), new SealedSecret(secret.use(), value).seal(key.recipients()));
+      sealed.put(secret.use(), new SealedSecret(secret.use(), value).seal(recipients));
     });
     return sealed;
   }
@@ -74,10 +75,11 @@ public final class TypedSecrets {
     return typed;
   }
 
-  private static ClusterKey key(CommandCall call, Prompt prompt, Workspace manifests, Store store)
-      throws IOException {
-    ClusterKey known = ClusterKey.read(store);
-    if (known != null) {
+  private static List<String> recipients(
+      CommandCall call, Prompt prompt, Workspace manifests, ClusterManager manager)
+      throws IOException, InterruptedException {
+    List<String> known = manager.ask(SecretKeys.RECIPIENTS);
+    if (!known.isEmpty()) {
       return known;
     }
     if (Files.exists(SecretRecipients.file(manifests))) {
@@ -94,6 +96,6 @@ public final class TypedSecrets {
           ExitCode.UNCONFIRMED,
           UNAPPROVED + ": the secret needs a key. To create it: pivm secret init");
     }
-    return SecretInitCommand.create(call, manifests, store, false);
+    return SecretInitCommand.create(call, manifests, manager, false);
   }
 }

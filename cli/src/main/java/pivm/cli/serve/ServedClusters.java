@@ -24,9 +24,7 @@ import pivm.gitops.agent.WakeUpSignal;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
 import pivm.gitops.fleet.Fleet;
-import pivm.gitops.proposal.GitProposals;
 import pivm.gitops.proposal.Proposals;
-import pivm.proxmox.TimeSource;
 import pivm.server.manager.ClusterApis;
 import pivm.server.manager.ManagerFactory;
 import pivm.server.manager.SharedCluster;
@@ -96,7 +94,7 @@ record ServedClusters(CommandCall call, @Nullable Fleet fleet) {
                 fleet.wake(cluster.name());
               }
             },
-            new GitProposals(settings, CommandCall.version(), TimeSource.system()))
+            Proposals.of(cluster, CommandCall.version()))
         .sharedAs(fleet == null ? null : new SharedCluster(fleet, cluster));
   }
 

@@ -1,6 +1,8 @@
 package pivm.engine.answers;
 
 import java.util.List;
+import pivm.engine.connect.ClusterConnection;
+import pivm.engine.connect.NodeAccess;
 import pivm.engine.plan.identity.IdentityCheck;
 
 /**
@@ -8,11 +10,20 @@ import pivm.engine.plan.identity.IdentityCheck;
  *
  * @param fingerprint that of its certificate authority
  * @param place its address or node, for messages
+ * @param hasApi false if only its files can be read
+ * @param onNode true if PIVM runs on one of its nodes, and that isn't simulated
  */
-public record ConnectedCluster(String fingerprint, String place) {
+public record ConnectedCluster(String fingerprint, String place, boolean hasApi, boolean onNode) {
   public static final Query<ConnectedCluster> QUERY =
-      (cluster, _) ->
-          new ConnectedCluster(cluster.identityCheck().fingerprint(), cluster.connection().place());
+      (cluster, _) -> {
+        ClusterConnection connection = cluster.connection();
+        NodeAccess node = connection.node();
+        return new ConnectedCluster(
+            cluster.identityCheck().fingerprint(),
+            connection.place(),
+            connection.hasApi(),
+            node != null && node.folder() == null);
+      };
 
   /**
    * Which clusters the manifests are for.

@@ -13,13 +13,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.UpdateAllRun;
 import pivm.engine.procedures.guestupdate.ContainerPatching;
 import pivm.engine.procedures.hostupdate.HostUpdate;
 import pivm.engine.store.Store;
 import pivm.engine.text.SpelledTime;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 
@@ -49,10 +49,10 @@ public record LastUpdates(Map<Part, Json.Arr> results) {
   /**
    * @param since null for all results
    */
-  public record Since(@Nullable Instant since) implements Query<LastUpdates> {
+  public record Since(@Nullable Instant since) implements RecordQuery<LastUpdates> {
     @Override
-    public LastUpdates answer(ClusterSession cluster, Visibility viewer) {
-      return read(cluster.context().store(), since, cluster.time().now()).seenBy(viewer);
+    public LastUpdates read(Store store, Visibility viewer) {
+      return LastUpdates.read(store, since, TimeSource.system().now()).seenBy(viewer);
     }
   }
 
@@ -103,7 +103,6 @@ public record LastUpdates(Map<Part, Json.Arr> results) {
     }
   }
 
-  /** Needs no cluster, so it also works while that is away. */
   public static LastUpdates read(Store store, @Nullable Instant since, Instant now) {
     var guests = new ContainerPatching(NodeShell.none(), store, null, ZoneId::systemDefault);
     var results = new EnumMap<Part, Json.Arr>(Part.class);

@@ -44,6 +44,11 @@ public final class ClusterRecords {
     }
   }
 
+  /** Returns the records of the cluster with this fingerprint, without asking it. */
+  public static ClusterRecords remembered(Workspace workspace, String cluster) {
+    return new ClusterRecords(ClusterConnection.remembered(workspace, cluster));
+  }
+
   /** Returns the records of each cluster that has any. */
   public static List<ClusterRecords> known(Workspace workspace) {
     return Stores.clusters(workspace).stream().map(ClusterRecords::new).toList();

@@ -17,6 +17,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.storage.StorageRows;
+import pivm.engine.manifests.StateFolder;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.observe.ObservationRequest;
@@ -26,8 +27,11 @@ import pivm.engine.plan.record.LostGuest;
 import pivm.engine.plan.record.RebuildChoices;
 import pivm.engine.plan.record.RebuildRecord;
 import pivm.engine.procedures.kit.Kit;
+import pivm.engine.procedures.kit.KitRestore;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.backup.BackupName;
+import pivm.engine.store.FileStore;
+import pivm.engine.store.Store;
 import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.ClusterStatus;
 
@@ -48,6 +52,38 @@ public record RebuildStart(ClusterManager manager, @Nullable Kit kit) {
               "Ask the user to run this command in their own shell."),
           null);
     }
+  }
+
+  /** Keeps a second rebuild on this machine from beginning. */
+  public static Store.Held lock(ClusterManager manager) {
+    try {
+      return new FileStore(downloads(manager)).lock("rebuild");
+    } catch (Store.Busy busy) {
+      throw new PivmException(ExitCode.FAILED, List.of(String.valueOf(busy.getMessage())), busy);
+    }
+  }
+
+  /** Returns the folder for a kit from another machine. */
+  public static Path downloads(ClusterManager manager) {
+    return manager.context().store().downloads().resolve("rebuild");
+  }
+
+  /** Gives the git agent its files and its state back. */
+  public static void restoreAgent(ClusterManager manager, Kit kit) throws IOException {
+    new KitRestore(kit).agent(manager.context().store(), StateFolder.of(manager.workspace()));
+  }
+
+  /** Returns the rebuild that has begun on this cluster; null if none has. */
+  public static @Nullable RebuildRecord earlier(ClusterManager manager) {
+    return RebuildRecord.read(manager.context().store());
+  }
+
+  /** False if the person has confirmed a rebuild that goes on with this kit, or has ended. */
+  public boolean needsConfirmation(@Nullable RebuildRecord earlier, @Nullable Path file) {
+    return earlier == null
+        || (file != null
+            && (earlier.kit() == null || !file.normalize().equals(earlier.kit().normalize())))
+        || !(earlier.ended() || RebuildRecord.isUnfinished(manager.identityCheck()));
   }
 
   private static PivmException refused(String why, String next) {

@@ -4,7 +4,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manifests.Stores;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.store.RecordCodec;
+import pivm.engine.store.postgres.Database;
 import pivm.engine.store.postgres.Leases;
 import pivm.proxmox.json.JsonText;
 
@@ -32,6 +36,12 @@ public record Roster(List<Manager> managers, Map<String, String> owners) {
       Instant since,
       String page,
       String only) {}
+
+  /** Returns null if this machine shares its clusters with no other manager. */
+  public static @Nullable Roster of(Workspace workspace) {
+    Database database = Stores.database(workspace);
+    return database == null ? null : read(database.leases());
+  }
 
   public static Roster read(Leases leases) {
     var owners = new TreeMap<String, String>();

@@ -37,6 +37,7 @@ import pivm.engine.run.workers.network.NetworkConfirmation;
 import pivm.engine.store.Store;
 import pivm.gitops.agent.MergePreview;
 import pivm.gitops.agent.RepositorySettings;
+import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.forge.ForgeDetector;
 import pivm.gitops.git.Commit;
 import pivm.gitops.git.GitException;
@@ -106,8 +107,9 @@ public final class GitProposals implements Proposals, ManifestRepository.Branch 
     return use(preview -> preview.workspace(preview.newest()));
   }
 
-  /** Plans what the newest commit still asks for; null if that is nothing. */
-  public @Nullable PlanningResult unapplied(Store store) throws InterruptedException {
+  @Override
+  public @Nullable PlanningResult unapplied(ManagedCluster cluster) throws InterruptedException {
+    Store store = cluster.store();
     return use("Nothing was changed.", preview -> Optional.ofNullable(preview.unapplied(store)))
         .orElse(null);
   }

@@ -9,9 +9,11 @@ import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.orders.edit.NewestManifests;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Actor;
+import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.git.Commit;
 import pivm.gitops.git.ManifestPatch;
 import pivm.gitops.reason.GuestReasons;
+import pivm.proxmox.TimeSource;
 
 /**
  * Proposed changes to the manifests of a followed repository. Any user may propose a change, but it
@@ -149,4 +151,11 @@ public interface Proposals extends NewestManifests {
 
   /** Closes a pull request, or deletes a proposal's branch. */
   void discard(OpenProposal proposal) throws InterruptedException;
+
+  /** Plans what the newest commit still asks of a cluster; null if that is nothing. */
+  @Nullable PlanningResult unapplied(ManagedCluster cluster) throws InterruptedException;
+
+  static Proposals of(ManagedCluster cluster, String version) {
+    return new GitProposals(cluster.settings(), version, TimeSource.system());
+  }
 }

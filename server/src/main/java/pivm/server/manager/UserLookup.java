@@ -2,31 +2,27 @@ package pivm.server.manager;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.AccountQueries;
+import pivm.engine.answers.Query;
 import pivm.engine.connect.LoginTicket;
 import pivm.engine.connect.OpenIdLogin;
 import pivm.engine.connect.OwnLogin;
+import pivm.engine.connect.UserLogins;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.TextDigest;
-import pivm.engine.observe.Observer;
-import pivm.engine.observe.UserPermissions;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.rails.Actor;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.RealmEntry;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.https.Credentials;
 import pivm.proxmox.https.Endpoint;
-import pivm.proxmox.https.HttpsProxmox;
-import pivm.proxmox.https.HttpsSettings;
 import pivm.server.manager.cache.CachedReading;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.AccessRefused;
@@ -78,8 +74,8 @@ public final class UserLookup {
   }
 
   /** Returns the realms as they are listed on Proxmox's own login page. */
-  static List<Realm> realms(ClusterManager manager) {
-    return RealmEntry.read(manager.connection().proxmox()).stream()
+  static List<Realm> realms(ClusterManager manager) throws InterruptedException {
+    return manager.ask(AccountQueries.REALMS).stream()
         .sorted(Comparator.comparing(one -> !one.isDefault()))
         .map(one ->
             new Realm(
@@ -93,8 +89,8 @@ public final class UserLookup {
     if (!user.matches("[^\\s:/]+@[A-Za-z][A-Za-z0-9._-]*") || password.isEmpty()) {
       return LoginResult.refused("Enter the user name including its realm, such as root@pam.");
     }
-    try (var client = client(user, "")) {
-      LoginTicket ticket = LoginTicket.of(client, user, password);
+    try {
+      LoginTicket ticket = new UserLogins(nodes).login(user, password, code);
       if (ticket.requiresProxmoxLoginPage()) {
         return LoginResult.refused(
             "Your second factor only works on Proxmox's own login page. If PIVM runs on a node, log in to Proxmox first; otherwise, use a recovery key or an authenticator app.");
@@ -102,8 +98,8 @@ public final class UserLookup {
       if (ticket.needsCode() && code.isBlank()) {
         return new LoginResult(null, true, false, "");
       }
-      LoginTicket complete = ticket.needsCode() ? ticket.with(client, user, code) : ticket;
-      return LoginResult.of(new LoggedInUser(user, complete.text()));
+
+      return LoginResult.of(new LoggedInUser(user, ticket.text()));
     } catch (ProxmoxException.Unauthenticated refused) {
       return new LoginResult(
           null,
@@ -118,20 +114,18 @@ public final class UserLookup {
   }
 
   RequestResult signOn(String realm, String redirect) {
-    try (var client = client("", "")) {
-      return new RequestResult(true, OpenIdLogin.address(client, realm, redirect));
+    try {
+      return new RequestResult(true, new UserLogins(nodes).signOn(realm, redirect));
     } catch (ProxmoxException refused) {
       return new RequestResult(false, "The login can't be started: " + refused.getMessage());
     }
   }
 
-  /** Only the node that started the login can complete it. */
   LoginResult signedOn(String state, String code, String redirect) {
     ProxmoxException last = null;
     for (Endpoint node : nodes) {
-      try (var client =
-          new HttpsProxmox(HttpsSettings.of(List.of(node), new Credentials.Login("", "")))) {
-        OpenIdLogin login = OpenIdLogin.of(client, state, code, redirect);
+      try {
+        OpenIdLogin login = UserLogins.signedOn(node, state, code, redirect);
         return LoginResult.of(new LoggedInUser(login.user(), login.ticket()));
       } catch (ProxmoxException refused) {
         last = refused;
@@ -162,10 +156,6 @@ public final class UserLookup {
               + ". Log out, and log in to this cluster.");
     }
     return OwnLogin.ofTicket(nodes, visitor.user(), visitor.ticket());
-  }
-
-  private HttpsProxmox client(String user, String password) {
-    return new HttpsProxmox(HttpsSettings.of(nodes, new Credentials.Login(user, password)));
   }
 
   /**
@@ -220,12 +210,10 @@ public final class UserLookup {
     }
     try {
       Credentials.ApiToken token = Credentials.ApiToken.parse(text);
-      try (var own = new HttpsProxmox(HttpsSettings.of(nodes, token))) {
-        AccessRights rights = Observer.rightsOf(own, token.id());
-        if (rights != null) {
-          keep(key, rights);
-          return rights;
-        }
+      AccessRights rights = new UserLogins(nodes).rights(token.id(), token);
+      if (rights != null) {
+        keep(key, rights);
+        return rights;
       }
     } catch (IllegalArgumentException noToken) {
       // The text is not a Proxmox token.
@@ -263,26 +251,24 @@ public final class UserLookup {
     if (neighbours.isForeign(visitor.home())) {
       return askForOther(visitor);
     }
-    try (var own = client(visitor.user(), visitor.ticket())) {
-      @Nullable AccessRights rights = Observer.rightsOf(own, visitor.user());
+    try {
+      AccessRights rights =
+          new UserLogins(nodes)
+              .rights(visitor.user(), new Credentials.Login(visitor.user(), visitor.ticket()));
       if (rights == null) {
         throw new AccessRefused(true, "Your session has expired. Log in again.");
       }
       return visitor.user().equals("root@pam")
           ? AccessRights.all()
-          : rights.withExplicitPaths(paths());
+          : rights.withExplicitPaths(askAsPivm(AccountQueries.PATHS));
     } catch (ProxmoxException.Unauthenticated expired) {
       throw new AccessRefused(true, "Your session has expired. Log in again.");
     }
   }
 
-  /**
-   * Returns the paths to check permissions on. PIVM's own account is used to list the paths,
-   * because users can't list them.
-   */
-  private Collection<String> paths() {
+  private <R> R askAsPivm(Query<R> query) {
     try (ClusterManager manager = managers.open(new Actor.Timer("page"))) {
-      return UserPermissions.paths(manager.connection().proxmox());
+      return manager.ask(query);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", interrupted);
@@ -298,17 +284,10 @@ public final class UserLookup {
       throw new AccessRefused(true, "Log in to this cluster as well.");
     }
     home.verify(visitor);
-    try (ClusterManager manager = managers.open(new Actor.Timer("page"))) {
-      AccessRights rights =
-          UserPermissions.rights(manager.connection().proxmox(), visitor.user(), time.now());
-      if (rights == null) {
-        throw new AccessRefused(
-            true, "This cluster has no account " + visitor.user() + " that is allowed to log in.");
-      }
-      return rights;
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", interrupted);
-    }
+    return askAsPivm(AccountQueries.rights(visitor.user(), time.now()))
+        .orElseThrow(() ->
+            new AccessRefused(
+                true,
+                "This cluster has no account " + visitor.user() + " that is allowed to log in."));
   }
 }

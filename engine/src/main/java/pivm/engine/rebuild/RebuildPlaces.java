@@ -1,4 +1,4 @@
-package pivm.cli.rebuild;
+package pivm.engine.rebuild;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import pivm.cli.install.Machine;
-import pivm.cli.terminal.CommandCall;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.manifests.GuestManifests;
 import pivm.engine.manifests.SafeFile;
@@ -18,53 +18,71 @@ import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingSource;
 import pivm.engine.model.settings.Settings;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.ManagerCaller;
+import pivm.engine.plan.record.RebuildRecord;
 import pivm.engine.procedures.kit.Kit;
 import pivm.engine.procedures.kit.KitRestore;
 
-/** Finds the connection and the manifests of a rebuild. */
-record RebuildPlaces(CommandCall call) {
+/**
+ * Finds the connection and the manifests of a rebuild.
+ *
+ * @param setUp true if {@code pivm setup} has written the workspace's settings on this machine
+ */
+public record RebuildPlaces(Workspace given, BooleanSupplier setUp) {
   /** On a node, a settings file may still hold the lost cluster's token and fingerprint. */
-  Workspace connected() {
-    Workspace given = call.workspace();
-    SettingSource endpoint = given.settings().source(SettingKeys.ENDPOINT);
-    if (given.option("--endpoint") != null
-        || given.option(Workspace.CLUSTER) != null
-        || endpoint instanceof SettingSource.Environment
-        || !ClusterConnection.isOwnNode(given)) {
-      return given;
+  public Workspace connected() {
+    return given.option("--endpoint") != null
+            || given.option(Workspace.CLUSTER) != null
+            || given.settings().source(SettingKeys.ENDPOINT) instanceof SettingSource.Environment
+        ? given
+        : ClusterConnection.asRootOnOwnNode(given);
+  }
+
+  public boolean hasUnfinished(ManagerCaller caller) {
+    if (!ClusterConnection.isConfigured(given)) {
+      // A rebuild is never made with the git agent's connection.
+      return false;
     }
-    var options = new HashMap<>(given.options());
-    options.put("--via", "cli");
-    return given.with(given.directory(), given.environment(), options);
+    try (ClusterManager manager = ClusterManager.open(connected(), caller)) {
+      return RebuildRecord.isUnfinished(manager.identityCheck());
+    }
   }
 
   private Path current() {
-    return call.workspace().selectedManifests();
+    return given.selectedManifests();
   }
 
-  /** A repository that has survived is at least as new as the kit's. */
-  Path manifests(@Nullable Kit kit, ClusterConnection connection)
+  /**
+   * A repository that has survived is at least as new as the kit's.
+   *
+   * @param named where to unpack the kit, relative to {@code directory}; null for the usual place
+   */
+  public Path manifests(
+      @Nullable Kit kit,
+      Path directory,
+      @Nullable String named,
+      ClusterManager cluster,
+      Consumer<String> remarks)
       throws IOException, InterruptedException {
-    String named = call.parsed().given("--dir");
-    Workspace workspace = call.workspace();
     if (kit == null
         || (named == null
             && Files.exists(current())
             && !Files.exists(current().resolve(".pivm-unpacking"))
-            && !GuestManifests.of(workspace).named().isEmpty())) {
+            && !GuestManifests.of(given).named().isEmpty())) {
       return current();
     }
     Path target =
         named != null
-            ? call.shell().directory().resolve(named)
-            : workspace.isNotSetUp() || Files.exists(current().resolve(".pivm-unpacking"))
+            ? directory.resolve(named)
+            : given.isNotSetUp() || Files.exists(current().resolve(".pivm-unpacking"))
                 ? current()
-                : workspace.tree() != null || workspace.installed() != null
+                : given.tree() != null || given.installed() != null
                     ? current().resolveSibling(current().getFileName() + "-rebuilt")
-                    : call.shell().directory().resolve("manifests");
-    Path unpacked = new KitRestore(kit).repository(target, call::printReason);
+                    : directory.resolve("manifests");
+    Path unpacked = new KitRestore(kit).repository(target, remarks);
     if (unpacked.equals(current())) {
-      forgetConnection(unpacked, connection);
+      forgetConnection(unpacked, cluster);
     }
     return unpacked;
   }
@@ -73,10 +91,10 @@ record RebuildPlaces(CommandCall call) {
    * Removes the lost cluster's connection from a folder's settings. Until {@code pivm setup} writes
    * a new one, commands on this node then work as root.
    */
-  void forgetConnection(Path manifests, ClusterConnection connection) throws IOException {
+  public void forgetConnection(Path manifests, ClusterManager cluster) throws IOException {
     Path file = manifests.resolve("variables.json");
-    boolean own = manifests.equals(current()) && Machine.isSetUp(call);
-    if (connection.node() == null || own || !Files.isRegularFile(file)) {
+    boolean own = manifests.equals(current()) && setUp.getAsBoolean();
+    if (cluster.connection().node() == null || own || !Files.isRegularFile(file)) {
       return;
     }
     String before = SafeFile.read(file);
@@ -100,7 +118,7 @@ record RebuildPlaces(CommandCall call) {
    * The manifests' own settings only contribute the rails: their connection leads to the lost
    * cluster.
    */
-  Workspace reading(Path manifests) {
+  public Workspace reading(Path manifests) {
     Workspace own = connected();
     if (manifests.equals(current())) {
       return own;

@@ -1,4 +1,4 @@
-package pivm.cli.kit;
+package pivm.gitops.kit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,7 +12,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.kind.FirewallAdoption;
@@ -27,7 +26,7 @@ import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingType;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.observe.ObservationRequest;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.identity.IdentityCheck;
 import pivm.engine.procedures.kit.Kit;
 import pivm.engine.procedures.kit.KitDraft;
@@ -45,7 +44,7 @@ import pivm.proxmox.ProxmoxException;
  *
  * @param followed the cluster as the git agent knows it; null if the agent doesn't
  */
-record KitSources(ClusterManager manager, @Nullable ManagedCluster followed) {
+record KitSources(ClusterSession manager, @Nullable ManagedCluster followed) {
   private static final Set<SettingKey> PATHS =
       Set.of(GitKeys.KEY, GitKeys.HOSTS, GitKeys.SIGNERS, GitKeys.KEYRING, GitKeys.PUSH_KEY);
 
@@ -76,7 +75,7 @@ record KitSources(ClusterManager manager, @Nullable ManagedCluster followed) {
         manager.connection().proxmox(),
         manager.connection().shell(),
         identity.fingerprint(),
-        CommandCall.version(),
+        manager.caller().version(),
         manager.context().time().now());
   }
 
