@@ -40,24 +40,23 @@ public final class GitopsPauseCommand implements Command {
     ManagedCluster cluster = ClusterSelection.one(call);
     Workspace settings = cluster.settings();
     try (ClusterManager manager = ClusterManager.open(settings, call.caller())) {
-      GitSource source = manager.ask(Following.SOURCE).orElseThrow();
-      call.stopIfDryRun(
-          (suspends ? "stop" : "resume") + " applying the commits of " + source.repository());
-      return suspends
-          ? suspend(call, cluster, manager, source)
-          : resume(call, cluster, manager, source);
+      if (call.isDryRun()) {
+        call.stopIfDryRun(
+            (suspends ? "stop" : "resume")
+                + " applying the commits of "
+                + manager.ask(Following.SOURCE).orElseThrow().repository());
+      }
+      return suspends ? suspend(call, cluster, manager) : resume(call, cluster, manager);
     }
   }
 
-  private static ExitCode suspend(
-      CommandCall call, ManagedCluster cluster, ClusterManager manager, GitSource source)
+  private static ExitCode suspend(CommandCall call, ManagedCluster cluster, ClusterManager manager)
       throws IOException, InterruptedException {
     Instant now = TimeSource.system().now();
     Duration time = call.parsed().time("--for");
     Instant until = time == null ? Instant.MAX : now.plus(time);
     String by = Actors.of(call.shell()).label();
-    manager.carryOut(
-        new Following.Change(source.paused(new GitSource.Pause(by, now, until)), null));
+    change(manager, new Following.Change(new GitSource.Pause(by, now, until), null));
     call.output()
         .line(
             cluster.sentence(
@@ -69,17 +68,22 @@ public final class GitopsPauseCommand implements Command {
     return ExitCode.DONE;
   }
 
-  private static ExitCode resume(
-      CommandCall call, ManagedCluster cluster, ClusterManager manager, GitSource source)
+  private static ExitCode resume(CommandCall call, ManagedCluster cluster, ClusterManager manager)
       throws IOException, InterruptedException {
     List<String> words = call.parsed().parameters();
-    manager.carryOut(
-        new Following.Change(source.paused(null), words.isEmpty() ? null : words.getFirst()));
+    change(manager, new Following.Change(null, words.isEmpty() ? null : words.getFirst()));
     call.output()
         .line(
             cluster.sentence(
                 "Commits are applied again"
                     + (words.isEmpty() ? "." : ", starting with the commit that you named.")));
     return ExitCode.DONE;
+  }
+
+  private static void change(ClusterManager manager, Following.Change change)
+      throws IOException, InterruptedException {
+    if (!manager.carryOut(change)) {
+      throw new IllegalStateException("a configured cluster must have a git source");
+    }
   }
 }

@@ -94,22 +94,26 @@ public final class Following {
   }
 
   /**
-   * Suspends or resumes the agent.
+   * Suspends or resumes the agent; answers false if the cluster follows no repository.
    *
-   * @param source the followed repository, with its pause if it is to have one
+   * @param pause null to resume
    * @param accepted a commit that the agent has held back and may apply now; null for none
    */
-  public record Change(GitSource source, @Nullable String accepted)
-      implements Instruction<GitSource> {
+  public record Change(GitSource.@Nullable Pause pause, @Nullable String accepted)
+      implements Instruction<Boolean> {
     @Override
-    public GitSource carryOut(ClusterManager manager) throws InterruptedException {
+    public Boolean carryOut(ClusterManager manager) throws InterruptedException {
+      GitSource source = manager.source();
+      if (source == null) {
+        return false;
+      }
       if (accepted != null) {
         AgentState.accept(
             manager.context().store(),
             FollowedManifests.commit(manager.workspace(), accepted).id());
       }
-      manager.follow(source);
-      return source;
+      manager.follow(source.paused(pause));
+      return true;
     }
   }
 

@@ -12,8 +12,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
@@ -54,6 +52,7 @@ import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
+import pivm.gitops.agent.Following;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
@@ -454,19 +453,12 @@ final class GuestApi implements GuestService {
     String by = new Actor.Human(visitor.user()).label();
     GitSource.Pause pause =
         ends ? null : new GitSource.Pause(by, now, PageRequests.until(until, now));
-    var followed = new AtomicBoolean();
-    withManager(
-        visitor,
-        manager -> {
-          GitSource source = manager.source();
-          if (source != null) {
-            followed.set(true);
-            manager.follow(source.paused(pause));
-          }
-        });
+    boolean followed =
+        managers.as(visitor, manager -> manager.carryOut(new Following.Change(pause, null)));
+    cache.forget();
     return new RequestResult(
-        followed.get(),
-        !followed.get()
+        followed,
+        !followed
             ? "This cluster doesn't follow a repository, so changes are only made when you apply them."
             : ends
                 ? "Commits are applied again."
@@ -484,15 +476,5 @@ final class GuestApi implements GuestService {
               + POWER
               + ".");
     }
-  }
-
-  private void withManager(LoggedInUser visitor, Consumer<ClusterManager> change) {
-    try (ClusterManager manager = managers.open(new Actor.Human(visitor.user()))) {
-      change.accept(manager);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", interrupted);
-    }
-    cache.forget();
   }
 }

@@ -1,6 +1,5 @@
 package pivm.server.manager;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,6 +25,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.SettleNetwork;
+import pivm.engine.plan.NetworkParts;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.plan.PlanReport;
@@ -202,14 +202,12 @@ final class NetworkApi implements ManagedKinds.Source {
           false,
           "You don't have permission to change that node's network: this requires " + MODIFY + ".");
     }
-    try (ClusterManager manager = managers.open(new Actor.Human(visitor.user()))) {
-      var settled = manager.carryOut(new SettleNetwork(node, keep, false));
+    try {
+      var settled =
+          managers.as(visitor, manager -> manager.carryOut(new SettleNetwork(node, keep, false)));
       return new RequestResult(settled.done(), settled.sentence());
-    } catch (PivmException | IOException refused) {
+    } catch (PivmException refused) {
       return new RequestResult(false, String.valueOf(refused.getMessage()).replace('\n', ' '));
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", interrupted);
     } finally {
       cache.forget();
     }
