@@ -1,6 +1,7 @@
 package pivm.engine.answers;
 
 import java.util.List;
+import java.util.Optional;
 import pivm.engine.answers.timeline.PrecedingChanges;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.ClusterConnection;
@@ -15,6 +16,7 @@ import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.observed.Readings;
 import pivm.engine.run.workers.system.SystemReading;
 import pivm.engine.store.Store;
+import pivm.engine.store.observed.ChangeLog;
 
 /** What is broken or near a limit, each with the change that came before it. */
 public record HealthQuery(Inventory seen, TroubleReader.Depth depth)
@@ -31,6 +33,23 @@ public record HealthQuery(Inventory seen, TroubleReader.Depth depth)
     public NodeConditions answer(ClusterSession cluster, Visibility viewer) {
       viewer.requireEverything();
       return reader(cluster).conditions(seen, TroubleReader.Depth.QUICK);
+    }
+  }
+
+  /** Adds the recorded changes that came before some risks. */
+  public record Explained(List<ClusterHealth.Risk> risks, Inventory seen)
+      implements RecordQuery<List<ClusterHealth.Risk>> {
+    @Override
+    public List<ClusterHealth.Risk> read(Store store, Visibility viewer) {
+      return new PrecedingChanges(store, seen, viewer.rights(), Readings.now()).addedTo(risks);
+    }
+
+    /** Changes whenever the answer may; empty if no risk is about a recorded object. */
+    public RecordQuery<Optional<String>> version() {
+      return (store, viewer) ->
+          new PrecedingChanges(store, seen, viewer.rights(), Readings.now()).concern(risks)
+              ? Optional.of(new ChangeLog(store).version())
+              : Optional.empty();
     }
   }
 

@@ -23,7 +23,6 @@ import pivm.engine.orders.InterruptedPlans;
 import pivm.engine.orders.ScheduledPlans;
 import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.plan.ClusterSession;
-import pivm.engine.plan.books.GitSource;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.stored.PlanRecord;
@@ -89,7 +88,7 @@ public record StatusReport(
       if (!copies.isEmpty() && cluster.changing() == null) {
         waiting.addAll(copies);
       }
-      SyncStatus git = GitSource.of(store) == null ? null : AgentState.of(store).shown(store);
+
       return new StatusReport(
           planned,
           open == null ? null : open.planned(),
@@ -101,7 +100,11 @@ public record StatusReport(
           ended,
           last,
           last != null && last.ended() == null ? cluster.changing() : null,
-          git != null && git.state() == SyncStatus.State.REFUSED ? git.sentence() : null,
+          GitStanding.QUERY
+              .read(store, viewer)
+              .filter(GitStanding::isRefused)
+              .map(git -> git.status().sentence())
+              .orElse(null),
           LastUpdates.read(store, null, cluster.time().now()).summaries(),
           LastSourceCheck.read(store));
     }

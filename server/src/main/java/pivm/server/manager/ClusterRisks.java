@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -13,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.HealthQuery;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.PromiseReport;
-import pivm.engine.answers.timeline.PrecedingChanges;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.memory.Run;
 import pivm.engine.model.action.Action;
@@ -25,9 +25,7 @@ import pivm.engine.model.inventory.NodeTask;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.PromiseResult;
 import pivm.engine.report.NameList;
-import pivm.engine.store.observed.ChangeLog;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.TimeSource;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.plan.GuestOffers;
 import pivm.server.service.ChangeLine;
@@ -210,13 +208,15 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
     Inventory seen = view.planned().inventory();
     List<ClusterHealth.Risk> risks =
         evaluated(conditions == null ? NodeConditions.none() : conditions);
-    var preceding = new PrecedingChanges(view.store(), seen, rights, TimeSource.system().now());
-    return cache.databaseAway() != null || !preceding.concern(risks)
+    var explained = new HealthQuery.Explained(risks, seen);
+    Optional<String> version =
+        cache.databaseAway() == null ? view.records().ask(explained.version()) : Optional.empty();
+    return version.isEmpty()
         ? risks
         : cache.keep(
-            List.of(risks, rights, new ChangeLog(view.store()).version()),
+            List.of(risks, rights, version),
             FRESH,
-            () -> preceding.addedTo(risks));
+            () -> view.records().ask(explained, new Visibility(rights)));
   }
 
   /** The map reports an unreachable cluster itself, and must still be shown. */

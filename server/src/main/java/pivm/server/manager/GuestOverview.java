@@ -17,6 +17,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.cluster.NodeQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -27,7 +28,6 @@ import pivm.engine.report.GuestState;
 import pivm.engine.report.GuestStates;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.run.history.DriftLog;
-import pivm.engine.run.history.NodeOutages;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.plan.PlannedGuests;
 import pivm.server.manager.plan.ScheduledChanges;
@@ -70,7 +70,7 @@ public record GuestOverview(
    */
   public static GuestOverview of(ClusterCache.View view, @Nullable GuestOverview before) {
     Map<String, Instant> outages =
-        NodeOutages.seen(view.store(), view.planned().inventory(), view.dates().now());
+        view.records().ask(NodeQuery.offlineSince(view.planned().inventory(), view.dates().now()));
     var last = new HashMap<Integer, ClusterCache.View>();
     var ran = new HashSet<Integer>();
     if (before != null) {

@@ -61,16 +61,17 @@ record MonitoringAnswers(ClusterCache cache, UserLookup visitors, String cluster
         conditions == null
             ? null
             : ClusterHealth.of(seen, same -> same, view.limits(), conditions, now);
-    ClusterMetrics.of(
-            view.planned(),
-            view.report(),
-            view.store(),
-            now,
-            health,
-            BackupsApi.known(cache, view),
-            new RebuildApi(cache, view).known())
+    view.records()
+        .ask(
+            ClusterMetrics.of(
+                view.planned(),
+                view.report(),
+                now,
+                health,
+                BackupsApi.known(cache, view),
+                new RebuildApi(cache, view).known()))
         .addTo(metrics);
-    AgentState git = AgentState.of(view.store());
+    AgentState git = view.records().ask(AgentState.stored());
     if (git.seen() != null) {
       boolean behind = !git.seen().equals(git.carriedOut());
       metrics.behind(behind);

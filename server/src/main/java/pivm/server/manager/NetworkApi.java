@@ -30,7 +30,6 @@ import pivm.engine.rails.Actor;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.plan.PlanReport.StepState;
-import pivm.engine.run.workers.network.StagedStore;
 import pivm.proxmox.InterfaceEntry;
 import pivm.proxmox.TimeSource;
 import pivm.server.manager.cache.ClusterCache;
@@ -66,7 +65,7 @@ final class NetworkApi implements ManagedKinds.Source {
 
   /** Returns the network changes that are waiting for confirmation. */
   List<Unconfirmed> unconfirmed() {
-    return new StagedStore(cache.view().store()).nodes().isEmpty()
+    return !cache.view().records().ask(NodeQuery.STAGED)
         ? List.of()
         : cache.get("unconfirmed", ClusterCache.AT_ONCE, this::unconfirmed);
   }

@@ -28,6 +28,7 @@ import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.GuestState;
 import pivm.engine.text.SpelledTime;
 import pivm.gitops.agent.AgentState;
+import pivm.gitops.agent.GitStanding;
 import pivm.gitops.agent.SyncStatus;
 import pivm.gitops.proposal.Proposals;
 import pivm.server.manager.assistant.Assistants;
@@ -109,15 +110,15 @@ record OverviewBuilder(
     Inventory seen = view.planned().inventory();
     List<GuestLine> here = guestOverview.listed(rights);
     var waiting = new WaitingChanges(guestOverview, rights);
-    ClusterHeadline headline = headline(() -> waiting);
-    SyncStatus git =
-        GitSource.of(view.store()) == null ? null : AgentState.of(view.store()).shown(view.store());
+    GitStanding followed = followed();
+    ClusterHeadline headline = headline(() -> waiting, followed);
+    SyncStatus git = followed == null ? null : followed.status();
     var filter = new PlanFilter(view.planned(), rights);
     CommitLine commit =
         git == null || view.commit().isEmpty() || !SHOWN.contains(git.state())
             ? null
             : commits.line(view.commit(), filter);
-    boolean faultyCommit = git != null && git.state() == SyncStatus.State.REFUSED;
+    boolean faultyCommit = followed != null && followed.isRefused();
     boolean riskFirst =
         !facts.dangers().isEmpty()
             && (facts.urgent() ? AFTER_URGENT : CALM).contains(headline.worst())
@@ -133,12 +134,12 @@ record OverviewBuilder(
             && view.report().reported().isEmpty()
             && (git == null || git.state() == SyncStatus.State.APPLIED),
         git != null && faultyCommit && visibility().seesEverything() ? git.details() : List.of(),
-        git == null
+        followed == null
             ? null
             // The status contains guest names and counts, so it is only shown to users who can see
             // all guests.
             : filter.seesAll()
-                ? git(git, AgentState.of(view.store()).applied())
+                ? git(followed.status(), followed.agent().applied())
                 : "This cluster follows git.",
         commit,
         PlanApi.changes(PlanApi.answerable(view, rights)),
@@ -146,7 +147,7 @@ record OverviewBuilder(
         guestOverview.nodes(rights, many ? here : List.of()),
         many ? List.of() : here,
         waiting.all(proposals),
-        drifts(here),
+        drifts(here, followed != null),
         ClusterSearch.tags(here, MOST_TAGS),
         view.dates().now(),
         recent,
@@ -157,8 +158,8 @@ record OverviewBuilder(
         rights.has("/", "Sys.Audit") && visibility().seesEverything() ? unsentNotices : List.of(),
         window(view),
         rights.has("/nodes", GuestApi.ALL),
-        held(view),
-        faultyCommit ? null : first(view, here.size(), proposals.size()),
+        held(view, followed),
+        faultyCommit ? null : first(view, followed, here.size(), proposals.size()),
         Assistants.of(view.records(), rights));
   }
 
@@ -173,8 +174,8 @@ record OverviewBuilder(
         : all.getFirst().title();
   }
 
-  private DeclaredIn declaredIn() {
-    return GitSource.of(guestOverview.view().store()) == null ? DeclaredIn.FOLDER : DeclaredIn.GIT;
+  private @Nullable GitStanding followed() {
+    return guestOverview.view().records().ask(GitStanding.QUERY).orElse(null);
   }
 
   private Visibility visibility() {
@@ -195,13 +196,15 @@ record OverviewBuilder(
    * that everything is in sync.
    */
   ClusterHeadline headline() {
-    return headline(() -> new WaitingChanges(guestOverview, rights));
+    return headline(() -> new WaitingChanges(guestOverview, rights), followed());
   }
 
   /**
    * @param waiting only needed if a change waits for approval
    */
-  private ClusterHeadline headline(Supplier<WaitingChanges> waiting) {
+  private ClusterHeadline headline(
+      Supplier<WaitingChanges> waiting, @Nullable GitStanding followed) {
+    DeclaredIn source = followed == null ? DeclaredIn.FOLDER : DeclaredIn.GIT;
     ClusterCache.View view = guestOverview.view();
     List<GuestLine> guests = guestOverview.listed(rights);
     ClusterHeadline headline = new UrgentConcerns(view, rights).headline(guestOverview.outages());
@@ -225,7 +228,7 @@ record OverviewBuilder(
               + ".");
     }
     headline.addNamed(ClusterConcern.BLOCKED, names(guests, GuestState.BLOCKED));
-    headline.addDiffering(declaredIn(), names(guests, GuestState.DIFFERS));
+    headline.addDiffering(source, names(guests, GuestState.DIFFERS));
     headline.addNamed(
         ClusterConcern.DECLINED,
         view.next().planned().reviewed().declined().stream()
@@ -254,8 +257,8 @@ record OverviewBuilder(
               + next.opens()
               + ".");
     }
-    if (GitSource.of(view.store()) != null) {
-      addUncompared(headline, view);
+    if (followed != null) {
+      addUncompared(headline, view, followed.agent());
     }
     if (!headline.isEmpty() && asked == 0 && visibility().seesEverything()) {
       addOtherObjects(headline, view);
@@ -264,7 +267,7 @@ record OverviewBuilder(
         ? headline.add(
             ClusterConcern.WELL,
             guestOverview.seenBy(rights).size() < guestOverview.all().size()
-                ? statusText(guests)
+                ? statusText(guests, source)
                 : view.report().status() + absent(view))
         : headline;
   }
@@ -285,8 +288,7 @@ record OverviewBuilder(
   }
 
   /** Keeps the page from saying "in sync" about a commit that it hasn't compared. */
-  private void addUncompared(ClusterHeadline headline, ClusterCache.View view) {
-    AgentState agent = AgentState.of(view.store());
+  private void addUncompared(ClusterHeadline headline, ClusterCache.View view, AgentState agent) {
     String applied = agent.applied();
     if (applied == null) {
       headline.add(ClusterConcern.SCHEDULED, "No commit has been applied yet.");
@@ -331,7 +333,7 @@ record OverviewBuilder(
    * Summarizes the state for users who can only see some guests. Guests that the user can't see are
    * neither shown nor reported as healthy.
    */
-  private String statusText(List<GuestLine> seen) {
+  private String statusText(List<GuestLine> seen, DeclaredIn source) {
     long scheduled = seen.stream().filter(guest -> guest.state() == GuestState.SCHEDULED).count();
     long same = seen.stream().filter(guest -> guest.state() == GuestState.SYNC).count();
     if (scheduled > 0) {
@@ -342,29 +344,27 @@ record OverviewBuilder(
         : CountedNouns.of(
                 same, "managed guest that you can see is", "managed guests that you can see are")
             + " in sync with "
-            + declaredIn().words()
+            + source.words()
             + ".";
   }
 
   /** If nothing is declared yet, the page shows the steps for getting started. */
-  private static @Nullable SetupProgress first(ClusterCache.View view, int guests, int proposals) {
+  private static @Nullable SetupProgress first(
+      ClusterCache.View view, @Nullable GitStanding git, int guests, int proposals) {
     if (!view.planned().desired().guests().isEmpty() || !view.report().isEmpty()) {
       return null;
     }
-    GitSource source = GitSource.of(view.store());
-    String applied = AgentState.of(view.store()).applied();
-    if (source != null && (applied == null || !applied.equals(view.commit()))) {
+    if (git != null && !view.commit().equals(git.agent().applied())) {
       // The first commit is still being compared with the cluster.
       return null;
     }
-    return source == null
+    return git == null
         ? new SetupProgress(guests, "", "", 0)
-        : new SetupProgress(guests, source.repository(), source.branch(), proposals);
+        : new SetupProgress(guests, git.source().repository(), git.source().branch(), proposals);
   }
 
-  private static @Nullable HoldView held(ClusterCache.View view) {
-    GitSource source = GitSource.of(view.store());
-    GitSource.Pause pause = source == null ? null : source.pauseAt(view.dates().now());
+  private static @Nullable HoldView held(ClusterCache.View view, @Nullable GitStanding git) {
+    GitSource.Pause pause = git == null ? null : git.source().pauseAt(view.dates().now());
     return pause == null
         ? null
         : new HoldView(
@@ -399,7 +399,7 @@ record OverviewBuilder(
         .toList();
   }
 
-  private List<Drift> drifts(List<GuestLine> guests) {
+  private List<Drift> drifts(List<GuestLine> guests, boolean followsGit) {
     ClusterCache.View view = guestOverview.view();
     List<Drift> drifts = new ArrayList<>();
 
@@ -433,7 +433,7 @@ record OverviewBuilder(
                 drift.by(),
                 drift.answers() && !new GuestOffers(view, rights).isLeftAlone(drift.guest().vmid()),
                 ProposalApi.may(rights, drift.guest().vmid())
-                    && (declaredIn() == DeclaredIn.GIT || ProposalApi.mayCreate(rights))))
+                    && (followsGit || ProposalApi.mayCreate(rights))))
         .toList();
   }
 

@@ -2,15 +2,13 @@ package pivm.server.manager;
 
 import java.time.Instant;
 import java.util.Map;
+import pivm.engine.answers.cluster.NodeQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.plan.books.GitSource;
 import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
-import pivm.engine.run.history.NodeOutages;
-import pivm.gitops.agent.AgentState;
-import pivm.gitops.agent.SyncStatus;
+import pivm.gitops.agent.GitStanding;
 import pivm.server.manager.cache.ClusterCache;
 
 /** The concerns about nodes and the repository. They are cheap enough to find for every page. */
@@ -23,11 +21,13 @@ record UrgentConcerns(ClusterCache.View view, AccessRights rights) {
     var headline =
         new ClusterHeadline()
             .add(view.planned().inventory(), outages, view.dates(), visibility::seesGuest);
-    SyncStatus git = AgentState.of(view.store()).shown(view.store());
-    if (git.state() == SyncStatus.State.REFUSED && GitSource.of(view.store()) != null) {
+    GitStanding git = view.records().ask(GitStanding.QUERY).orElse(null);
+    if (git != null && git.isRefused()) {
       headline.add(
           ClusterConcern.FAULTY_COMMIT,
-          visibility.seesEverything() ? git.plain() : "The newest commit was not applied.");
+          visibility.seesEverything()
+              ? git.status().plain()
+              : "The newest commit was not applied.");
     }
     return headline;
   }
@@ -39,7 +39,7 @@ record UrgentConcerns(ClusterCache.View view, AccessRights rights) {
         headline(
             seen.nodes().keySet().stream().allMatch(seen::online)
                 ? Map.of()
-                : NodeOutages.seen(view.store(), seen, view.dates().now()));
+                : view.records().ask(NodeQuery.offlineSince(seen, view.dates().now())));
     return headline.worst() == ClusterConcern.OUT_OF_SERVICE ? "" : headline.title();
   }
 }

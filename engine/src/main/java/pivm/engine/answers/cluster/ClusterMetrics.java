@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.BackupCoverage;
 import pivm.engine.answers.HealthQuery;
 import pivm.engine.answers.Query;
+import pivm.engine.answers.RecordQuery;
 import pivm.engine.answers.forecast.RebuildForecasts;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
@@ -38,17 +39,17 @@ public record ClusterMetrics(
     @Nullable BackupStatus backups,
     @Nullable RebuildForecast rebuild) {
   public static final Query<ClusterMetrics> QUERY =
-      (cluster, _) -> {
+      (cluster, viewer) -> {
         PlanningResult planned = cluster.plan(Request.Reconcile.usual()).planned();
         Inventory seen = planned.inventory();
         return of(
-            planned,
-            planned.report(),
-            cluster.context().store(),
-            cluster.time().now(),
-            HealthQuery.reader(cluster).health(seen, TroubleReader.Depth.QUICK),
-            BackupCoverage.recent(cluster, seen),
-            new RebuildForecasts(cluster, RebuildForecasts.Depth.SUMMARY).ifReadable(seen));
+                planned,
+                planned.report(),
+                cluster.time().now(),
+                HealthQuery.reader(cluster).health(seen, TroubleReader.Depth.QUICK),
+                BackupCoverage.recent(cluster, seen),
+                new RebuildForecasts(cluster, RebuildForecasts.Depth.SUMMARY).ifReadable(seen))
+            .answer(cluster, viewer);
       };
 
   /**
@@ -56,20 +57,21 @@ public record ClusterMetrics(
    *
    * @param now the time of the plan
    */
-  public static ClusterMetrics of(
+  public static RecordQuery<ClusterMetrics> of(
       PlanningResult planned,
       PlanReport report,
-      Store store,
       Instant now,
       @Nullable ClusterHealth health,
       @Nullable BackupStatus backups,
       @Nullable RebuildForecast rebuild) {
-    Instant oldest =
-        new DriftLog(store)
-            .seen(planned.plan(), planned.inventory(), now).values().stream()
-                .min(Comparator.naturalOrder())
-                .orElse(null);
-    return new ClusterMetrics(report, oldest, last(store), now, health, backups, rebuild);
+    return (store, _) -> {
+      Instant oldest =
+          new DriftLog(store)
+              .seen(planned.plan(), planned.inventory(), now).values().stream()
+                  .min(Comparator.naturalOrder())
+                  .orElse(null);
+      return new ClusterMetrics(report, oldest, last(store), now, health, backups, rebuild);
+    };
   }
 
   public void addTo(MetricsText metrics) {

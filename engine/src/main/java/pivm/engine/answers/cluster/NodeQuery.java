@@ -1,5 +1,6 @@
 package pivm.engine.answers.cluster;
 
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.Query;
+import pivm.engine.answers.RecordQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Reading;
@@ -29,6 +31,8 @@ import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.NetworkParts;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.move.RebalancingMove;
+import pivm.engine.run.history.NodeOutages;
+import pivm.engine.run.workers.network.StagedStore;
 import pivm.engine.run.workers.network.UnfinishedNetworkChange;
 import pivm.proxmox.InterfaceEntry;
 import pivm.proxmox.NodeDns;
@@ -175,6 +179,15 @@ public record NodeQuery(Inventory seen, Collection<String> names, Set<Part> part
         }
         return open;
       };
+
+  /** False if the records show that {@link #UNCONFIRMED} would find nothing. */
+  public static final RecordQuery<Boolean> STAGED =
+      (store, _) -> !new StagedStore(store).nodes().isEmpty();
+
+  /** When each offline node was first seen so. Asking records it. */
+  public static RecordQuery<Map<String, Instant>> offlineSince(Inventory seen, Instant now) {
+    return (store, _) -> NodeOutages.seen(store, seen, now);
+  }
 
   /** The time zones of the online nodes. */
   public record Zones(Inventory seen) implements Query<Collection<ZoneId>> {
