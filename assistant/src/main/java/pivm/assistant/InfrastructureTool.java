@@ -10,11 +10,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.answers.AccessQueries;
-import pivm.engine.answers.ObjectStates;
 import pivm.engine.answers.cluster.ImageQuery;
 import pivm.engine.answers.cluster.NodeQuery;
 import pivm.engine.answers.cluster.NodeReport;
 import pivm.engine.answers.kind.ObjectListing;
+import pivm.engine.answers.kind.ObjectStates;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -101,9 +101,9 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
    */
   private List<String> objects(ClusterCollection row, String id, List<Json.Obj> data)
       throws InterruptedException {
-    ObjectListing listing = ObjectListing.read(context.manager(), ResourceKinds.of(row));
+    ObjectListing listing = context.manager().ask(ObjectListing.of(ResourceKinds.of(row)));
     Map<String, String> states =
-        new ObjectStates(context.manager(), context.dates()).of(ResourceKinds.of(row), listing);
+        context.manager().ask(new ObjectStates(ResourceKinds.of(row), listing, context.dates()));
     List<String> notes = new ArrayList<>();
     Map<String, String> differing =
         listing.declared().isEmpty() ? Map.of() : differences(row, notes);
@@ -171,14 +171,14 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
    * Asks the node about one unit, package or folder; null if the id names none, or the reader may
    * not.
    */
-  private @Nullable Reading<String> stateOnNode(ClusterCollection row, String id) {
+  private @Nullable Reading<String> stateOnNode(ClusterCollection row, String id)
+      throws InterruptedException {
     String node = id.replaceFirst("/.*", "");
     return ASKED_BY_NAME.containsKey(row)
             && id.matches(row.ids())
             && context.seen().nodes().containsKey(node)
             && reader.rights().has("/", "Sys.Audit")
-        ? new ObjectStates(context.manager(), context.dates())
-            .onNode(row, node, row.key(row.rules().normalId(id)))
+        ? context.manager().ask(ObjectStates.onNode(row, node, row.key(row.rules().normalId(id))))
         : null;
   }
 

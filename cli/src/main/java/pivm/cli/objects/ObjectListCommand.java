@@ -9,8 +9,8 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.ObjectStates;
 import pivm.engine.answers.kind.ObjectListing;
+import pivm.engine.answers.kind.ObjectStates;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.report.TextTable;
@@ -31,8 +31,8 @@ record ObjectListCommand(ResourceKind<?> kind, FollowedCluster followed) impleme
     ObjectListing listing;
     Map<String, String> states;
     try (ClusterManager manager = followed.acting(call)) {
-      listing = ObjectListing.read(manager, kind);
-      states = new ObjectStates(manager, call.output().dates()).of(kind, listing);
+      listing = manager.ask(ObjectListing.of(kind));
+      states = manager.ask(new ObjectStates(kind, listing, call.output().dates()));
     }
     String word = String.join("", call.parsed().parameters());
     List<SequencedMap<String, String>> objects =

@@ -10,8 +10,8 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.ObjectStates;
 import pivm.engine.answers.kind.ObjectListing;
+import pivm.engine.answers.kind.ObjectStates;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.SecretForm;
@@ -35,17 +35,11 @@ record ObjectShowCommand(ResourceKind<?> kind, FollowedCluster followed) impleme
     String id =
         ObjectCommands.isOnly(kind) ? ObjectKind.ONLY : call.parsed().parameters().getFirst();
     try (ClusterManager manager = followed.acting(call)) {
-      ObjectListing listing = ObjectListing.read(manager, kind);
-      id = listing.listed(manager, kind, id);
+      ObjectListing listing = manager.ask(ObjectListing.of(kind));
+      id = manager.ask(listing.listed(kind, id));
       listing.require(kind, id);
-      call.output()
-          .fields(
-              fields(
-                  call,
-                  kind,
-                  listing,
-                  id,
-                  new ObjectStates(manager, call.output().dates()).of(kind, listing).get(id)));
+      String status = manager.ask(new ObjectStates(kind, listing, call.output().dates())).get(id);
+      call.output().fields(fields(call, kind, listing, id, status));
       if (kind.word().equals(StorageRows.STORAGES.word()) && listing.existing().containsKey(id)) {
         call.printProgress("\nTo list its contents: pivm storages " + id);
       }

@@ -32,7 +32,8 @@ record CollectionSummary(DatacenterApi datacenter, ClusterCollection row)
   }
 
   @Override
-  public String summary(ClusterManager manager, Inventory inventory, AccessRights rights) {
+  public String summary(ClusterManager manager, Inventory inventory, AccessRights rights)
+      throws InterruptedException {
     DesiredObjects declared;
     try {
       declared = manager.declared().of(ResourceKinds.of(row));

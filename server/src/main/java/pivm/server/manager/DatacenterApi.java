@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.InventoryQuery;
-import pivm.engine.answers.ObjectStates;
 import pivm.engine.answers.cluster.StorageQuery;
 import pivm.engine.answers.kind.CollectionListing;
 import pivm.engine.answers.kind.ObjectListing;
+import pivm.engine.answers.kind.ObjectStates;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -49,7 +49,6 @@ import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.edit.NewestManifests;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.stored.Edit;
-import pivm.engine.report.DateText;
 import pivm.engine.report.StorageContent;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.RedactedValue;
@@ -140,7 +139,8 @@ record DatacenterApi(ClusterCache cache) {
    * @return null if the collection couldn't be read
    */
   @Nullable List<ObjectState> managed(
-      ClusterCollection row, ClusterManager manager, AccessRights rights) {
+      ClusterCollection row, ClusterManager manager, AccessRights rights)
+      throws InterruptedException {
     ClusterCache.View view = cache.view();
     PlanningResult planned = view.planned();
     Listing listing = read(row, manager, planned.inventory());
@@ -157,11 +157,8 @@ record DatacenterApi(ClusterCache cache) {
   private Map<String, String> states(ClusterCollection row) {
     ObjectListing objects = ObjectListing.empty();
     listing(row).objects().forEach((id, seen) -> objects.existing().put(id, row.values(seen)));
-    DateText dates = cache.view().dates();
-    return cache.get(
-        "states " + row.word(),
-        FRESH,
-        manager -> new ObjectStates(manager, dates).of(ResourceKinds.of(row), objects));
+    var query = new ObjectStates(ResourceKinds.of(row), objects, cache.view().dates());
+    return cache.get("states " + row.word(), FRESH, manager -> manager.ask(query));
   }
 
   private static String gap(Listing listing, boolean needsShell, boolean seesAll) {
@@ -237,9 +234,10 @@ record DatacenterApi(ClusterCache cache) {
     return ids;
   }
 
-  private static Listing read(ClusterCollection row, ClusterManager manager, Inventory inventory) {
+  private static Listing read(ClusterCollection row, ClusterManager manager, Inventory inventory)
+      throws InterruptedException {
     try {
-      return new Listing(CollectionListing.read(manager, inventory, row), "");
+      return new Listing(manager.ask(CollectionListing.of(inventory, row)), "");
     } catch (ProxmoxException refused) {
       // The declared objects are omitted too, since they would wrongly appear to be missing.
       return new Listing(

@@ -2,6 +2,7 @@ package pivm.engine.answers.kind;
 
 import java.util.List;
 import java.util.TreeMap;
+import pivm.engine.answers.Query;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DesiredObjects;
@@ -22,6 +23,14 @@ public record CollectionListing(DesiredObjects declared, FoundObjects found) {
   public static CollectionListing empty() {
     return new CollectionListing(
         DesiredObjects.NONE, new FoundObjects(new TreeMap<>(), new TreeMap<>()));
+  }
+
+  /** The answer is the same for all viewers, who must each be shown their part of it. */
+  public static Query<CollectionListing> of(Inventory inventory, ClusterCollection row) {
+    return (cluster, viewer) -> {
+      viewer.requireEverything();
+      return read(cluster, inventory, row);
+    };
   }
 
   public static CollectionListing read(

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.Query;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -34,6 +35,13 @@ public record ObjectListing(
     List<UnreadPart> unread) {
   public static ObjectListing empty() {
     return new ObjectListing(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
+  }
+
+  public static Query<ObjectListing> of(ResourceKind<?> kind) {
+    return (cluster, viewer) -> {
+      viewer.requireEverything();
+      return read(cluster, kind);
+    };
   }
 
   public static ObjectListing read(ClusterSession manager, ResourceKind<?> kind) {
@@ -63,6 +71,10 @@ public record ObjectListing(
     return isAbsent(id)
         ? "to be removed"
         : existing.containsKey(id) || !unread.isEmpty() ? "declared" : "to be created";
+  }
+
+  public Query<String> listed(ResourceKind<?> kind, String typed) {
+    return (cluster, _) -> listed(cluster, kind, typed);
   }
 
   /** Returns the id under which a typed one is listed; the typed one if it isn't. */

@@ -1,4 +1,4 @@
-package pivm.engine.answers;
+package pivm.engine.answers.kind;
 
 import java.time.Instant;
 import java.util.Collections;
@@ -11,7 +11,8 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import pivm.engine.answers.kind.ObjectListing;
+import pivm.engine.answers.Query;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.acme.AcmeRows;
@@ -29,27 +30,31 @@ import pivm.engine.report.PrintableText;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.NodeCertificates;
 import pivm.proxmox.config.WordList;
-import pivm.proxmox.json.Json;
 
-/** Reads how objects are doing, which lists show beside their settings. */
-public record ObjectStates(ClusterSession manager, DateText dates) {
+/**
+ * How objects are doing, by id, which lists show beside their settings. It is empty for a kind that
+ * only has settings.
+ */
+public record ObjectStates(ResourceKind<?> kind, ObjectListing listing, DateText dates)
+    implements Query<Map<String, String>> {
   /** Its name among an object's fields. */
   public static final String FIELD = "status";
 
-  /** Returns the states by id; none for a kind that only has settings. */
-  public Map<String, String> of(ResourceKind<?> kind, ObjectListing listing) {
+  @Override
+  public Map<String, String> answer(ClusterSession manager, Visibility viewer) {
+    viewer.requireEverything();
     Map<String, Supplier<BiFunction<String, Map<String, String>, String>>> readers =
         Map.of(
             HaRows.REPLICATION_JOBS.word(),
-            this::replication,
+            () -> replication(manager),
             HaRows.RULES.word(),
-            this::ha,
+            () -> ha(manager),
             AcmeRows.CERTIFICATES.word(),
-            () -> (node, _) -> certificate(node),
+            () -> (node, _) -> certificate(manager, node),
             SystemRows.DATASETS.word(),
-            () -> onNodes(SystemRows.DATASETS),
+            () -> onNodes(manager, SystemRows.DATASETS),
             SystemRows.MODULES.word(),
-            () -> onNodes(SystemRows.MODULES));
+            () -> onNodes(manager, SystemRows.MODULES));
     var reader = readers.get(kind.word());
     if (reader == null || listing.existing().isEmpty()) {
       return Map.of();
@@ -67,16 +72,18 @@ public record ObjectStates(ClusterSession manager, DateText dates) {
    * Asks a node about a unit, package or folder, which needs no entry. The name must be a valid
    * one.
    */
-  public Reading<String> onNode(ClusterCollection row, String node, String name) {
-    var systems =
-        manager
-            .declared()
-            .systems(manager.connection().shell())
-            .with(row, row.id(node, name), Map.of());
-    return Reading.attempt(() -> SystemShape.of(row).state(name, systems.of(node)));
+  public static Query<Reading<String>> onNode(ClusterCollection row, String node, String name) {
+    return (manager, _) -> {
+      var systems =
+          manager
+              .declared()
+              .systems(manager.connection().shell())
+              .with(row, row.id(node, name), Map.of());
+      return Reading.attempt(() -> SystemShape.of(row).state(name, systems.of(node)));
+    };
   }
 
-  private BiFunction<String, Map<String, String>, String> replication() {
+  private BiFunction<String, Map<String, String>, String> replication(ClusterSession manager) {
     Observer observer = manager.connection().observer();
     Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
     List<ReplicationJob> jobs =
@@ -98,9 +105,12 @@ public record ObjectStates(ClusterSession manager, DateText dates) {
             .orElse("unknown");
   }
 
-  private BiFunction<String, Map<String, String>, String> ha() {
+  private BiFunction<String, Map<String, String>, String> ha(ClusterSession manager) {
     Map<String, String> services = new HashMap<>();
-    get("/cluster/ha/status/current")
+    manager
+        .connection()
+        .proxmox()
+        .call(ApiCall.get("/cluster/ha/status/current"))
         .objects()
         .forEach(one ->
             services.put(
@@ -119,22 +129,19 @@ public record ObjectStates(ClusterSession manager, DateText dates) {
             .collect(Collectors.joining(", "));
   }
 
-  private BiFunction<String, Map<String, String>, String> onNodes(ClusterCollection row) {
+  private BiFunction<String, Map<String, String>, String> onNodes(
+      ClusterSession manager, ClusterCollection row) {
     var systems = manager.declared().systems(manager.connection().shell()).surveying(List.of(row));
     return (id, _) ->
         PrintableText.line(SystemShape.of(row).state(row.key(id), systems.of(row.owner(id))));
   }
 
-  private String certificate(String node) {
+  private String certificate(ClusterSession manager, String node) {
     Long end =
         NodeCertificates.read(manager.connection().proxmox(), node).presented().integer("notafter");
     return end == null
         ? "unknown"
         : (end < dates.now().getEpochSecond() ? "expired " : "expires ")
             + dates.day(Instant.ofEpochSecond(end));
-  }
-
-  private Json get(String path) {
-    return manager.connection().proxmox().call(ApiCall.get(path));
   }
 }
