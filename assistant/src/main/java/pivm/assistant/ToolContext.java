@@ -89,7 +89,7 @@ final class ToolContext implements AutoCloseable {
   }
 
   DateText dates() {
-    return new DateText(ZoneId.systemDefault(), manager.context().time().now(), false);
+    return new DateText(ZoneId.systemDefault(), manager.time().now(), false);
   }
 
   /** Returns all guests, without their configurations. */
@@ -147,7 +147,7 @@ final class ToolContext implements AutoCloseable {
   /** Returns true if the cluster can only be changed by merging a commit. */
   boolean followsGit() {
     GitSource source = manager.source();
-    return source != null && source.pauseAt(manager.context().time().now()) == null;
+    return source != null && source.pauseAt(manager.time().now()) == null;
   }
 
   /**

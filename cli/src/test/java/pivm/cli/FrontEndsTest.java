@@ -88,7 +88,7 @@ class FrontEndsTest {
    */
   private static boolean isFrontEnd(String name) {
     return name.matches("pivm\\.(cli|server|assistant)\\..*")
-        && !name.matches("pivm\\.cli\\.(install|demo)\\..*");
+        && !name.matches("pivm\\.cli\\.(install\\.|demo\\.|terminal\\.PersonalLogin).*");
   }
 
   private static boolean takesAPart(JavaAccess<?> use) {

@@ -53,6 +53,15 @@ public abstract sealed class ProxmoxException extends RuntimeException {
         || this instanceof Unauthenticated;
   }
 
+  /** Returns the message, followed by the call if that matters. */
+  public String withCall() {
+    ApiCall refused = call();
+    String message = String.valueOf(getMessage()).strip();
+    return refused == null || concernsAllCalls()
+        ? message
+        : message + " (" + refused.method() + " " + refused.path() + ")";
+  }
+
   /** The connection could not be established, or it broke. */
   public static final class Unreachable extends ProxmoxException {
     private final boolean mayHaveTakenEffect;

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import pivm.cli.plan.ApplyFlow;
-import pivm.cli.plan.CopyExpiry;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.ClusterCopies;
+import pivm.engine.answers.ExpiredCopies;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.orders.ClusterManager;
@@ -27,7 +27,7 @@ record SnapshotExpireCommand(FollowedCluster followed) implements Command {
             "--before",
             "TIME",
             "an age such as 7d, or a day such as 2026-12-17 (default: rails.expireSafetyCopies, or "
-                + CopyExpiry.USUAL_DAYS
+                + ExpiredCopies.USUAL_DAYS
                 + "d)")
         .values("--guest", "GUEST", "only this guest, tag:NAME or pool:NAME");
     ApplyFlow.declare(options).manifest();
@@ -43,7 +43,7 @@ record SnapshotExpireCommand(FollowedCluster followed) implements Command {
             : null;
     List<String> named = call.parsed().texts("--guest");
     try (ClusterManager manager = followed.acting(call)) {
-      Instant before = given != null ? given : CopyExpiry.cutOff(call, manager);
+      Instant before = given != null ? given : manager.ask(new ExpiredCopies.OldBefore());
       var copies =
           manager.ask(
               ClusterCopies.of(

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.cli.plan.CopyExpiry;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -14,6 +13,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.ClusterCopies;
+import pivm.engine.answers.ExpiredCopies;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.PromiseReport;
 import pivm.engine.answers.cluster.HealthReport;
@@ -98,7 +98,8 @@ public final class HealthCommand implements Command {
     if (!call.output().json()) {
       ClusterCopies snapshots = report.snapshots();
       if (snapshots != null) {
-        String cost = snapshots.cost(CopyExpiry.cutOff(call, TimeSource.system().now()));
+        String cost =
+            snapshots.cost(ExpiredCopies.cutOff(call.settings(), TimeSource.system().now()));
         if (!cost.isEmpty()) {
           call.output().line("\n" + cost + " To delete them: pivm snapshot expire");
         }

@@ -17,10 +17,8 @@ import pivm.engine.answers.CatchUp;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.SafeFile;
-import pivm.engine.model.plan.Difference;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.proxmox.json.Json;
@@ -61,7 +59,7 @@ public final class ApplyCommand implements Command {
       }
       request = KeepFlow.chosen(call, request);
       if (!KeepFlow.keeps(call)
-          && (manager.context().actor() instanceof Actor.Timer
+          && (manager.caller().actor() instanceof Actor.Timer
               || Schedulers.started(call.shell()))) {
         request = request.byTimer();
       }
@@ -89,8 +87,11 @@ public final class ApplyCommand implements Command {
               : keep != null
                   ? keep.apply(!skipped.isEmpty())
                   : flow.partial(!skipped.isEmpty()).apply();
-      if (!dry && request.choice().unattended() != null) {
-        spareRuns(call, manager, flow.outcome().prepared().planned());
+      if (!dry
+          && request.choice().unattended() != null
+          && !flow.outcome().prepared().planned().plan().comparison().kept().isEmpty()) {
+        call.printProgress(
+            "Changes that PIVM has made from another folder stay. To declare or revert them, see: pivm drift");
       }
       if (skipped.isEmpty()) {
         if (exit == ExitCode.DONE && !dry && request.resources().contains(ResourceKinds.GUESTS)) {
@@ -100,16 +101,6 @@ public final class ApplyCommand implements Command {
       }
       call.printReason(skipped);
       return exit == ExitCode.DONE && !dry ? ExitCode.PARTLY_DONE : exit;
-    }
-  }
-
-  /** All that a reverting timer keeps is the work of other runs. */
-  private static void spareRuns(CommandCall call, ClusterManager manager, PlanningResult planned) {
-    List<Difference> kept = planned.plan().comparison().kept();
-    manager.books().applied().begin(planned.inventory(), kept);
-    if (!kept.isEmpty()) {
-      call.printProgress(
-          "Changes that PIVM has made from another folder stay. To declare or revert them, see: pivm drift");
     }
   }
 

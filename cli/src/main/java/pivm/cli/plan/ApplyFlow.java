@@ -272,7 +272,7 @@ public final class ApplyFlow implements ApplyClient {
     }
     new WayBackOffer(call, manager).make(outcome(), off);
     RunResult run = outcome().run();
-    if (manager.context().actor() instanceof Actor.Timer
+    if (manager.caller().actor() instanceof Actor.Timer
         && request instanceof Request.Reconcile
         && (run == null || !run.interrupted())) {
       startDuePlans();
@@ -297,7 +297,7 @@ public final class ApplyFlow implements ApplyClient {
     ended = outcome;
     RunResult run = outcome.run();
     dialog.printOpenQuestions(outcome);
-    if (manager.context().actor() instanceof Actor.Timer) {
+    if (manager.caller().actor() instanceof Actor.Timer) {
       TimerNotices.send(call, outcome, printer.summary(), printer.hasFailedStep());
     }
     new WithoutBackupHint(call, request).print(outcome.prepared().planned(), run);

@@ -1,14 +1,10 @@
 package pivm.cli.plan;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +15,8 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.DriftAuthors;
+import pivm.engine.answers.DriftHistory;
+import pivm.engine.answers.FollowsGit;
 import pivm.engine.answers.PromiseReport;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -33,15 +30,12 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Side;
 import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.plan.books.GitSource;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.TextTable;
-import pivm.engine.run.history.DriftLog;
-import pivm.engine.run.history.DriftLog.Field;
 
 /** {@code pivm drift}: shows the differences field by field, with the commands to resolve them. */
 public final class DriftCommand implements Command {
@@ -74,8 +68,7 @@ public final class DriftCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     PlanningResult planned;
-    SortedMap<Field, Instant> since;
-    SortedMap<Field, String> authors = new TreeMap<>();
+    DriftHistory past;
     boolean watched;
     boolean keeps;
     PromiseReport promises;
@@ -84,25 +77,29 @@ public final class DriftCommand implements Command {
     boolean outdated = units.stream().anyMatch(one -> !one.overridden());
     DeclaredIn source = followed.declaredIn(call);
     try (ClusterManager manager = followed.manager(call)) {
-      watched = GitSource.of(manager.context().store()) != null;
+      watched = manager.ask(FollowsGit.AT_ALL);
       PreparedPlan prepared = manager.plan(SelectedResources.toPlan(call, manager).keeping(false));
       planned = prepared.planned();
       manager.openRestarts().forEach(one -> call.printProgress(one + "."));
-      since = since(planned, manager);
+      past =
+          manager.ask(
+              new DriftHistory.Of(
+                  planned,
+                  call.format() == CommandCall.Format.TABLE
+                      ? DriftHistory.Authors.ALL
+                      : DriftHistory.Authors.NONE));
       promises = PromiseReport.read(manager, planned.inventory());
       keeps = FolderKeys.keeps(manager.workspace().settings());
-      if (!since.isEmpty() && call.format() == CommandCall.Format.TABLE) {
-        authors = authors(planned, manager);
-      }
-      if (manager.context().actor() instanceof Actor.Timer && !isSettled(planned.plan())) {
+
+      if (manager.caller().actor() instanceof Actor.Timer && !isSettled(planned.plan())) {
         TimerNotices.drift(
             call,
             answer(planned.plan(), source),
             Stream.concat(fields(planned.plan()).stream(), ofUnits.stream()).toList());
-      } else if (manager.context().actor() instanceof Actor.Timer && outdated) {
+      } else if (manager.caller().actor() instanceof Actor.Timer && outdated) {
         TimerNotices.drift(call, "This machine's timers differ from what is declared.", ofUnits);
       }
-      if (manager.context().actor() instanceof Actor.Timer) {
+      if (manager.caller().actor() instanceof Actor.Timer) {
         TimerNotices.unread(call, planned.plan());
         TimerNotices.health(call, manager, planned.inventory());
         TimerNotices.promises(call, promises);
@@ -126,7 +123,7 @@ public final class DriftCommand implements Command {
                   ? promises.totals() + " Nothing else is declared here."
                   : PlanPrinter.report(planned).status());
     } else {
-      var table = new DriftTable(plan, since, authors);
+      var table = new DriftTable(plan, past.since(), past.authors());
       call.output().line(answer(plan, source) + table.edits());
       call.output().line("");
       call.output().table(table.forPeople(source, call.output().dates()));
@@ -154,27 +151,6 @@ public final class DriftCommand implements Command {
                 + ": "
                 + String.join(", ", change.fields().stream().map(FieldChange::text).toList()))
         .toList();
-  }
-
-  /**
-   * Returns the time at which each field started to differ; empty if no state store is available.
-   */
-  private static SortedMap<Field, Instant> since(PlanningResult planned, ClusterManager manager) {
-    try {
-      return new DriftLog(manager.context().store())
-          .seen(planned.plan(), planned.inventory(), manager.context().time().now());
-    } catch (UncheckedIOException unwritable) {
-      return new TreeMap<>();
-    }
-  }
-
-  private static SortedMap<Field, String> authors(PlanningResult planned, ClusterManager manager)
-      throws InterruptedException {
-    try {
-      return manager.ask(new DriftAuthors(planned.inventory()));
-    } catch (UncheckedIOException unwritable) {
-      return new TreeMap<>();
-    }
   }
 
   private static String answer(Plan plan, DeclaredIn source) {

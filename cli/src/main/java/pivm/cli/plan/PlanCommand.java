@@ -13,12 +13,11 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
-import pivm.engine.PivmException;
+import pivm.engine.answers.FollowsGit;
 import pivm.engine.manifests.SafeFile;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Decision;
 import pivm.engine.orders.edit.FileDiffs;
-import pivm.engine.plan.books.GitSource;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.report.SameReasons;
@@ -97,7 +96,7 @@ public final class PlanCommand implements Command {
     try (ClusterManager manager = followed.manager(call)) {
       Request.Reconcile request = KeepFlow.chosen(call, SelectedResources.toPlan(call, manager));
       guests = request.guests();
-      prepared = plan(manager, request);
+      prepared = manager.plan(request);
       isNew = !manager.identityCheck().problem().isEmpty();
       planned = prepared.planned();
       if (call.parsed().parameters().isEmpty()) {
@@ -106,8 +105,7 @@ public final class PlanCommand implements Command {
       kept = KeepScreen.ofPlan(call, manager, request, planned);
       keep(call, manager, prepared);
       diff = withDiff ? new FileDiffs(manager, planned, call.caller().actor()).lines() : List.of();
-      GitSource git = GitSource.of(manager.context().store());
-      follows = git != null && git.pauseAt(manager.context().time().now()) == null;
+      follows = manager.ask(FollowsGit.NOW);
     }
     SameReasons.ofLines(prepared.settled()).forEach(one -> call.printProgress(one + "."));
     // No timer applies the network.
@@ -169,22 +167,6 @@ public final class PlanCommand implements Command {
         ? ExitCode.of(
             List.of(PlanPrinter.found(planned), outdated ? ExitCode.DIFFERENCES : ExitCode.DONE))
         : tried;
-  }
-
-  /**
-   * The manifests are parsed while the connection opens. If both fail, the connection's error
-   * counts, since a manifest may use keys that only the cluster knows.
-   */
-  private static PreparedPlan plan(ClusterManager manager, Request.Reconcile request)
-      throws InterruptedException {
-    try {
-      return manager.plan(request);
-    } catch (PivmException failed) {
-      if (failed.exit() == ExitCode.BAD_MANIFEST) {
-        var _ = manager.identityCheck();
-      }
-      throw failed;
-    }
   }
 
   /** On a cluster that follows git, a manual apply would be refused. */

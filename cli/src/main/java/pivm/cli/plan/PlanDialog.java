@@ -240,7 +240,7 @@ final class PlanDialog {
   }
 
   private boolean isAnsweredByPerson() {
-    return new Prompt(call).present() && manager.context().actor() instanceof Actor.Human;
+    return new Prompt(call).present() && manager.caller().actor() instanceof Actor.Human;
   }
 
   void printEmptyRun() {
@@ -320,7 +320,7 @@ final class PlanDialog {
    */
   private PlanDecision askEach(PlanningResult planned, boolean atomic) {
     ReviewedPlan reviewed = planned.reviewed();
-    Actor actor = manager.context().actor();
+    Actor actor = manager.caller().actor();
     var prompt = new Prompt(call).afterBriefPlan(brief);
     if (!prompt.present() || !(actor instanceof Actor.Human)) {
       boolean rest = call.parsed().has("--yes") && !atomic && !reviewed.runnable().isEmpty();

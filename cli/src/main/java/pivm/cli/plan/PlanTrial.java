@@ -32,13 +32,13 @@ record PlanTrial(CommandCall call) implements ApplyClient {
       throws IOException, InterruptedException {
     TrialReport report;
     try (ClusterManager manager = followed.manager(call)) {
-      Instant began = manager.context().time().now();
+      Instant began = manager.time().now();
       ApplyOutcome outcome =
           manager.apply(
               new Request.TryOut(guests, call.parsed().has("--upgrades")),
               List.of(),
               new PlanTrial(call));
-      report = TrialReport.of(outcome, began, manager.context());
+      report = manager.ask(TrialReport.of(outcome, began));
     }
     show(call.output(), report);
     boolean allPassed =

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.PersonalLogin;
 import pivm.cli.terminal.Prompt;
+import pivm.engine.answers.Query;
 import pivm.engine.connect.ConfiguredEndpoints;
 import pivm.engine.connect.OwnLogin;
 import pivm.engine.manifests.SavedLogin;
@@ -25,9 +26,9 @@ import pivm.engine.model.operation.ReplicationRun;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.RoleExtension;
 import pivm.engine.orders.apply.LoginNeed;
 import pivm.engine.plan.result.PlanningResult;
-import pivm.engine.procedures.install.AccessLimitPart;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.PivmRole;
 import pivm.engine.rails.Rail;
@@ -36,7 +37,6 @@ import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.NameList;
 import pivm.engine.text.SpelledNumbers;
-import pivm.proxmox.Proxmox;
 
 /**
  * Offers root to add the optional privileges that a plan lacks to PIVM's own role. One apply asks
@@ -177,7 +177,7 @@ final class PrivilegeOffer {
     return !asked.containsAll(missing)
         && PivmRole.OPTIONAL.keySet().containsAll(missing)
         && !reviewed.isReadOnly()
-        && String.valueOf(manager.connection().user()).startsWith(PivmRole.USER + "!")
+        && ask(RoleExtension.MATTERS)
         && reviewed.actor() instanceof Actor.Human
         && !call.parsed().has("--yes")
         && new Prompt(call).present();
@@ -198,19 +198,29 @@ final class PrivilegeOffer {
             + "? It applies to the whole cluster, and to everybody with that role, such as timers and commits.")) {
       return false;
     }
-    OwnLogin login = root == null ? OwnLogin.ofRoot(manager.connection()) : root;
+    OwnLogin login = root == null ? ask(RoleExtension.ROOT).orElse(null) : root;
     if (login == null) {
       login =
           new PersonalLogin(call, prompt)
               .logIn(ConfiguredEndpoints.named(manager.workspace()).getFirst());
     }
     root = login;
-    try (Proxmox asRoot = login.opener().get()) {
-      AccessLimitPart.extend(asRoot, PivmRole.NAME, missing, PivmRole.USER);
-      return true;
+    try {
+      return manager.carryOut(new RoleExtension(login, missing));
     } catch (IOException refused) {
       call.printReason("Nothing was added: " + refused.getMessage() + ".");
       return false;
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private <R> R ask(Query<R> query) {
+    try {
+      return manager.ask(query);
+    } catch (InterruptedException interrupted) {
+      throw new IllegalStateException("these questions wait for nothing", interrupted);
     }
   }
 }

@@ -34,7 +34,7 @@ final class SkippedNetwork {
     try {
       return new Prompt(call).present()
           && !call.parsed().has("--yes")
-          && manager.context().actor() instanceof Actor.Human
+          && manager.caller().actor() instanceof Actor.Human
           && !manager.declared().of(ResourceKinds.NETWORK).isEmpty();
     } catch (PivmException invalid) {
       return false;

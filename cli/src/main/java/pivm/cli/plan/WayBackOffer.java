@@ -4,6 +4,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
+import pivm.engine.answers.FollowsGit;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.plan.result.ApplyOutcome;
@@ -25,8 +26,8 @@ record WayBackOffer(CommandCall call, ClusterManager manager) {
         && !run.interrupted()
         && isUndoable(failed.prepared().request())
         && !call.parsed().has("--yes")
-        && manager.context().actor() instanceof Actor.Human
-        && manager.source() == null
+        && manager.caller().actor() instanceof Actor.Human
+        && !manager.ask(FollowsGit.AT_ALL)
         && new Prompt(call)
             .yes(
                 guests.size() == 1

@@ -10,7 +10,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.connect.ClusterConnection;
 import pivm.engine.connect.NewerKeys;
 import pivm.engine.manifests.GuestManifests;
 import pivm.engine.manifests.SavedLogin;
@@ -255,7 +254,7 @@ public final class CommandCall {
   }
 
   private @Nullable ManagedCluster impliedCluster() {
-    return ClusterConnection.isConfigured(workspace) ? null : new ManagedClusters(workspace).own();
+    return new ManagedClusters(workspace).implied();
   }
 
   /**

@@ -385,7 +385,7 @@ public final class Prompt {
   /** Does the same for some of the plan's questions. */
   public void printApprovalHint(
       PlanningResult planned, List<Question> open, ClusterManager manager, boolean rest) {
-    Actor actor = manager.context().actor();
+    Actor actor = manager.caller().actor();
     String begin = rest ? "\n" : "\nNothing was changed: ";
     String id = planned.plan().id();
     if (actor instanceof Actor.Assistant

@@ -5,7 +5,6 @@ import java.util.List;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.RefusalAdvice;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 
 /**
@@ -18,14 +17,6 @@ public final class ProxmoxFailure {
 
   public static PivmException of(ProxmoxException refusal) {
     return new PivmException(exit(refusal), lines(refusal), refusal);
-  }
-
-  private static String describe(ProxmoxException refusal) {
-    ApiCall call = refusal.call();
-    String message = String.valueOf(refusal.getMessage()).strip();
-    return call == null || refusal.concernsAllCalls()
-        ? message
-        : message + " (" + call.method() + " " + call.path() + ")";
   }
 
   /**
@@ -81,7 +72,7 @@ public final class ProxmoxFailure {
   public static List<String> lines(ProxmoxException refusal) {
     return refusal instanceof ProxmoxException.Untrusted untrusted
         ? untrusted(untrusted)
-        : List.of(describe(refusal), RefusalAdvice.on(refusal));
+        : List.of(refusal.withCall(), RefusalAdvice.on(refusal));
   }
 
   private ProxmoxFailure() {}

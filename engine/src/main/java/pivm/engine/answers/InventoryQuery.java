@@ -3,14 +3,17 @@ package pivm.engine.answers;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.ClusterSession;
+import pivm.proxmox.ClusterStatus;
 
 /**
  * Reads the cluster's nodes, storages and guests. Only the guests are filtered for a viewer, so
@@ -54,6 +57,13 @@ public record InventoryQuery(ObservationRequest request) implements Query<Invent
       return cluster.connection().observer().withAddresses(seenBy(seen, viewer));
     }
   }
+
+  /** The names of the nodes that are online, which takes one call. */
+  public static final Query<SortedSet<String>> ONLINE_NODES =
+      (cluster, _) ->
+          ClusterStatus.read(cluster.connection().proxmox()).online().stream()
+              .map(ClusterStatus.Member::name)
+              .collect(Collectors.toCollection(TreeSet::new));
 
   /** Every guest's name, node, tags and pool, which takes one call. */
   public record Listed() implements Query<List<ObservedGuest>> {

@@ -34,6 +34,7 @@ import pivm.engine.plan.books.AnswerStore;
 import pivm.engine.plan.books.GitSource;
 import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.plan.result.Finished;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.rails.Actor;
@@ -145,6 +146,11 @@ public final class ClusterManager extends ClusterSession {
     try (Turn turn = applier.turn(request, client)) {
       EditRun.Run run = () -> run(applier, request, ids, client, turn);
       ApplyOutcome outcome = edit == null ? run.run() : edit.around(run, this, turn, client);
+      if (request instanceof Request.Reconcile apply && apply.choice().unattended() != null) {
+        // All that a reverting timer keeps is the work of other runs.
+        PlanningResult planned = outcome.prepared().planned();
+        books().applied().begin(planned.inventory(), planned.plan().comparison().kept());
+      }
       int before = outdatedEntries;
       try {
         return outcome.accepted() ? outcome.with(finish(outcome, client)) : outcome;

@@ -167,8 +167,17 @@ public class ClusterSession implements AutoCloseable {
    * @throws pivm.proxmox.ProxmoxException if the cluster can't be reached or refuses the login
    */
   public PreparedPlan plan(Request request, List<String> answers) throws InterruptedException {
-    return plan(request, () -> new PlanApprovals(context(), workspace, answers(), answers))
-        .remarking(remarks(request));
+    try {
+      return plan(request, () -> new PlanApprovals(context(), workspace, answers(), answers))
+          .remarking(remarks(request));
+    } catch (PivmException failed) {
+      // The manifests are parsed while the connection opens. If both fail, the connection's error
+      // counts, since a manifest may use keys that only the cluster knows.
+      if (failed.exit() == ExitCode.BAD_MANIFEST) {
+        identify();
+      }
+      throw failed;
+    }
   }
 
   public PreparedPlan plan(Request request) throws InterruptedException {

@@ -365,4 +365,9 @@ public final class ManagedClusters {
         !server.isEmpty() && cluster != null && new ManagedClusters(workspace).names().size() > 1;
     return several ? server + "/clusters/" + cluster : server;
   }
+
+  /** Returns the cluster that a command means if its settings name none; otherwise null. */
+  public @Nullable ManagedCluster implied() {
+    return ClusterConnection.isConfigured(workspace) ? null : own();
+  }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import pivm.engine.answers.Query;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.plan.Step;
@@ -34,6 +35,11 @@ public record TrialReport(
     List<String> untried,
     List<String> reasons,
     Duration took) {
+
+  /** Asks for the results of a run that has just ended. */
+  public static Query<TrialReport> of(ApplyOutcome outcome, Instant began) {
+    return (cluster, _) -> of(outcome, began, cluster.context());
+  }
 
   /** Collects the results of a run that has just ended. */
   public static TrialReport of(ApplyOutcome outcome, Instant began, PipelineContext context) {

@@ -1,6 +1,5 @@
 package pivm.server.manager.cache;
 
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -13,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.answers.DriftAuthors;
+import pivm.engine.answers.DriftHistory;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.connect.SimulatedNodes;
 import pivm.engine.model.inventory.HealthLimits;
@@ -28,7 +27,6 @@ import pivm.engine.rails.Actor;
 import pivm.engine.report.DateText;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.request.Request;
-import pivm.engine.run.history.DriftLog;
 import pivm.engine.store.Store;
 import pivm.engine.store.postgres.PostgresStore;
 import pivm.gitops.agent.AgentState;
@@ -442,7 +440,7 @@ public final class ClusterCache {
       PlanningResult planned = prepared.planned();
       declared = manager.declared();
       if (request.equals(ALL)) {
-        findAuthors(manager, planned, now);
+        manager.ask(new DriftHistory.Of(planned, DriftHistory.Authors.OF_NEW_FIELDS));
       }
       NextChanges next =
           request.equals(ALL)
@@ -466,20 +464,6 @@ public final class ClusterCache {
           manager.workspace().settings().flag(SettingKeys.GROW_FILESYSTEMS),
           manager.connection().hasRoot(),
           manager.declared());
-    }
-  }
-
-  /** Looks up who made new manual changes, so that pages name the same users as the commands. */
-  private static void findAuthors(ClusterManager manager, PlanningResult planned, Instant now)
-      throws InterruptedException {
-    try {
-      var log = new DriftLog(manager.context().store());
-      log.seen(planned.plan(), planned.inventory(), now);
-      if (log.hasUnasked()) {
-        manager.ask(new DriftAuthors(planned.inventory()));
-      }
-    } catch (UncheckedIOException unwritable) {
-      // Without a store, nobody is named.
     }
   }
 

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -12,10 +11,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.DateText;
-import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.server.manager.ManagerFactory;
@@ -116,10 +115,7 @@ final class ClusterProbe {
   /** The nodes that are online. */
   private SortedSet<String> nodes() throws InterruptedException {
     try (ClusterManager manager = managers.open(new Actor.Timer("page"))) {
-      return new TreeSet<>(
-          ClusterStatus.read(manager.connection().proxmox()).online().stream()
-              .map(ClusterStatus.Member::name)
-              .toList());
+      return manager.ask(InventoryQuery.ONLINE_NODES);
     } catch (PivmException settings) {
       // Invalid settings don't mean that the cluster is down.
       throw new IllegalStateException(settings);

@@ -1,0 +1,61 @@
+package pivm.engine.answers;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.TreeSet;
+import pivm.engine.answers.viewer.Visibility;
+import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.model.plan.Step;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.Settings;
+import pivm.engine.observe.NodeClock;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
+import pivm.engine.plan.ClusterSession;
+import pivm.engine.plan.result.PlanningResult;
+import pivm.engine.request.Request;
+import pivm.proxmox.TimeSource;
+
+/**
+ * Asks for the request that deletes the expired safety copies of declared guests. It leaves out
+ * guests that are on hold, or whose copies only go with an approval.
+ */
+public record ExpiredCopies() implements Query<Optional<Request.Act>> {
+  /** The age of an old copy, in a folder that doesn't let them expire. */
+  public static final int USUAL_DAYS = 30;
+
+  /** Asks for the time before which copies count as old, by the nodes' clock. */
+  public record OldBefore() implements Query<Instant> {
+    @Override
+    public Instant answer(ClusterSession cluster, Visibility viewer) {
+      return cutOff(
+          cluster.workspace().settings(),
+          NodeClock.agreed(cluster.connection().proxmox(), TimeSource.system().now()));
+    }
+  }
+
+  public static Instant cutOff(Settings settings, Instant now) {
+    Duration age = settings.duration(SettingKeys.EXPIRE_COPIES);
+    return now.minus(age.isPositive() ? age : Duration.ofDays(USUAL_DAYS))
+        .truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  @Override
+  public Optional<Request.Act> answer(ClusterSession cluster, Visibility viewer)
+      throws InterruptedException {
+    var expire = new GuestActionPlanner.ExpireSnapshots(new OldBefore().answer(cluster, viewer));
+    Observer observer = cluster.connection().observer();
+    var guests =
+        new TreeSet<>(observer.observe(ObservationRequest.of(new TreeSet<>())).guests().keySet());
+    guests.removeIf(vmid -> cluster.declared().guests().guest(vmid) == null);
+    guests.retainAll(ClusterCopies.read(observer, guests).withExpired(expire.before()));
+    if (!guests.isEmpty()) {
+      PlanningResult planned = cluster.plan(new Request.Act(guests, expire)).planned();
+      guests.retainAll(planned.reviewed().runnable().stream().map(Step::vmid).toList());
+      guests.removeIf(vmid -> planned.request().activeHold(vmid) != null);
+    }
+    return guests.isEmpty() ? Optional.empty() : Optional.of(new Request.Act(guests, expire));
+  }
+}
