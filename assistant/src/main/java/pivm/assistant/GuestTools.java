@@ -18,6 +18,7 @@ import pivm.engine.answers.GuestDetails.Cores;
 import pivm.engine.answers.GuestQuery;
 import pivm.engine.answers.GuestQuery.Part;
 import pivm.engine.answers.PreflightQuery;
+import pivm.engine.answers.records.RunQueries;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
@@ -44,7 +45,6 @@ import pivm.engine.report.LoadText;
 import pivm.engine.report.TroubleText;
 import pivm.engine.report.plan.DiskGrowth;
 import pivm.engine.report.plan.PlanReport;
-import pivm.engine.run.history.History;
 import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.RedactedValue;
@@ -282,9 +282,9 @@ record GuestTools(ToolContext context, Visibility reader) {
             : UntrustedText.setting(key, RedactedValue.of(key, value));
   }
 
-  private List<String> history(int vmid) {
+  private List<String> history(int vmid) throws InterruptedException {
     List<String> lines = new ArrayList<>();
-    for (Run run : new History(context.store()).runsAffecting(vmid)) {
+    for (Run run : context.manager().ask(RunQueries.affecting(vmid), reader)) {
       JournalRecord.RunStarted start = run.started();
       JournalRecord.RunEnded end = run.ended();
       if (start != null && lines.size() < MOST_RUNS) {

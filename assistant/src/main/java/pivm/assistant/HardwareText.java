@@ -2,21 +2,16 @@ package pivm.assistant;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.cluster.NodeDevices;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.trouble.PhysicalDisk;
-import pivm.engine.observe.trouble.SmartReadings;
 import pivm.engine.text.SpelledNumbers;
-import pivm.proxmox.NodeHardware;
-import pivm.proxmox.NodeService;
 import pivm.proxmox.NodeStatus;
-import pivm.proxmox.Proxmox;
-import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
@@ -24,15 +19,11 @@ import pivm.proxmox.json.Json;
  * given.
  */
 record HardwareText(ToolContext context) {
-  /** Bridges and the chipset's own parts, by the first byte of their PCI class. */
-  private static final String BUILT_IN = "0x0[568].*|0x0c05.*|0x1[13].*";
-
-  private static final String USB_HUB = "9";
 
   /**
    * @param id a node; empty for all
    */
-  List<String> devices(String id, AccessRights reader) {
+  List<String> devices(String id, AccessRights reader) throws InterruptedException {
     List<String> lines = new ArrayList<>();
     for (String node : context.seen().nodes().keySet()) {
       if (!id.isEmpty() && !id.equalsIgnoreCase(node)) {
@@ -40,20 +31,13 @@ record HardwareText(ToolContext context) {
       }
       lines.add(node + (context.seen().online(node) ? ":" : " is offline."));
       if (context.seen().online(node)) {
-        var hardware = new NodeHardware(proxmox(), node);
-        lines.add("  CPU" + processor(node, reader));
-        SmartReadings.Disks smart = SmartReadings.last(context.store(), node);
-        lines.addAll(
-            list(
-                "disk",
-                () -> hardware.disks(false),
-                "Sys.Audit",
-                reader,
-                one -> disk(one) + health(one, smart)));
-        lines.addAll(
-            list("ZFS pool", hardware::zfsPools, "Sys.Audit", reader, one -> pool(hardware, one)));
-        lines.addAll(list("PCI", hardware::pci, "Sys.Audit", reader, HardwareText::pci));
-        lines.addAll(list("USB", hardware::usb, "Sys.Modify", reader, HardwareText::usb));
+        NodeDevices has =
+            context.manager().ask(new NodeDevices.Of(context.seen(), node), new Visibility(reader));
+        lines.addAll(list("CPU", has.cpu().map(List::of), HardwareText::processor));
+        lines.addAll(list("disk", has.disks(), one -> disk(one.row()) + health(one)));
+        lines.addAll(list("ZFS pool", has.pools(), one -> pool(one.row(), one.scan())));
+        lines.addAll(list("PCI", has.pci(), HardwareText::pci));
+        lines.addAll(list("USB", has.usb(), HardwareText::usb));
       }
     }
     if (lines.isEmpty()) {
@@ -68,7 +52,7 @@ record HardwareText(ToolContext context) {
    *
    * @param id a node; empty for all
    */
-  List<String> services(String id, AccessRights reader) {
+  List<String> services(String id, AccessRights reader) throws InterruptedException {
     List<String> lines = new ArrayList<>();
     for (String node : context.seen().nodes().keySet()) {
       if ((id.isEmpty() || id.equals(node)) && context.seen().online(node)) {
@@ -76,49 +60,31 @@ record HardwareText(ToolContext context) {
         lines.addAll(
             list(
                 "service",
-                () -> NodeService.read(proxmox(), node),
-                "Sys.Audit",
-                reader,
-                one ->
-                    one.installed() ? UntrustedText.value(one.name() + ": " + one.state()) : ""));
+                context
+                    .manager()
+                    .ask(NodeDevices.services(context.seen(), node), new Visibility(reader)),
+                one -> UntrustedText.value(one.name() + ": " + one.state())));
       }
     }
     return lines;
   }
 
-  private String processor(String node, AccessRights reader) {
-    String path = "/nodes/" + node;
-    if (!reader.has(path, "Sys.Audit")) {
-      return ": not known, since that requires Sys.Audit on " + path + ".";
-    }
-    try {
-      NodeStatus.Cpu cpu = NodeStatus.read(proxmox(), node).cpu();
-      return " "
-          + UntrustedText.value(cpu.model().replaceAll("\\((R|TM)\\)", ""))
-          + ", "
-          + UntrustedText.value(cpu.threads())
-          + " threads";
-    } catch (ProxmoxException unread) {
-      return ": not known, "
-          + UntrustedText.sentence(String.valueOf(unread.getMessage()), context.seen());
-    }
+  private static String processor(NodeStatus.Cpu cpu) {
+    return UntrustedText.value(cpu.model().replaceAll("\\((R|TM)\\)", ""))
+        + ", "
+        + UntrustedText.value(cpu.threads())
+        + " threads";
   }
 
-  private String health(Json.Obj row, SmartReadings.@Nullable Disks smart) {
-    if (smart == null) {
-      return "";
-    }
-    PhysicalDisk listed = PhysicalDisk.of(row);
-    return smart.all().stream()
-        .filter(one -> one.path().equals(listed.path()) && one.serial().equals(listed.serial()))
-        .findFirst()
-        .map(one ->
-            "; SMART on "
-                + context.dates().moment(Objects.requireNonNullElse(one.lastAnswer(), smart.at()))
-                + ": "
-                + UntrustedText.value(one.health())
-                + outlook(one))
-        .orElse("");
+  private String health(NodeDevices.Disk disk) {
+    PhysicalDisk smart = disk.smart();
+    return smart == null
+        ? ""
+        : "; SMART on "
+            + context.dates().moment(disk.smartAt())
+            + ": "
+            + UntrustedText.value(smart.health())
+            + outlook(smart);
   }
 
   private static String outlook(PhysicalDisk disk) {
@@ -128,52 +94,26 @@ record HardwareText(ToolContext context) {
     return disk.lifeLeft() == null ? "" : ", " + disk.lifeLeft() + " % of its life left";
   }
 
-  /**
-   * The member scan is that line of {@code zpool status} (pve-storage, src/PVE/API2/Disks/ZFS.pm).
-   */
-  private String pool(NodeHardware hardware, Json.Obj pool) {
-    String name = pool.text("name", "");
-    String scan = hardware.zfsPool(name).text("scan", "no scrub is recorded");
+  private String pool(Json.Obj pool, String scan) {
     return "%s %s, %s of %s free before redundancy; %s"
         .formatted(
-            UntrustedText.name(name),
+            UntrustedText.name(pool.text("name", "")),
             UntrustedText.value(pool.text("health", "?")),
             SpelledNumbers.size(pool.integer("free", 0)),
             SpelledNumbers.size(pool.integer("size", 0)),
             UntrustedText.sentence(scan, context.seen()));
   }
 
-  /**
-   * @param privilege what Proxmox requires on {@code /} (pve-manager, PVE/API2/Hardware)
-   * @param words returns an empty text for a device that is of no interest
-   */
-  private <T> List<String> list(
-      String noun,
-      Supplier<List<T>> read,
-      String privilege,
-      AccessRights reader,
-      Function<T, String> words) {
-    String unknown = "  " + noun + ": not known, ";
-    if (!reader.has("/", privilege) || !context.seen().rights().has("/", privilege)) {
-      return List.of(
-          unknown + "since that requires " + privilege + " on /. The user sees them in Proxmox.");
-    }
-    try {
-      List<String> found =
-          read.get().stream()
-              .map(words)
-              .filter(one -> !one.isEmpty())
-              .map(one -> "  " + noun + " " + one)
-              .toList();
-      return found.isEmpty() ? List.of("  " + noun + ": none") : found;
-    } catch (ProxmoxException unread) {
-      return List.of(
-          unknown + UntrustedText.sentence(String.valueOf(unread.getMessage()), context.seen()));
-    }
-  }
-
-  private Proxmox proxmox() {
-    return context.manager().connection().proxmox();
+  private <T> List<String> list(String noun, Reading<List<T>> read, Function<T, String> words) {
+    String start = "  " + noun;
+    return switch (read) {
+      case Reading.Unreadable<List<T>>(String reason, _) ->
+          List.of(start + ": not known, " + UntrustedText.sentence(reason, context.seen()));
+      case Reading.Known<List<T>>(List<T> all) ->
+          all.isEmpty()
+              ? List.of(start + ": none")
+              : all.stream().map(one -> start + " " + words.apply(one)).toList();
+    };
   }
 
   private static String disk(Json.Obj disk) {
@@ -190,25 +130,21 @@ record HardwareText(ToolContext context) {
 
   private static String pci(Json.Obj device) {
     long group = device.integer("iommugroup", -1);
-    return device.text("class", "").matches(BUILT_IN)
-        ? ""
-        : UntrustedText.value(device.text("id", ""))
-            + " "
-            + UntrustedText.value(
-                (device.text("vendor", "") + ":" + device.text("device", "")).replace("0x", ""))
-            + " "
-            + UntrustedText.value(device.text("device_name", "?"))
-            + (group < 0 ? ", no IOMMU" : ", IOMMU group " + group);
+    return UntrustedText.value(device.text("id", ""))
+        + " "
+        + UntrustedText.value(
+            (device.text("vendor", "") + ":" + device.text("device", "")).replace("0x", ""))
+        + " "
+        + UntrustedText.value(device.text("device_name", "?"))
+        + (group < 0 ? ", no IOMMU" : ", IOMMU group " + group);
   }
 
   /** A device names itself, so its name is cut like a guest's. */
   private static String usb(Json.Obj device) {
-    return USB_HUB.equals(device.text("class"))
-        ? ""
-        : UntrustedText.value(device.text("vendid", "") + ":" + device.text("prodid", ""))
-            + " "
-            + UntrustedText.name(device.text("product", "?"))
-            + " at "
-            + UntrustedText.value(device.text("busnum", "") + "-" + device.text("usbpath", ""));
+    return UntrustedText.value(device.text("vendid", "") + ":" + device.text("prodid", ""))
+        + " "
+        + UntrustedText.name(device.text("product", "?"))
+        + " at "
+        + UntrustedText.value(device.text("busnum", "") + "-" + device.text("usbpath", ""));
   }
 }

@@ -188,7 +188,8 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
 
   /** Only root can ask about any unit; Proxmox tells others about its own. */
   private List<String> whatIsMissing(
-      ClusterCollection row, String id, @Nullable Reading<String> state) {
+      ClusterCollection row, String id, @Nullable Reading<String> state)
+      throws InterruptedException {
     List<String> lines = new ArrayList<>();
     if (SystemRows.ALL.contains(row) && !row.equals(SystemRows.DATASETS)) {
       lines.add("A node can have more: PIVM only finds some of those that aren't in git.");

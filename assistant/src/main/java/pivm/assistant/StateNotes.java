@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.IntPredicate;
+import pivm.engine.answers.records.HoldsQuery;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.rails.Hold;
@@ -17,7 +18,7 @@ import pivm.gitops.agent.AgentState;
 record StateNotes(ToolContext context) {
   private static final int MOST_NAMED = 10;
 
-  List<String> all() {
+  List<String> all() throws InterruptedException {
     List<String> lines = new ArrayList<>(holds(_ -> true));
     if (context.manager().source() != null) {
       // The sentence of the status would contain the title of a commit.
@@ -37,15 +38,15 @@ record StateNotes(ToolContext context) {
   }
 
   /** Lists the holds that still apply, with one line for those that have the same reason. */
-  List<String> holds(IntPredicate which) {
+  List<String> holds(IntPredicate which) throws InterruptedException {
     Map<String, List<String>> alike = new LinkedHashMap<>();
-    for (Hold hold : context.manager().books().holds().values()) {
+    for (Hold hold : context.manager().ask(new HoldsQuery()).values()) {
       DesiredGuest entry = context.manager().declared().guests().guest(hold.vmid());
       ObservedGuest guest = context.seen().guest(hold.vmid());
       if (entry != null
           && guest != null
           && which.test(hold.vmid())
-          && hold.isActive(entry, context.manager().context().time().now())) {
+          && hold.isActive(entry, context.manager().time().now())) {
         Instant until = hold.until();
         String why =
             hold.reason() + (until == null ? "" : ", until " + context.dates().moment(until));

@@ -7,14 +7,22 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.engine.run.workers.network.NetworkConfirmation;
+import pivm.proxmox.TimeSource;
+import pivm.proxmox.json.Json;
 import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.config.LxcLines;
 
@@ -36,6 +44,27 @@ class PlainAnswersTest {
 
       assertThat(place.call("show_infrastructure", "{'kind': 'backups'}").text())
           .containsPattern("Broken: .*backup.*failed");
+    }
+  }
+
+  @Test
+  void anAuditorIsNotToldOfBackupsThatProxmoxHidesFromThem() throws Exception {
+    try (var place = new Place(folder, false);
+        var tools = new AssistantTools(place.workspace(), "test", TimeSource.system())) {
+      place.simulation.cluster().addBackup(100, "local", Duration.ZERO);
+      var audits = new TreeSet<>(Set.of("Sys.Audit", "VM.Audit", "Datastore.Audit"));
+      var auditor =
+          new UserRights("ops@pve", new AccessRights(false, new TreeMap<>(Map.of("/", audits))));
+      var caller = new CallerRights(auditor, "", _ -> {});
+      Json.Obj guest = Json.object().put("vmid", 100).build();
+      Json.Obj backups = Json.object().put("kind", "backups").put("id", "100").build();
+
+      assertThat(tools.call("client", "show_guest", guest).text()).contains("Backups: ");
+      assertThat(tools.call("client", "show_guest", guest, caller).text())
+          .contains("can't see any backups");
+      assertThat(tools.call("client", "show_infrastructure", backups).text()).contains("vzdump");
+      assertThat(tools.call("client", "show_infrastructure", backups, caller).text())
+          .doesNotContain("vzdump");
     }
   }
 

@@ -162,9 +162,13 @@ public final class GuestListCommand implements Command {
     if (addresses != null) {
       form = form.with("addresses", Json.array(addresses.stream().map(Json::of).toList()));
     }
-    return aspect == null
-        ? form
-        : form.with(title(aspect).toLowerCase(Locale.ROOT), Json.of(aspect.text(guest)));
+    if (aspect == null) {
+      return form;
+    }
+    for (var figure : aspect.figures(guest).members().entrySet()) {
+      form = form.with(figure.getKey(), figure.getValue());
+    }
+    return form.with(title(aspect).toLowerCase(Locale.ROOT), Json.of(aspect.text(guest)));
   }
 
   private static boolean isAsked(CommandCall call, boolean declared) {

@@ -23,7 +23,6 @@ import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.identity.Fate;
 import pivm.engine.model.identity.GuestMatch;
 import pivm.engine.model.identity.SameGuest;
-import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -32,6 +31,7 @@ import pivm.engine.model.manifest.edit.ImportedFields;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.ImportGuest;
 import pivm.engine.orders.keep.AdoptionEdits;
 import pivm.engine.plan.edit.ManifestTexts;
 import pivm.engine.plan.edit.NamedGuest;
@@ -98,7 +98,7 @@ final class GuestsImport {
       }
       String reason =
           guest != null
-              ? notNow(guest)
+              ? ImportGuest.notNow(guest)
               : SameGuest.missing(vmid, inventory) != Fate.GONE
                   ? "it doesn't exist, or can't be seen"
                   : entry == null
@@ -218,24 +218,6 @@ final class GuestsImport {
                     + call.shell().relative(file)
                     + ": "
                     + String.join(", ", result.changed()));
-  }
-
-  /** Returns the reason why a guest can't be imported now; null if it can. */
-  static @Nullable String notNow(ObservedGuest guest) {
-    if (guest.isBeingCreated()) {
-      return "it has the lock \""
-          + guest.lock()
-          + "\", so it is still being created; import it when its task has finished";
-    }
-    int ownerVmid = DiskKeeper.ownerVmid(guest);
-    if (ownerVmid != 0 && DiskKeeper.isInRestore(guest)) {
-      return "it is left over from an interrupted restore; to finish that: pivm resume";
-    }
-    if (ownerVmid != 0) {
-      return "it is left over from an interrupted re-creation; to finish re-creating it: pivm guest recreate "
-          + ownerVmid;
-    }
-    return guest.config() == null ? "its configuration could not be read" : null;
   }
 
   private void printAdopted(GuestAdoption adoption) throws IOException {

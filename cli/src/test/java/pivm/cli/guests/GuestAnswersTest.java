@@ -13,6 +13,7 @@ import pivm.assistant.AssistantTools;
 import pivm.cli.InProcess;
 import pivm.engine.manifests.Workspace;
 import pivm.proxmox.TimeSource;
+import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
 import pivm.simulator.shape.Shape;
@@ -68,6 +69,30 @@ class GuestAnswersTest {
 
       assertThat(tool(pivm, "list_guests", "{}")).contains("not in git: all");
     }
+  }
+
+  @Test
+  void theLoadInAListIsAlsoGivenAsNumbers() throws Exception {
+    try (var simulation = cluster()) {
+      InProcess pivm = initialized(simulation);
+      Json.Obj now = listed(pivm, "load");
+      Json.Obj weeks = listed(pivm, "weeks");
+
+      assertThat(now.text("load"))
+          .startsWith(
+              "CPU %d %%, memory %d %%"
+                  .formatted(now.integer("cpu_percent"), now.integer("memory_percent")));
+      assertThat(weeks.get("each_week").objects())
+          .isNotEmpty()
+          .allSatisfy(week ->
+              assertThat(weeks.text("weeks")).contains(week.integer("memory_percent") + ""));
+    }
+  }
+
+  private static Json.Obj listed(InProcess pivm, String show) {
+    return JsonText.read(pivm.run("guest", "list", "100", "--show", show, "--json").out())
+        .objects()
+        .getFirst();
   }
 
   private static Simulation cluster() throws IOException {

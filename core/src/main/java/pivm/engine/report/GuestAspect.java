@@ -18,6 +18,7 @@ import pivm.engine.model.load.LoadWeeks;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.config.Subnet;
+import pivm.proxmox.json.Json;
 
 /** A property that lists can show for each guest, together with a suitable sort order. */
 public sealed interface GuestAspect {
@@ -26,6 +27,11 @@ public sealed interface GuestAspect {
 
   /** Returns the value of this property for a guest. */
   String text(ObservedGuest guest);
+
+  /** Returns the figures of {@link #text} as numbers, leaving out those that are unknown. */
+  default Json.Obj figures(ObservedGuest guest) {
+    return Json.object().build();
+  }
 
   Comparator<ObservedGuest> order();
 
@@ -78,6 +84,18 @@ public sealed interface GuestAspect {
    * @param cpus the share of their cores that running guests use, by VMID
    */
   record Load(Map<Integer, Double> cpus) implements GuestAspect {
+    @Override
+    public Json.Obj figures(ObservedGuest guest) {
+      Json.Builder form = Json.object();
+      Double cpu = cpus.get(guest.vmid());
+      FileSystemUse root = guest.root();
+      if (guest.running() && cpu != null) {
+        form.put("cpu_percent", Math.round(cpu * 100)).put("memory_percent", memory(guest));
+      }
+      return (guest.running() && root != null ? form.put("disk_percent", root.percent()) : form)
+          .build();
+    }
+
     @Override
     public String text(ObservedGuest guest) {
       if (!guest.running()) {
@@ -185,6 +203,21 @@ public sealed interface GuestAspect {
   record Weeks(Map<Integer, LoadWeeks> loads) implements GuestAspect {
     private LoadWeeks of(ObservedGuest guest) {
       return loads.getOrDefault(guest.vmid(), new LoadWeeks(List.of()));
+    }
+
+    @Override
+    public Json.Obj figures(ObservedGuest guest) {
+      List<Json.Obj> weeks =
+          of(guest).weeks().stream()
+              .map(week ->
+                  Json.object()
+                      .put("cpu_percent", Math.round(week.cpu() * 100))
+                      .put("cpu_peak_percent", Math.round(week.cpuPeak() * 100))
+                      .put("memory_percent", Math.round(week.memory() * 100))
+                      .put("memory_peak_percent", Math.round(week.memoryPeak() * 100))
+                      .build())
+              .toList();
+      return Json.object().put("each_week", Json.array(weeks)).build();
     }
 
     @Override

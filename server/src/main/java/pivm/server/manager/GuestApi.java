@@ -18,6 +18,7 @@ import pivm.engine.PivmException;
 import pivm.engine.answers.GuestDetails;
 import pivm.engine.answers.GuestQuery;
 import pivm.engine.answers.GuestQuery.Part;
+import pivm.engine.answers.records.RunQueries;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.memory.Run;
 import pivm.engine.model.action.Action;
@@ -50,8 +51,6 @@ import pivm.engine.report.ScreenStyle;
 import pivm.engine.report.plan.PlanDetails;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanReport;
-import pivm.engine.run.history.History;
-import pivm.engine.store.Store;
 import pivm.gitops.agent.Following;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
@@ -177,7 +176,7 @@ final class GuestApi implements GuestService {
             && line.unseen() == null
             && ProposalApi.mayCreate(rights, vmid),
         entry != null && entry.power() == DesiredGuest.Power.ABSENT
-            ? failedDestroy(view.store(), vmid)
+            ? failedDestroy(view, vmid)
             : null,
         ProposalApi.may(rights, vmid),
         proposals.followed(),
@@ -186,8 +185,8 @@ final class GuestApi implements GuestService {
   }
 
   /** Returns the last run that did anything to a guest, if it was to destroy it, and failed. */
-  private static @Nullable String failedDestroy(Store store, int vmid) {
-    for (Run run : new History(store).runsAffecting(vmid)) {
+  private static @Nullable String failedDestroy(ClusterCache.View view, int vmid) {
+    for (Run run : view.records().ask(RunQueries.affecting(vmid))) {
       List<Run.StepRecord> sent =
           run.steps().stream()
               .filter(step -> step.vmid() == vmid && !step.intents().isEmpty())

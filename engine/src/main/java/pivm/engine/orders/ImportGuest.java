@@ -1,0 +1,110 @@
+package pivm.engine.orders;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.kind.FirewallAdoption;
+import pivm.engine.connect.NewerKeys;
+import pivm.engine.kinds.guest.adopt.GuestAdoption;
+import pivm.engine.kinds.keep.KeepRules;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.ManifestEditLock;
+import pivm.engine.manifests.Workspace;
+import pivm.engine.model.inventory.DiskKeeper;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.Notes;
+import pivm.engine.model.manifest.edit.ImportedFields;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.orders.edit.FreeAddresses;
+import pivm.engine.plan.edit.ManifestTexts;
+
+/**
+ * Gives a guest an entry before its first edit. This is a step of its own, so that declining or
+ * undoing the edit leaves an entry that fits the guest.
+ *
+ * @param word what the person called it. A tag or a range may also select guests that belong to
+ *     another tool, so only its VMID or name counts
+ * @param fields the edit, which must be valid for the import to be written
+ */
+public record ImportGuest(int vmid, String word, List<String> fields, boolean dryRun)
+    implements Instruction<ImportGuest.Result> {
+  /**
+   * @param unwritten for a dry run, the import
+   * @param written null if nothing was written
+   */
+  public record Result(List<ManifestChange> unwritten, @Nullable GuestAdoption written) {}
+
+  @Override
+  public Result carryOut(ClusterManager manager) throws IOException {
+    Workspace workspace = manager.workspace();
+    var vmids = new TreeSet<>(List.of(vmid));
+    Inventory seen = new FirewallAdoption(manager).observe(ObservationRequest.whole(vmids));
+    ObservedGuest guest = seen.guest(vmid);
+    if (guest == null
+        || !(word.equals(Integer.toString(vmid)) || word.equalsIgnoreCase(guest.name()))
+        || guest.rehearsalCopy()
+        || notNow(guest) != null
+        || KeepRules.isExcluded(guest, workspace.settings())) {
+      return new Result(List.of(), null);
+    }
+    boolean editsNotes =
+        fields.stream().anyMatch(field -> field.startsWith("options." + Notes.KEY + "="));
+    var entry =
+        new ManifestChange.AsItRuns(
+            vmids, false, editsNotes ? ImportedFields.ALL : ImportedFields.ALL.withoutNotes(vmids));
+    if (dryRun) {
+      return new Result(List.of(entry), null);
+    }
+    if (!FreeAddresses.areAskedFor(fields)) {
+      new ManifestTexts(workspace, _ -> seen)
+          .apply(List.of(entry, new ManifestChange.SetFields(vmid, fields)))
+          .changed();
+    }
+    GuestAdoption adoption =
+        manager
+            .commits()
+            .adopting(
+                () -> ManifestEditLock.withLock(workspace, () -> write(workspace, entry, seen)));
+    if (adoption != null) {
+      manager.base().imported(adoption.guests());
+    }
+    return new Result(List.of(), adoption);
+  }
+
+  /** Returns null if another command has declared it in the meantime. */
+  private @Nullable GuestAdoption write(Workspace workspace, ManifestChange entry, Inventory seen)
+      throws IOException {
+    if (isDeclared(workspace, vmid)) {
+      return null;
+    }
+    ManifestTexts texts = new ManifestTexts(workspace, _ -> seen).apply(List.of(entry));
+    texts.write();
+    return texts.adoption();
+  }
+
+  public static boolean isDeclared(Workspace workspace, int vmid) throws IOException {
+    return GuestManifests.of(workspace).declaring(vmid) != null
+        || GuestManifests.desired(workspace, NewerKeys.of(workspace)).guest(vmid) != null;
+  }
+
+  /** Returns the reason why a guest can't be imported now; null if it can. */
+  public static @Nullable String notNow(ObservedGuest guest) {
+    if (guest.isBeingCreated()) {
+      return "it has the lock \""
+          + guest.lock()
+          + "\", so it is still being created; import it when its task has finished";
+    }
+    int ownerVmid = DiskKeeper.ownerVmid(guest);
+    if (ownerVmid != 0 && DiskKeeper.isInRestore(guest)) {
+      return "it is left over from an interrupted restore; to finish that: pivm resume";
+    }
+    if (ownerVmid != 0) {
+      return "it is left over from an interrupted re-creation; to finish re-creating it: pivm guest recreate "
+          + ownerVmid;
+    }
+    return guest.config() == null ? "its configuration could not be read" : null;
+  }
+}
