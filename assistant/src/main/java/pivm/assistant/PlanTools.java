@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.ClusterCopies;
+import pivm.engine.answers.FollowsGit;
 import pivm.engine.answers.UndoRights;
 import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.answers.records.PlanQueries;
@@ -31,7 +32,6 @@ import pivm.engine.orders.edit.OpenSecret;
 import pivm.engine.orders.edit.SecretEdits;
 import pivm.engine.orders.records.StoredPlans;
 import pivm.engine.plan.ManagerCaller;
-import pivm.engine.plan.books.GitSource;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.plan.stored.LaterStart;
 import pivm.engine.plan.stored.Order;
@@ -103,8 +103,7 @@ final class PlanTools {
     List<Order> before = before(arguments);
     Order asked = withOpenSecrets(OrderForm.read(arguments), before);
     PlanRecord same = same(before, asked);
-    GitSource source = context.manager().source();
-    if (source != null && source.pauseAt(now()) == null) {
+    if (context.manager().ask(FollowsGit.NOW)) {
       List<String> resets =
           asked.edits().stream()
               .filter(edit -> edit.verb() == Edit.Verb.RESET_TO_GIT)
@@ -166,9 +165,9 @@ final class PlanTools {
   }
 
   /** Leaves an order's secrets to its approver, or says how else a person sets them. */
-  private Order withOpenSecrets(Order given, List<Order> before) {
+  private Order withOpenSecrets(Order given, List<Order> before) throws InterruptedException {
     // A proposal is merged in git, where nobody can be asked.
-    boolean asks = context.manager().source() == null;
+    boolean asks = !context.manager().ask(FollowsGit.AT_ALL);
     Order order =
         asks ? given.with(given.edits().stream().map(OpenSecret::leftOpen).toList()) : given;
     for (Edit edit : order.edits()) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.FollowsGit;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.cluster.TaskReport;
 import pivm.engine.answers.records.RunQueries;
@@ -99,7 +100,7 @@ record UntrustedTool(ToolContext context, ManagerCaller caller, UserRights user)
   }
 
   private String commit(String id) throws InterruptedException {
-    if (context.manager().source() != null) {
+    if (context.manager().ask(FollowsGit.AT_ALL)) {
       return FollowedManifests.commit(context.workspace(), id).title();
     }
     try {

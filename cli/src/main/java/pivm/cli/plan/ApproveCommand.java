@@ -19,6 +19,7 @@ import pivm.cli.terminal.Prompt;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.FollowsGit;
 import pivm.engine.answers.records.PlanQueries;
 import pivm.engine.answers.records.RunQueries;
 import pivm.engine.connect.OwnLogin;
@@ -30,7 +31,6 @@ import pivm.engine.orders.apply.LoginNeed;
 import pivm.engine.orders.edit.FileDiffs;
 import pivm.engine.orders.records.StoredPlans;
 import pivm.engine.plan.ManagerCaller;
-import pivm.engine.plan.books.GitSource;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.rails.Actor;
@@ -130,7 +130,8 @@ public final class ApproveCommand implements Command {
       PreparedPlan prepared = manager.plan(Objects.requireNonNull(storedPlan.order().request()));
       // Access changes at once, so it must follow the current commit, under the agent's limits.
       Workspace commit =
-          LoginNeed.of(manager, List.of(prepared)).sendsChanges() && isOfCommit(storedPlan, manager)
+          LoginNeed.of(manager, List.of(prepared)).sendsChanges()
+                  && (storedPlan.actor() instanceof Actor.Commit || manager.ask(FollowsGit.NOW))
               ? followed.applied(call)
               : null;
       if (commit == null) {
@@ -160,12 +161,6 @@ public final class ApproveCommand implements Command {
   /** A stored plan has its own manifests, so the current folder's don't matter. */
   private static ClusterManager manager(CommandCall call) {
     return ClusterManager.open(call.connectedFromAnyFolder(), call.caller());
-  }
-
-  private static boolean isOfCommit(PlanRecord plan, ClusterManager manager) {
-    GitSource source = manager.source();
-    return plan.actor() instanceof Actor.Commit
-        || (source != null && source.pauseAt(manager.context().time().now()) == null);
   }
 
   private ExitCode answer(

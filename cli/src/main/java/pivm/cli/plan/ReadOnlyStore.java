@@ -7,7 +7,6 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.orders.ClusterRecords;
-import pivm.engine.store.Store;
 import pivm.gitops.cluster.ManagedClusters;
 import pivm.proxmox.ProxmoxException;
 
@@ -21,10 +20,6 @@ import pivm.proxmox.ProxmoxException;
 public record ReadOnlyStore(ClusterRecords records, ExitCode end, boolean identified) {
   private ReadOnlyStore(ClusterRecords records, ExitCode end) {
     this(records, end, false);
-  }
-
-  public Store store() {
-    return records.store();
   }
 
   /**

@@ -87,7 +87,7 @@ public final class ClusterRecords {
     return change.write(store, ClusterBooks.offline(store));
   }
 
-  public Store store() {
+  Store store() {
     return store;
   }
 }

@@ -12,12 +12,12 @@ import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.ClusterRecords;
 import pivm.engine.orders.assistant.ApprovalNeed;
 import pivm.engine.orders.assistant.AssistantPolicy;
+import pivm.engine.orders.records.StoredPlans;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.stored.Order;
 import pivm.engine.plan.stored.OrderForm;
 import pivm.engine.plan.stored.PlanRecord;
-import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.plan.stored.PlanTopic;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.agent.SyncStatus;
@@ -66,10 +66,10 @@ public record GitPlanRecords(
     PlanRecord plan = PlanRecord.of(id, asked, List.of(order), settings, caller.actor(), "", now);
     String merging = Objects.requireNonNullElse(sentProposal.page(), sentProposal.merging());
     PlanRecord planRecord =
-        new PlanRecords(records.store())
-            .keep(
+        records.carryOut(
+            StoredPlans.keep(
                 plan.with(
-                    plan.progress().to(PlanRecord.State.PROPOSED, draft.commit().id(), merging)));
+                    plan.progress().to(PlanRecord.State.PROPOSED, draft.commit().id(), merging))));
     return new Proposed(planRecord, draft.lines(), draft.planned());
   }
 
