@@ -2,8 +2,6 @@ package pivm.assistant;
 
 import java.util.ArrayList;
 import java.util.List;
-import pivm.engine.ExitCode;
-import pivm.engine.PivmException;
 import pivm.engine.answers.forecast.RebuildForecasts;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.report.RebuildReport;
@@ -13,17 +11,18 @@ record RebuildText(ToolContext context, Visibility reader) {
   /** The id for {@code show_infrastructure backups}; no guest's name has a colon. */
   static final String ID = "lost:";
 
-  List<String> details(String id) {
-    if (!reader.seesRebuildForecast()) {
-      throw new PivmException(
-          ExitCode.FAILED,
-          "This needs the permission to see all guests, storages, backups and users.");
-    }
+  List<String> details(String id) throws InterruptedException {
     String lost = id.substring(ID.length()).strip();
     RebuildReport report =
         RebuildReport.of(
-            new RebuildForecasts(context.manager(), RebuildForecasts.Depth.DETAILS)
-                .of(context.seen(), lost.equalsIgnoreCase("all") ? null : lost));
+            context
+                .manager()
+                .ask(
+                    new RebuildForecasts.Of(
+                        context.seen(),
+                        lost.equalsIgnoreCase("all") ? null : lost,
+                        RebuildForecasts.Depth.DETAILS),
+                    reader));
     List<String> lines = new ArrayList<>(List.of(report.headline()));
     for (RebuildReport.Section section : report.sections()) {
       lines.add(section.title() + ":");

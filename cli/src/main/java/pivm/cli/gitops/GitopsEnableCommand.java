@@ -17,7 +17,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.answers.ConnectedCluster;
+import pivm.engine.answers.ConnectionQuery;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.settings.GitKeys;
@@ -99,7 +99,7 @@ public final class GitopsEnableCommand implements Command {
     }
     FollowPreview preview = preview(call, settings, draft, prompt);
     try (ClusterManager manager = ClusterManager.open(preview.workspace(), call.caller())) {
-      requireNoOtherAgent(clusters, manager.ask(ConnectedCluster.QUERY).fingerprint(), name);
+      requireNoOtherAgent(clusters, manager.ask(ConnectionQuery.FINGERPRINT), name);
       PreparedPlan shown = manager.plan(request(call, preview, clusters, name, manager));
       PlanningResult planned = shown.planned();
       preview.check(planned.inventory());

@@ -14,7 +14,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.ProxmoxFailure;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.answers.ConnectedCluster;
+import pivm.engine.answers.ConnectionQuery;
 import pivm.engine.connect.ClusterName;
 import pivm.engine.connect.NodeAccess;
 import pivm.engine.manifests.Workspace;
@@ -73,7 +73,7 @@ final class KitRenewCommand implements Command {
       return;
     }
     try (ClusterManager manager = ClusterManager.openForManyReads(workspace, call.caller())) {
-      if (renewed.add(manager.ask(ConnectedCluster.QUERY).fingerprint())) {
+      if (renewed.add(manager.ask(ConnectionQuery.FINGERPRINT))) {
         KitRun run = manager.carryOut(new KitRun.Write(followed, destinations, false));
         ends.add(run.exit());
         if (call.output().json()) {

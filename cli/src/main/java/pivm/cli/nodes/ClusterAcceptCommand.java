@@ -7,7 +7,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.ConnectedCluster;
+import pivm.engine.answers.ConnectionQuery;
 import pivm.engine.orders.AcceptCluster;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.plan.identity.IdentityFile;
@@ -29,16 +29,15 @@ final class ClusterAcceptCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     Actors.needPerson(call, "accept a cluster");
     try (ClusterManager manager = call.manager()) {
-      ConnectedCluster identity = manager.ask(ConnectedCluster.QUERY);
-      call.stopIfDryRun(
-          "accept the cluster whose certificate authority is " + identity.fingerprint());
-      var manifests = manager.ask(ConnectedCluster.OfManifests.QUERY);
+      String fingerprint = manager.ask(ConnectionQuery.FINGERPRINT);
+      call.stopIfDryRun("accept the cluster whose certificate authority is " + fingerprint);
+      var manifests = manager.ask(AcceptCluster.Manifests.QUERY);
       if (!manifests.fits()) {
         call.printProgress(
             "The certificate authority of "
-                + identity.place()
+                + manager.ask(new ConnectionQuery()).place()
                 + " is "
-                + identity.fingerprint()
+                + fingerprint
                 + ". An apply may then create its missing guests empty; "
                 + call.workspace().command("rebuild")
                 + " would restore them.");
@@ -54,7 +53,7 @@ final class ClusterAcceptCommand implements Command {
             .json(
                 Json.object()
                     .put("format", 1)
-                    .put("fingerprint", identity.fingerprint())
+                    .put("fingerprint", fingerprint)
                     .put("recorded", recorded)
                     .build());
       } else if (named) {

@@ -4,7 +4,7 @@ import java.util.List;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.ConnectedCluster;
+import pivm.engine.answers.ConnectionQuery;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.forecast.RebuildForecasts;
 import pivm.engine.model.inventory.Inventory;
@@ -24,15 +24,16 @@ record DryRun(CommandCall call) {
   private static final int WIDEST_SUBJECT = 24;
 
   ExitCode show(ClusterManager manager) throws InterruptedException {
-    if (!manager.ask(ConnectedCluster.QUERY).hasApi()) {
+    if (!manager.ask(new ConnectionQuery()).hasApi()) {
       throw call.parsed()
           .usage(
               "backups are read through the API, which --pmxcfs alone doesn't reach; add --endpoint");
     }
     Inventory seen = manager.ask(new InventoryQuery(ObservationRequest.everything()));
     RebuildForecast forecast =
-        new RebuildForecasts(manager, RebuildForecasts.Depth.FRESH)
-            .of(seen, call.parsed().text("--lost"));
+        manager.ask(
+            new RebuildForecasts.Of(
+                seen, call.parsed().text("--lost"), RebuildForecasts.Depth.FRESH));
     if (call.output().json()) {
       call.output().json(RebuildJson.of(forecast));
     } else {

@@ -14,7 +14,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.answers.ConnectedCluster;
+import pivm.engine.answers.ConnectionQuery;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.plan.record.LostGuest;
@@ -99,10 +99,10 @@ public record RebuildFlow(CommandCall call) {
                 first,
                 call::printReason);
     Workspace workspace = places.reading(manifests);
-    String fingerprint = first.ask(ConnectedCluster.QUERY).fingerprint();
+    String fingerprint = first.ask(ConnectionQuery.FINGERPRINT);
     RebuildRecord record;
     try (ClusterManager manager = ClusterManager.open(workspace, call.caller())) {
-      if (!manager.ask(ConnectedCluster.QUERY).fingerprint().equals(fingerprint)) {
+      if (!manager.ask(ConnectionQuery.FINGERPRINT).equals(fingerprint)) {
         throw new PivmException(
             ExitCode.BLOCKED,
             "Nothing was changed: the settings in "

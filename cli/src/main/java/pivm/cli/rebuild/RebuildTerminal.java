@@ -12,7 +12,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.ConnectedCluster;
+import pivm.engine.answers.ConnectionQuery;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.apply.ApplyClient;
 import pivm.engine.plan.record.RebuildRecord;
@@ -41,8 +41,10 @@ record RebuildTerminal(CommandCall call, ClusterManager cluster, @Nullable Kit k
     if (kit == null) {
       return List.of();
     }
+    ConnectionQuery.Facts here = cluster.ask(new ConnectionQuery());
     boolean installed =
-        cluster.ask(ConnectedCluster.QUERY).onNode()
+        here.node() != null
+            && !here.simulated()
             && Files.isExecutable(Path.of(InstallLayout.PROGRAM));
     if (installed) {
       stage("Timers");

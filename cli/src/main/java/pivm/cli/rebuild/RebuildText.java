@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.PlanPrinter;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.ConnectedCluster;
+import pivm.engine.answers.ConnectionQuery;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
@@ -31,7 +31,7 @@ import pivm.proxmox.json.JsonText;
 record RebuildText(CommandCall call) {
   void overview(RebuildRecord record, @Nullable Kit kit, ClusterManager manager)
       throws InterruptedException {
-    ConnectedCluster cluster = manager.ask(ConnectedCluster.QUERY);
+
     List<String> lines = new ArrayList<>();
     lines.add(
         kit == null
@@ -92,8 +92,8 @@ record RebuildText(CommandCall call) {
         List.of(
             "The old cluster must stay off.",
             "",
-            "The CA of " + cluster.place() + " has the fingerprint",
-            "  " + cluster.fingerprint(),
+            "The CA of " + manager.ask(new ConnectionQuery()).place() + " has the fingerprint",
+            "  " + manager.ask(ConnectionQuery.FINGERPRINT),
             "Compare it with that of pve-root-ca.pem, on a new node's console: pvenode cert info"));
     lines.forEach(line -> call.printReason(PrintableText.line(line)));
   }

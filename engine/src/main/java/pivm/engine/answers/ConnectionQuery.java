@@ -20,14 +20,25 @@ public record ConnectionQuery() implements Query<ConnectionQuery.Facts> {
   public static final Query<String> TITLE =
       (cluster, _) -> ClusterStatus.read(cluster.connection().proxmox()).title();
 
+  /** The fingerprint of the cluster's certificate authority, which tells it from others. */
+  public static final Query<String> FINGERPRINT =
+      (cluster, _) -> cluster.identityCheck().fingerprint();
+
   /**
    * @param user the user or token; null if unknown
    * @param place the cluster's name or address
    * @param node the node on which PIVM runs as root; null for none
    * @param hasRoot true if PIVM can run commands as root on the nodes
+   * @param hasApi false if it only reads the cluster's files
+   * @param simulated true if it runs on a simulated node
    */
   public record Facts(
-      @Nullable String user, String place, @Nullable String node, boolean hasRoot) {}
+      @Nullable String user,
+      String place,
+      @Nullable String node,
+      boolean hasRoot,
+      boolean hasApi,
+      boolean simulated) {}
 
   @Override
   public Facts answer(ClusterSession cluster, Visibility viewer) {
@@ -37,6 +48,8 @@ public record ConnectionQuery() implements Query<ConnectionQuery.Facts> {
         connection.user(),
         connection.place(),
         node == null ? null : node.node(),
-        connection.hasRoot());
+        connection.hasRoot(),
+        connection.hasApi(),
+        node != null && node.folder() != null);
   }
 }

@@ -121,7 +121,7 @@ public record LastUpdates(Map<Part, Json.Arr> results) {
     for (Part part : Part.values()) {
       Predicate<Json.Obj> sees =
           part.type == null
-              ? one -> viewer.rights().has("/nodes/" + one.text("node", ""), "Sys.Audit")
+              ? one -> viewer.seesFigures(one.text("node", ""))
               : one -> viewer.seesGuest((int) one.integer("vmid", 0));
       seen.put(
           part, Json.array(List.<Json>copyOf(of(part).objects().stream().filter(sees).toList())));

@@ -21,7 +21,7 @@ public record NetworkDiff(String node, List<String> lines, @Nullable String prob
       for (Step step : plan.steps()) {
         if (step.operation() instanceof NetworkOperation.Stage stage
             && !stage.calls().isEmpty()
-            && viewer.rights().has("/nodes/" + stage.node(), "Sys.Audit")) {
+            && viewer.seesFigures(stage.node())) {
           try {
             diffs.add(
                 new NetworkDiff(

@@ -49,9 +49,7 @@ public final class UpdateQueries {
     /** Narrows an answer that several viewers share. */
     public static UpdateStatus seenBy(UpdateStatus all, Visibility viewer) {
       return new UpdateStatus(
-          all.nodes().stream()
-              .filter(node -> viewer.rights().has("/nodes/" + node.name(), "Sys.Audit"))
-              .toList(),
+          all.nodes().stream().filter(node -> viewer.seesFigures(node.name())).toList(),
           all.guests().stream().filter(one -> viewer.seesGuest(one.vmid())).toList());
     }
 

@@ -1,5 +1,7 @@
 package pivm.engine.orders;
 
+import java.util.List;
+import pivm.engine.answers.Query;
 import pivm.engine.plan.identity.IdentityCheck;
 
 /**
@@ -9,6 +11,22 @@ import pivm.engine.plan.identity.IdentityCheck;
  * @param names true to write the cluster's fingerprint into the folder
  */
 public record AcceptCluster(boolean foreign, boolean names) implements Instruction<Boolean> {
+  /**
+   * Which clusters the manifests are for.
+   *
+   * @param fits false if they wait for a rebuild, or for a person to accept this cluster
+   * @param recorded the fingerprints that they name
+   * @param wanted those that they should name
+   */
+  public record Manifests(boolean fits, List<String> recorded, List<String> wanted) {
+    public static final Query<Manifests> QUERY =
+        (cluster, _) -> {
+          IdentityCheck identity = cluster.identityCheck();
+          return new Manifests(
+              identity.problem().isEmpty(), identity.recorded(), identity.toRecord());
+        };
+  }
+
   @Override
   public Boolean carryOut(ClusterManager manager) {
     IdentityCheck identity = manager.identityCheck();

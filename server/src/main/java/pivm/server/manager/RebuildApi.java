@@ -59,6 +59,6 @@ record RebuildApi(ClusterCache cache, ClusterCache.View view) {
   }
 
   private ClusterCache.Reading<RebuildForecast> reading(RebuildForecasts.Depth depth) {
-    return manager -> new RebuildForecasts(manager, depth).of(view.planned().inventory(), null);
+    return manager -> manager.ask(new RebuildForecasts.Of(view.planned().inventory(), null, depth));
   }
 }

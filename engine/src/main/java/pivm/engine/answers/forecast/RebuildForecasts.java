@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.BackupCoverage;
+import pivm.engine.answers.Query;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.system.SystemRows;
@@ -64,6 +66,22 @@ public record RebuildForecasts(ClusterSession manager, Depth depth) {
   }
 
   /**
+   * @param lost a node; null for the whole cluster
+   */
+  public record Of(Inventory seen, @Nullable String lost, Depth depth)
+      implements Query<RebuildForecast> {
+    @Override
+    public RebuildForecast answer(ClusterSession cluster, Visibility viewer) {
+      if (!viewer.seesRebuildForecast()) {
+        throw new PivmException(
+            ExitCode.FAILED,
+            "This needs the permission to see all guests, storages, backups and users.");
+      }
+      return new RebuildForecasts(cluster, depth).of(seen, lost);
+    }
+  }
+
+  /**
    * @param source what the search depends on
    */
   record Servers(String source, Instant at, Surroundings found) {}
@@ -87,7 +105,7 @@ public record RebuildForecasts(ClusterSession manager, Depth depth) {
    * @param lost a node; null for the whole cluster
    * @throws PivmException if there is no such node
    */
-  public RebuildForecast of(Inventory listed, @Nullable String lost) {
+  private RebuildForecast of(Inventory listed, @Nullable String lost) {
     String node = lost == null ? null : node(listed, lost);
     PipelineContext context = manager.context();
     Inventory seen = completed(listed, node);
