@@ -114,7 +114,7 @@ public final class ChangesCommand implements Command {
       String word, ClusterManager manager, Timeline all) {
     ObjectName object = ObjectName.parse(word);
     if (object != null) {
-      return row -> row.isAbout(object);
+      return row -> row.isAbout(object.kind(), object.id());
     }
     boolean vmids = word.matches("[\\d,-]+");
     Predicate<TimelineRow> named =

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.answers.kind.ObjectName;
+import pivm.engine.kinds.ResourceKind;
 import pivm.engine.memory.Run;
 import pivm.engine.memory.observed.ObjectKey;
 import pivm.engine.memory.observed.ObservedChange;
@@ -65,14 +65,14 @@ public record TimelineRow(
     return run != null || elsewhere;
   }
 
-  public boolean isAbout(ObjectName name) {
-    var key = new ObjectKey(name.kind().word(), name.id());
+  public boolean isAbout(ResourceKind<?> kind, String id) {
+    var key = new ObjectKey(kind.word(), id);
     if (observed != null) {
       return observed.object().kind().equals(key.kind())
           && (key.id().isEmpty() || (observed.object().id() + "/").startsWith(key.id() + "/"));
     }
     return key.id().isEmpty()
-        ? subject.startsWith(name.kind().noun())
+        ? subject.startsWith(kind.noun())
         : key.kind().equals(Address.NETWORK)
             ? subject.equals("network of " + key.id().split("/", 2)[0])
             : !key.id().startsWith("guest:") && subject.equals(key.subject().text());
