@@ -13,6 +13,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.rails.Hold;
 import pivm.engine.report.NameList;
 import pivm.gitops.agent.AgentState;
+import pivm.gitops.agent.Following;
 
 /** Words the holds and the state of the git agent for the tools. */
 record StateNotes(ToolContext context) {
@@ -20,10 +21,12 @@ record StateNotes(ToolContext context) {
 
   List<String> all() throws InterruptedException {
     List<String> lines = new ArrayList<>(holds(_ -> true));
-    if (context.manager().source() != null) {
+    if (context.manager().ask(Following.SOURCE).isPresent()) {
       // The sentence of the status would contain the title of a commit.
       String status =
-          AgentState.of(context.store())
+          context
+              .manager()
+              .ask(AgentState.stored())
               .status()
               .state()
               .name()

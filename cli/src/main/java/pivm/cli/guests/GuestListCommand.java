@@ -41,6 +41,7 @@ import pivm.engine.report.GuestStates;
 import pivm.engine.report.TextTable;
 import pivm.engine.request.Request;
 import pivm.gitops.agent.CommitWork;
+import pivm.gitops.agent.Following;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm guest list}: lists all guests in the cluster, declared or not. */
@@ -214,7 +215,7 @@ public final class GuestListCommand implements Command {
     var states = new TreeMap<Integer, GuestState>();
     if (planned != null) {
       states.putAll(planned.guestStates(call.output().dates()));
-      PreparedPlan open = manager.source() == null ? null : waitingCommit(call);
+      PreparedPlan open = manager.ask(Following.SOURCE).isEmpty() ? null : waitingCommit(call);
       if (open != null) {
         GuestStates.of(open.planned().report(), call.output().dates())
             .forEach((vmid, state) -> {

@@ -3,12 +3,12 @@ package pivm.engine.answers;
 import java.time.Instant;
 import java.util.List;
 import pivm.engine.answers.viewer.Visibility;
-import pivm.engine.connect.ClusterConnection;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.observe.BackupReader;
+import pivm.engine.observe.Observer;
 import pivm.engine.observe.backupserver.BackupServers;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
@@ -26,68 +26,43 @@ import pivm.proxmox.ProxmoxException;
 public record BackupCoverage(Inventory seen, boolean quick) implements Query<BackupStatus> {
   @Override
   public BackupStatus answer(ClusterSession cluster, Visibility viewer) {
-    return (quick ? recent(cluster, seen) : read(cluster, seen)).seenBy(viewer.rights());
+    return read(cluster).seenBy(viewer.rights());
   }
 
-  public static BackupStatus read(
-      ClusterConnection connection, Store store, Inventory seen, Instant now) {
+  /** Reads all that PIVM's own account may see. */
+  public BackupStatus read(ClusterSession cluster) {
+    Observer observer = cluster.connection().observer();
+    Proxmox proxmox = cluster.connection().proxmox();
+    Store store = cluster.context().store();
+    Instant now = cluster.time().now();
     // A guest's addresses show whether it serves the storage of its own backups.
     boolean remote =
-        seen.storages().values().stream()
-            .anyMatch(one ->
-                BackupStatus.holdsBackups(one) && !Dependencies.of(seen).hostsOf(one).isEmpty());
-    return read(
-        connection, store, remote ? connection.observer().withAddresses(seen) : seen, now, false);
-  }
-
-  public static BackupStatus recent(ClusterSession manager, Inventory seen) {
-    return read(manager.connection(), manager.context().store(), seen, manager.time().now(), true);
-  }
-
-  /**
-   * Reads where the backups of the existing guests are.
-   *
-   * @param reuse true to use a recent listing of a backup server again
-   */
-  public static List<BackupPlace> places(ClusterSession manager, Inventory seen, boolean reuse) {
-    return new BackupReader(manager.connection().proxmox())
-        .byPlace(
-            seen,
-            new RecentListings(
-                manager.connection(),
-                manager.context().store(),
-                seen,
-                manager.context().time().now(),
-                reuse));
-  }
-
-  private static BackupStatus read(
-      ClusterConnection connection, Store store, Inventory seen, Instant now, boolean reuse) {
-    Proxmox proxmox = connection.proxmox();
+        !quick
+            && seen.storages().values().stream()
+                .anyMatch(one ->
+                    BackupStatus.holdsBackups(one)
+                        && !Dependencies.of(seen).hostsOf(one).isEmpty());
+    Inventory read = remote ? observer.withAddresses(seen) : seen;
     BackupStatus status;
     try {
       status =
           new BackupReader(proxmox)
-              .read(
-                  new BackupServers(store, seen, now).withLastReadings(),
-                  now,
-                  new RecentListings(connection, store, seen, now, reuse));
+              .read(new BackupServers(store, read, now).withLastReadings(), now, listings(cluster));
     } catch (ProxmoxException.Unreachable away) {
-      status =
-          BackupStatus.of(
-              seen,
-              null,
-              List.of(),
-              List.of(new UnreadPart("backups", String.valueOf(away.getMessage()))),
-              now);
+      var unread = new UnreadPart("backups", String.valueOf(away.getMessage()));
+      status = BackupStatus.of(read, null, List.of(), List.of(unread), now);
     }
     return status.with(
-        new RehearsalRecords(store)
-            .of(seen.guests().keySet(), seen, connection.observer(), proxmox));
+        new RehearsalRecords(store).of(read.guests().keySet(), read, observer, proxmox));
   }
 
-  public static BackupStatus read(ClusterSession manager, Inventory seen) {
-    return read(
-        manager.connection(), manager.context().store(), seen, manager.context().time().now());
+  /** Reads where the backups of the existing guests are. */
+  public List<BackupPlace> places(ClusterSession cluster) {
+    return new BackupReader(cluster.connection().proxmox()).byPlace(seen, listings(cluster));
+  }
+
+  private RecentListings listings(ClusterSession cluster) {
+    return new RecentListings(
+        cluster.connection(), cluster.context().store(), seen, cluster.time().now(), quick);
   }
 }

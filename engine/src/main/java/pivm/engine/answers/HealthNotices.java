@@ -55,7 +55,7 @@ public final class HealthNotices {
     }
     if (sender.sends(Notice.Event.BACKUP)) {
       BackupNotices.of(
-              BackupCoverage.recent(manager, seen),
+              new BackupCoverage(seen, true).read(manager),
               !StandingAdvice.UNPROVEN_BACKUPS.isAccepted(manager.workspace().settings()))
           .forEach(one -> notices.add(one.on(pages)));
     }

@@ -4,9 +4,11 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.plan.ClusterSession;
@@ -34,6 +36,13 @@ public record Rehearsals(List<RehearsalResult> results, Map<Integer, String> nam
                   cluster.connection().proxmox());
       return new Rehearsals(List.copyOf(last.values()), names);
     };
+  }
+
+  /** The last rehearsal of a guest, if the viewer may see its backup. */
+  public static RecordQuery<Optional<RehearsalResult>> last(ObservedGuest guest) {
+    return (store, viewer) ->
+        Optional.ofNullable(new RehearsalRecords(store).of(guest))
+            .filter(one -> one.isListedFor(viewer.rights()));
   }
 
   public static Query<Rehearsals> since(Instant began) {

@@ -93,7 +93,7 @@ public record StatusReport(
           planned,
           open == null ? null : open.planned(),
           new HealthQuery(seen, TroubleReader.Depth.QUICK).answer(cluster, viewer),
-          BackupCoverage.recent(cluster, seen),
+          new BackupCoverage(seen, true).read(cluster),
           cluster.maintenance().outOfService(seen),
           NodeOutages.seen(store, seen, cluster.time().now()),
           waiting,

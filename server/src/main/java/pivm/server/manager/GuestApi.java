@@ -18,11 +18,11 @@ import pivm.engine.PivmException;
 import pivm.engine.answers.GuestDetails;
 import pivm.engine.answers.GuestQuery;
 import pivm.engine.answers.GuestQuery.Part;
+import pivm.engine.answers.Rehearsals;
 import pivm.engine.answers.records.RunQueries;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.memory.Run;
 import pivm.engine.model.action.Action;
-import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ClusterHealth.Cause;
 import pivm.engine.model.inventory.Inventory;
@@ -41,7 +41,6 @@ import pivm.engine.orders.records.HoldGuests;
 import pivm.engine.orders.records.ReleaseGuests;
 import pivm.engine.plan.books.GitSource;
 import pivm.engine.plan.books.Reach;
-import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
@@ -125,7 +124,7 @@ final class GuestApi implements GuestService {
     DesiredGuest entry = view.planned().desired().guest(vmid);
     List<RunLine> history = RunIndex.forGuest(view.records(), vmid, MOST_RUNS).seenBy(rights);
     List<GuestView.Field> fields = GuestFields.of(details.guest(), entry, view.report());
-    RehearsalResult rehearsal = new RehearsalRecords(view.store()).of(details.guest());
+
     var offers = new GuestOffers(view, rights);
     boolean template = details.guest().template();
 
@@ -157,7 +156,7 @@ final class GuestApi implements GuestService {
                     new OutputMedium(WIDTH, ScreenStyle.PLAIN, false, view.dates()))),
         held(view, entry),
         saved,
-        rehearsal != null && rehearsal.isListedFor(rights) ? rehearsal : null,
+        view.records().ask(Rehearsals.last(details.guest()), new Visibility(rights)).orElse(null),
         history,
         line.unseen() == null ? offers.on(vmid) : List.of(),
         offers.permits(Action.REHEARSE, vmid) ? offers.obstacle(Action.REHEARSE) : "",

@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.GuestDrift;
 import pivm.engine.answers.cluster.NodeQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
@@ -27,7 +27,6 @@ import pivm.engine.rails.NodeMemory;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.GuestStates;
 import pivm.engine.report.plan.PlanGroup;
-import pivm.engine.run.history.DriftLog;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.plan.PlannedGuests;
 import pivm.server.manager.plan.ScheduledChanges;
@@ -123,12 +122,13 @@ public record GuestOverview(
       }
     }
     guests.sort(URGENT_FIRST);
+    GuestDrift drift = view.records().ask(GuestDrift.QUERY);
     return new GuestOverview(
         view,
         List.copyOf(guests),
         PlannedGuests.of(view, states, why),
-        since(view),
-        by(view),
+        drift.since(),
+        drift.by(),
         outages,
         last,
         NodeMemory.all(view.planned().inventory()));
@@ -212,47 +212,6 @@ public record GuestOverview(
             .sorted(URGENT_FIRST)
             .toList();
     return new GuestOverview(view, guests, planned, since, by, outages, last, memory);
-  }
-
-  private static Map<Integer, String> by(ClusterCache.View view) {
-    var log = new DriftLog(view.store());
-    Map<Integer, Map<String, List<String>>> fields = new HashMap<>();
-    log.authors()
-        .forEach((field, author) ->
-            fields
-                .computeIfAbsent(field.vmid(), _ -> new TreeMap<>())
-                .computeIfAbsent(author, _ -> new ArrayList<>())
-                .add(field.path()));
-    Map<Integer, Long> all =
-        log.differing().stream()
-            .collect(Collectors.groupingBy(DriftLog.Field::vmid, Collectors.counting()));
-    var by = new HashMap<Integer, String>();
-    // A user is only named for the fields that they set.
-    fields.forEach((vmid, authors) ->
-        by.put(
-            vmid,
-            authors.entrySet().stream()
-                .map(one ->
-                    one.getKey()
-                        + (one.getValue().size() == all.getOrDefault(vmid, 0L)
-                            ? ""
-                            : " (" + String.join(", ", one.getValue()) + ")"))
-                .collect(Collectors.joining(", "))));
-    return by;
-  }
-
-  /**
-   * Returns when each guest's newest difference was first seen, because users are usually looking
-   * for recent changes.
-   */
-  private static Map<Integer, Instant> since(ClusterCache.View view) {
-    var since = new HashMap<Integer, Instant>();
-    new DriftLog(view.store())
-        .since()
-        .forEach((field, first) ->
-            since.merge(field.vmid(), first, (one, other) -> one.isAfter(other) ? one : other));
-
-    return since;
   }
 
   private static Map<Integer, StateReason> why(ClusterCache.View view) {

@@ -47,7 +47,7 @@ public record ClusterMetrics(
                 planned.report(),
                 cluster.time().now(),
                 HealthQuery.reader(cluster).health(seen, TroubleReader.Depth.QUICK),
-                BackupCoverage.recent(cluster, seen),
+                new BackupCoverage(seen, true).read(cluster),
                 new RebuildForecasts(cluster, RebuildForecasts.Depth.SUMMARY).ifReadable(seen))
             .answer(cluster, viewer);
       };

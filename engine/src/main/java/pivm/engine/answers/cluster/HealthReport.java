@@ -60,7 +60,7 @@ public record HealthReport(
           new HealthQuery(seen.withGuests(configured.guests()), depth).answer(cluster, viewer);
       Instant now = cluster.time().now();
       PromiseReport promises = PromiseReport.read(manifests, cluster.connection(), seen, now);
-      BackupStatus backups = BackupCoverage.read(cluster, seen);
+      BackupStatus backups = new BackupCoverage(seen, false).read(cluster);
       ClusterCopies snapshots = null;
       RebuildForecast rebuild = null;
       if (predicts) {

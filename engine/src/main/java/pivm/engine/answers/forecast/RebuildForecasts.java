@@ -110,7 +110,7 @@ public record RebuildForecasts(ClusterSession manager, Depth depth) {
     PipelineContext context = manager.context();
     Inventory seen = completed(listed, node);
     List<UnreadPart> unread = new ArrayList<>();
-    List<BackupPlace> places = BackupCoverage.places(manager, seen, depth != Depth.FRESH);
+    List<BackupPlace> places = new BackupCoverage(seen, depth != Depth.FRESH).places(manager);
     var kit = new KitReading(manager, seen);
     var repository = new RepositoryGaps(manager, seen);
     var returns =
