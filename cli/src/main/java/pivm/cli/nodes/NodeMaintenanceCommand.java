@@ -1,10 +1,9 @@
 package pivm.cli.nodes;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.plan.ApplyFlow;
@@ -16,8 +15,6 @@ import pivm.cli.terminal.ParsedArguments;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.MaintenanceQueries;
-import pivm.engine.answers.MaintenanceQueries.Waiting;
-import pivm.engine.answers.Query;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Decision;
 import pivm.engine.orders.ScheduleMaintenance;
@@ -48,7 +45,7 @@ public final class NodeMaintenanceCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
+  public ExitCode run(CommandCall call) throws InterruptedException {
     try (ClusterManager manager = new FollowedRepository().acting(call)) {
       if (call.parsed().has("--cancel")) {
         return cancel(call, manager, request(call, StayingOptions.read(call, manager)).node());
@@ -60,7 +57,7 @@ public final class NodeMaintenanceCommand implements Command {
         flow.show();
         return flow.shown();
       }
-      boolean waits = request.window() && !manager.ask(Waiting.on(request.node())).window().open();
+      boolean waits = request.window() && !manager.ask(MaintenanceQueries.WINDOW).open();
       if (waits) {
         ExitCode refused = awaitWindow(call, manager, flow, request);
         if (refused != null) {
@@ -124,14 +121,14 @@ public final class NodeMaintenanceCommand implements Command {
    */
   private static @Nullable ExitCode awaitWindow(
       CommandCall call, ClusterManager manager, ApplyFlow flow, Request.Maintenance request)
-      throws IOException, InterruptedException {
+      throws InterruptedException {
     if (call.parsed().has("--confirm")) {
       throw call.parsed()
           .usage(
               "--confirm would expire before the window opens. Omit it and use pivm approve instead.");
     }
     PreparedPlan shown = flow.show();
-    Instant opens = manager.ask(Waiting.on(request.node())).window().opens();
+    Instant opens = manager.ask(MaintenanceQueries.WINDOW).opens();
     if (opens == null || shown.planned().reviewed().blocked() || shown.planned().plan().isEmpty()) {
       return flow.shown();
     }
@@ -165,28 +162,29 @@ public final class NodeMaintenanceCommand implements Command {
     if (own != null) {
       manager.carryOut(new ScheduleMaintenance(own));
     }
-    Query<Waiting> waiting = Waiting.on(request.node());
-    Predicate<Waiting> isActive = seen -> own == null || own.equals(seen.scheduled());
+    BooleanSupplier isActive =
+        () ->
+            own == null
+                || own.equals(
+                    manager.ask(MaintenanceQueries.scheduled(request.node())).orElse(null));
     Runnable cancel =
         () -> {
           try {
-            if (own != null && isActive.test(manager.ask(waiting))) {
+            if (own != null && isActive.getAsBoolean()) {
               manager.carryOut(new ScheduleMaintenance.Cancel(request.node()));
             }
-          } catch (IOException | InterruptedException failed) {
-            call.printReason("It may still be scheduled: " + failed.getMessage());
+
           } finally {
             Runtime.getRuntime().exit(CtrlC.EXIT_CODE);
           }
         };
-    Waiting now = manager.ask(waiting);
+
     try (CtrlC _ = CtrlC.runs(cancel)) {
-      while (!now.window().open() && isActive.test(now)) {
+      while (!manager.ask(MaintenanceQueries.WINDOW).open() && isActive.getAsBoolean()) {
         manager.time().sleep(Duration.ofSeconds(5));
-        now = manager.ask(waiting);
       }
     }
-    if (isActive.test(now)) {
+    if (isActive.getAsBoolean()) {
       return null;
     }
     call.printReason(
@@ -194,9 +192,8 @@ public final class NodeMaintenanceCommand implements Command {
     return ExitCode.UNCONFIRMED;
   }
 
-  private static ExitCode cancel(CommandCall call, ClusterManager manager, String node)
-      throws IOException, InterruptedException {
-    ScheduledMaintenance scheduled = manager.ask(Waiting.on(node)).scheduled();
+  private static ExitCode cancel(CommandCall call, ClusterManager manager, String node) {
+    ScheduledMaintenance scheduled = manager.ask(MaintenanceQueries.scheduled(node)).orElse(null);
     if (scheduled == null) {
       call.printProgress(
           "No maintenance of "

@@ -1,14 +1,16 @@
 package pivm.engine.answers;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.plan.ClusterSession;
+import pivm.engine.plan.stored.MaintenanceSchedule;
 import pivm.engine.plan.stored.ScheduledMaintenance;
 import pivm.engine.procedures.maintenance.MaintenanceForecast;
 import pivm.engine.rails.WindowState;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.request.Request;
+import pivm.proxmox.TimeSource;
 
 /** Questions about emptying a node and bringing it back. */
 public final class MaintenanceQueries {
@@ -34,11 +36,11 @@ public final class MaintenanceQueries {
     }
   }
 
-  /** The maintenance window, and what waits for it on a node. */
-  public record Waiting(WindowState window, @Nullable ScheduledMaintenance scheduled) {
-    public static Query<Waiting> on(String node) {
-      return (cluster, _) ->
-          new Waiting(cluster.context().window(), cluster.maintenance().schedule().of(node));
-    }
+  public static final Query<WindowState> WINDOW = (cluster, _) -> cluster.context().window();
+
+  /** What waits for the window on a node. */
+  public static RecordQuery<Optional<ScheduledMaintenance>> scheduled(String node) {
+    return (store, _) ->
+        Optional.ofNullable(new MaintenanceSchedule(store, TimeSource.system()).of(node));
   }
 }

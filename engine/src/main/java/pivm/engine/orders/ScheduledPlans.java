@@ -16,7 +16,6 @@ import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.model.settings.UnitKeys;
 import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.plan.stored.LaterStart;
-import pivm.engine.plan.stored.MaintenanceSchedule;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.plan.stored.ScheduleOutlook;
@@ -47,11 +46,6 @@ public record ScheduledPlans(Store store) {
   /** The result outlasts the manager, so a server can look for due plans without the cluster. */
   public static ScheduledPlans of(ClusterManager manager) {
     return new ScheduledPlans(manager.context().store());
-  }
-
-  /** Returns the maintenance that waits for its window on each node. */
-  public MaintenanceSchedule maintenance(TimeSource time) {
-    return new MaintenanceSchedule(store, time);
   }
 
   /** Returns the plans, the earliest first. */

@@ -522,7 +522,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
 
   @Override
   public MaintenanceService maintenance() {
-    return new MaintenanceApi(visitors, cache, index, plans, timer);
+    return new MaintenanceApi(visitors, cache, index, plans);
   }
 
   @Override

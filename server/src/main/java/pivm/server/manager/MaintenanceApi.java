@@ -16,6 +16,7 @@ import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
+import pivm.engine.orders.ScheduleMaintenance;
 import pivm.engine.plan.stored.ScheduledMaintenance;
 import pivm.engine.procedures.maintenance.MaintenanceForecast;
 import pivm.engine.procedures.maintenance.OutOfService;
@@ -46,11 +47,7 @@ import pivm.server.service.RequestResult;
 
 /** Serves the pages for emptying a node and bringing it back into service. */
 record MaintenanceApi(
-    UserLookup visitors,
-    ClusterCache cache,
-    ClusterIndex index,
-    PlanService plans,
-    MaintenanceTimer timer)
+    UserLookup visitors, ClusterCache cache, ClusterIndex index, PlanService plans)
     implements MaintenanceService {
   private static final int MOST_DRAWN = 600;
 
@@ -76,7 +73,8 @@ record MaintenanceApi(
                     .anyMatch(move -> !move.moves() && move.guest().type() == GuestType.LXC)
             ? forecast(request.inWindow()).guests().vmids(GuestMove::moves)
             : List.of();
-    ScheduledMaintenance scheduled = timer.schedule().of(node);
+    ScheduledMaintenance scheduled =
+        cache.view().records().ask(MaintenanceQueries.scheduled(node)).orElse(null);
     OutOfService out = seen.out();
     List<String> obstacles = seen.obstaclesBeyondChoices();
     List<GuestLine> guests = all.seenBy(rights).stream().map(line -> current(line, seen)).toList();
@@ -210,7 +208,11 @@ record MaintenanceApi(
     }
     RequestResult approved = plans.approve(visitor, request, shown.id(), answers);
     if (approved.begun()) {
-      timer.schedule().put(new ScheduledMaintenance(asked, visitor.user(), opens, ""));
+      cache
+          .view()
+          .records()
+          .carryOut(
+              new ScheduleMaintenance(new ScheduledMaintenance(asked, visitor.user(), opens, "")));
     }
     return approved;
   }
@@ -218,7 +220,7 @@ record MaintenanceApi(
   @Override
   public RequestResult cancel(LoggedInUser visitor, String node) {
     PageRequests.check(new PageRequest(Action.EMPTY_NODE, node, ""), visitors.rightsNow(visitor));
-    return timer.schedule().cancel(node)
+    return cache.view().records().carryOut(new ScheduleMaintenance.Cancel(node))
         ? new RequestResult(true, "Cancelled.")
         : new RequestResult(
             false, "No maintenance of " + node + " is scheduled. It may have begun already.");

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.ScheduledPlans;
-import pivm.engine.plan.stored.MaintenanceSchedule;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.run.follow.StopSignal;
 import pivm.proxmox.ProxmoxException;
@@ -41,10 +40,6 @@ final class MaintenanceTimer implements AutoCloseable {
     this.starter = starter;
 
     this.time = time;
-  }
-
-  MaintenanceSchedule schedule() {
-    return plans().maintenance(time);
   }
 
   private ScheduledPlans plans() {
