@@ -11,6 +11,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.kind.ObjectListing;
 import pivm.engine.answers.kind.ObjectName;
+import pivm.engine.answers.records.PlanQueries;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -27,7 +28,6 @@ import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.plan.stored.Order;
 import pivm.engine.plan.stored.PlanRecord;
-import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.report.NameList;
 import pivm.engine.run.workers.system.SystemReading;
 import pivm.engine.text.UserText;
@@ -45,8 +45,7 @@ record FolderFileText(ToolContext context, ManagerCaller caller, UserRights user
    * @param id a plan, or a file's path
    */
   @Nullable List<String> own(String id) {
-    var records = new PlanRecords(context.store());
-    PlanRecord plan = records.findAssistantPlan(id);
+    PlanRecord plan = context.plan(id);
     if (plan != null && isOwn(plan)) {
       List<String> lines = new ArrayList<>();
       for (Order order : plan.orders()) {
@@ -59,7 +58,7 @@ record FolderFileText(ToolContext context, ManagerCaller caller, UserRights user
       }
       return lines.isEmpty() ? List.of("That plan writes no file.") : lines;
     }
-    for (PlanRecord earlier : records.assistantPlans()) {
+    for (PlanRecord earlier : context.manager().ask(PlanQueries.ofAssistants())) {
       for (Order order : isOwn(earlier) ? earlier.orders() : List.<Order>of()) {
         for (ManifestChange.WriteFile file : order.files()) {
           if (file.path().equals(id) && file.text().equals(ifReadable(id))) {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -15,6 +16,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.plan.ManagerCaller;
@@ -24,6 +26,7 @@ import pivm.engine.run.workers.network.NetworkConfirmation;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 import pivm.simulator.api.call.SimRequest;
+import pivm.simulator.config.Kind;
 import pivm.simulator.config.LxcLines;
 
 /** Answers leave nothing out silently, and can be understood without knowing PIVM. */
@@ -171,6 +174,34 @@ class PlainAnswersTest {
           .contains("id must begin with", "node_mount");
       assertThat(place.call("read_docs", "{'topic': 'other', 'find': 'node_mount boot'}").text())
           .contains("nofail", "30 seconds");
+    }
+  }
+
+  @Test
+  void aTasksLogIsFoundByEitherIdButNoOtherPathIsRead() throws Exception {
+    try (var place = new Place(folder, false)) {
+      place
+          .simulation
+          .cluster()
+          .addGuest(
+              Kind.LXC,
+              302,
+              "pve-1",
+              "hostname: dns\nrootfs: local-lvm:vm-302-disk-0,size=4G\n",
+              false);
+      var snapshot =
+          SimRequest.of("POST", "/nodes/pve-1/lxc/302/snapshot").with("snapname", "one").root();
+      String upid = String.valueOf(place.simulation.cluster().complete(snapshot).data());
+      String read = "{'source': 'task_log', 'id': '%s'}";
+
+      for (String id : List.of(upid, TextDigest.of(upid, 4))) {
+        assertThat(place.call("read_untrusted", read.formatted(id)).text()).contains("TASK OK");
+      }
+      assertThat(
+              place
+                  .call("read_untrusted", read.formatted("UPID:pve-1:0:0:0:x:../y:root@pam:"))
+                  .text())
+          .contains("A task id starts with");
     }
   }
 
