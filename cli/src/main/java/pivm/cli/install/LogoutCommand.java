@@ -96,15 +96,20 @@ public final class LogoutCommand implements Command {
     Endpoint node = login.node(call.workspace());
     String token = PersonalLogin.isGiven(call) ? null : login.personalToken();
     try (Proxmox saved = LoginSetup.connect(node, files, token)) {
+      LoginRemoval.Remainder left = null;
       if (saved != null && token != null && new LoginRemoval(saved, token).managesTokens()) {
-        return remove(call, files, login, saved, token);
+        left = remove(call, files, login, saved, token);
+        if (!left.refused().contains(LoginRemoval.command(token))) {
+          return left;
+        }
       }
       if (!new Prompt(call).present() && !call.parsed().has("--password")) {
-        return null;
+        return left;
       }
       OwnLogin person = PersonalLogin.of(call, login).logIn(node);
       try (Proxmox proxmox = person.opener().get()) {
-        return remove(call, files, login, proxmox, person.account());
+        LoginRemoval.Remainder rest = remove(call, files, login, proxmox, person.account());
+        return left == null ? rest : left.followedBy(rest);
       }
     } catch (ProxmoxException | PivmException failed) {
       call.printReason(

@@ -17,6 +17,7 @@ import pivm.engine.observe.Observer;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.files.AtomicFile;
 import pivm.proxmox.json.Json;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.fault.Fault;
 import pivm.simulator.fault.Faults;
 
@@ -40,6 +41,30 @@ class LogoutTest extends LoginFixture {
     assertThat(done(script("guest list", other, "PIVM_ACTOR=assistant"))).contains("wiki");
     done(script("logout", other));
     assertNothingIsLeft(before);
+  }
+
+  @Test
+  void rootsTokenTakesThePasswordWhereProxmoxDemandsIt() {
+    List<Json> before = access();
+    simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.method().equals("DELETE")
+                    && request.path().startsWith("/access/users/root@pam/token/")
+                    && request.headers().containsKey("authorization")
+                ? SimResponse.empty(403, "Permission check failed")
+                : answer.apply(request));
+    done(script(login()));
+
+    assertThat(done("logout", "simulated\n")).contains("Password of root@pam");
+    assertNothingIsLeft(before);
+
+    done(script(login()));
+    InProcess.Result unattended = script("logout");
+
+    assertThat(unattended.exit()).isEqualTo(ExitCode.PARTLY_DONE);
+    assertThat(unattended.err()).contains("pveum user token remove root@pam");
+    assertThat(tokens()).hasSize(1);
   }
 
   @Test

@@ -95,8 +95,8 @@ class EffectJourneyTest extends Journey {
     reboot(web);
     assertThat(inside(web, card)).startsWith("1400\n02:00:00:00:4a:05");
 
-    assertThat(waits(web, "net1.mtu=1300 net1.ip=192.0.2.2/24", card)).contains("MTU back");
-    reboot(web);
+    waits(web, "net1.mtu=1300 net1.ip=192.0.2.2/24", card);
+    assertThat(reboot(web)).contains("MTU back");
     assertThat(inside(web, card)).startsWith("1500").contains("192.0.2.2/24");
 
     waits(web, "net2.ip6=2001:db8::2/64", "ip -6 route | grep db8 || true");
@@ -254,12 +254,13 @@ class EffectJourneyTest extends Journey {
     return said;
   }
 
-  private void reboot(Guest guest) throws Exception {
-    type("pivm guest reboot " + guest.vmid());
+  private String reboot(Guest guest) throws Exception {
+    String said = words(type("pivm guest reboot " + guest.vmid()));
     assertThat(type("pivm plan " + guest.vmid())).contains("in sync");
     if (guest.user().equals("root")) {
       inside(guest, "systemctl is-system-running --wait || true");
     }
+    return said;
   }
 
   private static String words(String screen) {

@@ -46,7 +46,13 @@ public final class LoginRemoval {
    * @param kept sentences about what others need
    * @param refused the commands that remove what the account may not
    */
-  public record Remainder(List<String> kept, List<String> refused) {}
+  public record Remainder(List<String> kept, List<String> refused) {
+    /** Returns what is left after a second attempt, with more rights. */
+    public Remainder followedBy(Remainder later) {
+      return new Remainder(
+          Stream.concat(kept.stream(), later.kept.stream()).distinct().toList(), later.refused);
+    }
+  }
 
   /**
    * @param account the connected user or token
@@ -118,18 +124,27 @@ public final class LoginRemoval {
     return login.tokens().stream().anyMatch(one -> one.startsWith(USER + "!"));
   }
 
-  /** Returns false if the account may not. */
+  /**
+   * Returns false if the account may not. Since pve-access-control 9.2.4, only root's own login may
+   * remove root's tokens (src/PVE/API2/User.pm).
+   */
   boolean removeToken(String id) {
     if (!managesTokens && !AccessHolder.account(id).user().equals(account)) {
       return false;
     }
-    access.removeToken(id);
-    return true;
+    try {
+      access.removeToken(id);
+      return true;
+    } catch (ProxmoxException.Forbidden roots) {
+      return false;
+    }
   }
 
   private void removeOwnToken() {
     try {
       access.remove(AccessRows.TOKENS, account);
+    } catch (ProxmoxException.Forbidden roots) {
+      refused.add(command(account));
     } catch (ProxmoxException lost) {
       try {
         proxmox.version();
