@@ -1,7 +1,6 @@
 package pivm.assistant;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -9,6 +8,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.FileCopies;
+import pivm.engine.answers.FollowsGit;
 import pivm.engine.answers.kind.ObjectListing;
 import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.answers.records.PlanQueries;
@@ -20,7 +21,6 @@ import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.manifests.SafeFile;
 import pivm.engine.manifests.UserFiles;
-import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.orders.edit.FileUses;
@@ -29,14 +29,12 @@ import pivm.engine.plan.stored.Edit;
 import pivm.engine.plan.stored.Order;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.report.NameList;
-import pivm.engine.run.workers.system.SystemReading;
-import pivm.engine.text.UserText;
 import pivm.proxmox.config.SecretText;
 
 /** Reads the files that entries name, and the texts that an assistant's plans write. */
 record FolderFileText(ToolContext context, ManagerCaller caller, UserRights user) {
   private static final int MOST_NAMED = 20;
-  private static final String UNREAD = "unread";
+
   private static final String TO_COPY = "To let you read it, the user runs: pivm import node-files";
 
   /**
@@ -44,7 +42,7 @@ record FolderFileText(ToolContext context, ManagerCaller caller, UserRights user
    *
    * @param id a plan, or a file's path
    */
-  @Nullable List<String> own(String id) {
+  @Nullable List<String> own(String id) throws InterruptedException {
     PlanRecord plan = context.plan(id);
     if (plan != null && isOwn(plan)) {
       List<String> lines = new ArrayList<>();
@@ -90,7 +88,7 @@ record FolderFileText(ToolContext context, ManagerCaller caller, UserRights user
   }
 
   /** Returns somebody else's file, with its secrets masked. */
-  UntrustedTool.Found read(String id) {
+  UntrustedTool.Found read(String id) throws InterruptedException {
     DeclaredResources declared = context.manager().declared();
     var files = new TreeMap<>(FileUses.of(declared));
     files.values().removeIf(uses -> !uses.stream().allMatch(this::mayChange));
@@ -113,7 +111,7 @@ record FolderFileText(ToolContext context, ManagerCaller caller, UserRights user
       UserFiles folder = UserFiles.of(context.workspace());
       String text = folder.text(path);
       // Git doesn't keep such modes.
-      if ((context.manager().source() == null && folder.isPrivate(path))
+      if ((!context.manager().ask(FollowsGit.AT_ALL) && folder.isPrivate(path))
           || uses.stream().anyMatch(use -> mayBePrivate(use, declared))) {
         throw new PivmException(
             ExitCode.NOT_PERMITTED,
@@ -131,37 +129,23 @@ record FolderFileText(ToolContext context, ManagerCaller caller, UserRights user
   }
 
   /** Says where the folder's copy of a node's file isn't what the node has, or may not be. */
-  private List<String> comparedWithNodes(String path, String text) {
-    ClusterCollection row = SystemRows.FILES;
-    DeclaredResources declared = context.manager().declared();
-    SystemReading systems = declared.systems(context.manager().connection().shell());
-    String version =
-        DeclaredContent.version(UserText.forUnix(text).getBytes(StandardCharsets.UTF_8));
-    List<String> notes = new ArrayList<>();
-    declared
-        .of(ResourceKinds.of(row))
-        .onNodes(row, context.seen().nodes().keySet())
-        .objects()
-        .forEach((id, entry) -> {
-          if (path.equals(entry.value(DeclaredContent.SOURCE)) && !entry.absent()) {
-            String sum =
-                Reading.attempt(() -> systems.of(row.owner(id)).fact("sum", "/" + row.key(id)))
-                    .orElse(UNREAD);
-            if (!sum.startsWith(version)) {
-              notes.add(
-                  "This is only the folder's copy: "
-                      + UntrustedText.value(id)
-                      + switch (sum) {
-                        case UNREAD -> " couldn't be compared with it.";
-                        case "" -> " isn't on the node.";
-                        default ->
-                            " has another text on the node. Don't diagnose or rewrite it from this one. "
-                                + TO_COPY;
-                      });
-            }
-          }
-        });
-    return notes;
+  private List<String> comparedWithNodes(String path, String text) throws InterruptedException {
+    return context
+        .manager()
+        .ask(new FileCopies(path, text, context.seen().nodes().keySet()))
+        .entrySet()
+        .stream()
+        .map(one ->
+            "This is only the folder's copy: "
+                + UntrustedText.value(one.getKey())
+                + switch (one.getValue()) {
+                  case UNREAD -> " couldn't be compared with it.";
+                  case MISSING -> " isn't on the node.";
+                  case OTHER ->
+                      " has another text on the node. Don't diagnose or rewrite it from this one. "
+                          + TO_COPY;
+                })
+        .toList();
   }
 
   private boolean mayChange(FileUses.Use use) {

@@ -16,26 +16,16 @@ import pivm.engine.connect.NewerKeys;
 import pivm.engine.kinds.guest.adopt.EntryUpdate;
 import pivm.engine.kinds.guest.adopt.GuestAdoption;
 import pivm.engine.kinds.guest.adopt.GuestImport;
-import pivm.engine.kinds.keep.KeepRules;
 import pivm.engine.manifests.GuestManifests;
-import pivm.engine.manifests.ManifestEditLock;
 import pivm.engine.manifests.SafeFile;
-import pivm.engine.model.identity.Fate;
-import pivm.engine.model.identity.GuestMatch;
-import pivm.engine.model.identity.SameGuest;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.edit.ImportedFields;
-import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.orders.ImportGuest;
-import pivm.engine.orders.keep.AdoptionEdits;
-import pivm.engine.plan.edit.ManifestTexts;
+import pivm.engine.orders.Importing;
+import pivm.engine.orders.keep.ImportedGuests;
 import pivm.engine.plan.edit.NamedGuest;
-import pivm.engine.plan.pipeline.EntryIdentities;
 import pivm.engine.report.SameReasons;
 
 /** The part of {@code pivm import} for guests. */
@@ -82,36 +72,20 @@ final class GuestsImport {
    *
    * @param named null for all undeclared guests that the settings don't exclude
    */
-  List<ObservedGuest> ready(Inventory inventory, @Nullable SortedSet<Integer> named) {
-    DesiredState declared = manager.declared().guests();
-    List<ObservedGuest> ready = new ArrayList<>();
-    for (int vmid : named == null ? inventory.guests().keySet() : named) {
-      DesiredGuest entry = declared.guest(vmid);
-      boolean alone = named != null && named.size() == 1 && call.parsed().parameters().size() <= 1;
-      ObservedGuest guest = alone ? NamedGuest.in(inventory, vmid) : inventory.guest(vmid);
-      if (named == null
-          && (guest == null
-              || entry != null
-              || guest.rehearsalCopy()
-              || KeepRules.isExcluded(guest, call.settings()))) {
-        continue;
-      }
-      String reason =
-          guest != null
-              ? ImportGuest.notNow(guest)
-              : SameGuest.missing(vmid, inventory) != Fate.GONE
-                  ? "it doesn't exist, or can't be seen"
-                  : entry == null
-                      ? "it doesn't exist"
-                      : "it no longer exists; to remove its entry: pivm guest forget " + vmid;
-      if (reason != null) {
-        leaveOut(inventory.subject(vmid, entry) + ": " + reason);
-        report.left(vmid, reason);
-      } else if (guest != null) {
-        ready.add(guest);
-      }
+  List<ObservedGuest> ready(Inventory inventory, @Nullable SortedSet<Integer> named)
+      throws InterruptedException {
+    if (named != null && named.size() == 1 && call.parsed().parameters().size() <= 1) {
+      var _ = NamedGuest.in(inventory, named.first());
     }
-    return ready;
+    ImportedGuests found = manager.ask(new ImportedGuests.Among(inventory, named, true));
+    found
+        .leftOut()
+        .forEach((vmid, reason) -> {
+          leaveOut(
+              inventory.subject(vmid, manager.declared().guests().guest(vmid)) + ": " + reason);
+          report.left(vmid, reason);
+        });
+    return found.ready();
   }
 
   private void leaveOut(String line) {
@@ -119,42 +93,15 @@ final class GuestsImport {
     call.shell().err().println("left out: " + line);
   }
 
-  /**
-   * @param named false to leave out the guests that another import has declared in the meantime
-   */
-  void write(Inventory inventory, SortedSet<Integer> vmids, boolean named, ImportedFields fields)
+  void print(Importing.Result result, Inventory inventory, boolean named, ImportedFields fields)
       throws IOException {
-    boolean prints = call.parsed().has("--print");
-    List<ManifestChange> removals = removals(vmids);
-    ManifestTexts texts =
-        ManifestEditLock.withLock(
-            call.workspace(),
-            () -> {
-              var taken = new TreeSet<>(vmids);
-              if (!named) {
-                taken.removeAll(GuestListCommand.declared(call.workspace()));
-              }
-              var edited = new ManifestTexts(call.workspace(), _ -> inventory);
-              List<ManifestChange> changes = new ArrayList<>(removals);
-              changes.add(
-                  new ManifestChange.AsItRuns(taken, call.parsed().has("--minimal"), fields));
-              edited.apply(changes);
-              if (prints) {
-                edited.warnings().forEach(call::printProgress);
-              } else {
-                edited.write();
-              }
-              return edited;
-            });
-    manager.declared().forget();
-    for (var updated : texts.updates().entrySet()) {
+    for (var updated : result.updates().entrySet()) {
       printUpdated(
-          texts,
           Objects.requireNonNull(inventory.guest(updated.getKey())),
           updated,
           !fields.ofGuest(updated.getKey()).kept().isEmpty());
     }
-    GuestAdoption adoption = texts.adoption();
+    GuestAdoption adoption = result.added();
     if (adoption != null || !named) {
       printAdopted(
           adoption == null
@@ -163,40 +110,15 @@ final class GuestsImport {
     }
   }
 
-  /** A guest that has got a deleted one's VMID must not inherit its template, setup or checks. */
-  private List<ManifestChange> removals(SortedSet<Integer> vmids) {
-    List<DesiredGuest> entries =
-        vmids.isEmpty() ? List.of() : manager.declared().guests().only(vmids).guests();
-    if (entries.isEmpty()) {
-      return List.of();
-    }
-    var identities = EntryIdentities.read(manager.context(), vmids);
-    var replaced = new TreeSet<Integer>();
-    for (DesiredGuest entry : entries) {
-      GuestMatch match = identities.of(entry);
-      if (match != null && match.fate() == Fate.REPLACED && KeepRules.hadGuest(entry, match)) {
-        replaced.add(entry.vmid());
-        call.printProgress(
-            "note: "
-                + entry.asSubject()
-                + " was deleted, so its entry makes way for the guest that has its VMID now.");
-      }
-    }
-    return new AdoptionEdits(manager, identities.seen()).removals(replaced);
-  }
-
   private void printUpdated(
-      ManifestTexts texts,
-      ObservedGuest guest,
-      Map.Entry<Integer, EntryUpdate.Result> updated,
-      boolean edited)
+      ObservedGuest guest, Map.Entry<Integer, EntryUpdate.Result> updated, boolean edited)
       throws IOException {
     EntryUpdate.Result result = updated.getValue();
     if (call.parsed().has("--print")) {
       call.output().text(result.text());
       return;
     }
-    Path file = Objects.requireNonNull(texts.declaring(guest.vmid()));
+    Path file = Objects.requireNonNull(GuestManifests.of(call.workspace()).declaring(guest.vmid()));
     result
         .left()
         .forEach(path ->
@@ -231,7 +153,7 @@ final class GuestsImport {
         "pivm plan, which shows no differences for "
             + (adoption.guests().size() == 1 ? "this guest" : "these guests");
     if (!adoption.guests().isEmpty()) {
-      manager.base().imported(adoption.guests());
+
       GuestAdoption.Result result =
           adoption.readBack(SafeFile.read(file), NewerKeys.of(call.workspace()));
       SameReasons.ofLines(result.kept()).forEach(line -> call.printProgress("warning: " + line));

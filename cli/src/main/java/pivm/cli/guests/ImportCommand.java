@@ -20,6 +20,7 @@ import pivm.cli.terminal.Prompt;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.kind.Adoption;
 import pivm.engine.answers.kind.FirewallAdoption;
 import pivm.engine.answers.kind.KindContract;
@@ -28,7 +29,6 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manifests.GuestManifests;
-import pivm.engine.manifests.ManifestEditLock;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.edit.ImportedFields;
@@ -36,8 +36,9 @@ import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Importing;
+import pivm.engine.orders.Keeping;
 import pivm.engine.orders.ManifestHome;
-import pivm.engine.orders.keep.ChangeSurvey;
 import pivm.engine.orders.keep.UnappliedEdits;
 
 /**
@@ -103,14 +104,14 @@ public final class ImportCommand implements Command {
           || call.output().json()
           || !(new Prompt(call).present() || call.parsed().has("--yes"))
           || declaresNothing(manager)
-          || !KeepFlow.mayWrite(manager)) {
+          || !manager.ask(Keeping.POSSIBLE)) {
         return write(call, manager, terraform);
       }
       boolean keeps = FolderKeys.keeps(call.settings());
       // Other folders get their new guests without a question.
       boolean hasNew =
           !keeps
-              && manager.connection().observer().listed().stream()
+              && manager.ask(new InventoryQuery.Listed()).stream()
                   .anyMatch(one -> manager.declared().guests().guest(one.vmid()) == null);
       ExitCode exit = hasNew ? write(call, manager, null) : ExitCode.DONE;
       ExitCode rest = KeepFlow.catchUp(call, manager, keeps);
@@ -143,7 +144,7 @@ public final class ImportCommand implements Command {
     ObservationRequest wanted = objects.needs(words);
     Inventory inventory =
         new FirewallAdoption(manager).observe(terraform == null ? wanted : wanted.andOthers());
-    VisibilityNote.warn(call, inventory, manager.connection().user());
+    VisibilityNote.warn(call, inventory, manager);
     SortedSet<Integer> named = terraform == null ? words : terraform.guests(inventory);
     boolean byName = !named.isEmpty() || !objects.guestWords().isEmpty();
     List<ObservedGuest> ready =
@@ -156,6 +157,7 @@ public final class ImportCommand implements Command {
     UnappliedEdits edits =
         call.parsed().has(DISCARD) || terraform != null ? found.discarded() : found;
     boolean prints = call.parsed().has("--print");
+
     if (!prints) {
       found.requireOwnCluster(vmids);
     }
@@ -169,27 +171,31 @@ public final class ImportCommand implements Command {
         !byName && FolderKeys.commits(call.settings())
             ? edits.rest().withoutNotes(vmids)
             : edits.rest();
-    ManifestEditLock.Edit<ExitCode> all =
-        () -> {
-          objects.write(kinds.stream().filter(ObjectsImport::precedesGuests).toList());
-          if (objects.withGuests()) {
-            guests.write(inventory, vmids, byName, fields);
-          }
-          objects.write(kinds.stream().filter(one -> !ObjectsImport.precedesGuests(one)).toList());
-          return ExitCode.of(List.of(exit(kinds), guests.exit()));
-        };
-    if (prints) {
-      return all.run();
+    Importing.Result result =
+        manager.carryOut(
+            new Importing(
+                inventory,
+                edits,
+                kinds,
+                objects.withGuests()
+                    ? new ManifestChange.AsItRuns(vmids, call.parsed().has("--minimal"), fields)
+                    : null,
+                byName,
+                !prints));
+    objects.print(kinds.stream().filter(Importing::precedesGuests).toList(), result);
+    if (objects.withGuests()) {
+      guests.print(result, inventory, byName, fields);
     }
-    ExitCode exit = manager.commits().adopting(all);
+    objects.print(kinds.stream().filter(one -> !Importing.precedesGuests(one)).toList(), result);
+    ExitCode exit = ExitCode.of(List.of(exit(kinds), guests.exit()));
+    if (prints) {
+      return exit;
+    }
     edits
         .sentences(objects.named(), vmids)
         .forEach(
             one -> call.printProgress("note: " + one + " To overwrite it, add " + DISCARD + "."));
-    edits.imported();
-    if (FolderKeys.keeps(call.settings()) && ChangeSurvey.isPossible(manager)) {
-      ChangeSurvey.noteExisting(manager, inventory);
-    }
+
     exit = terraform == null ? exit : terraform.prove(named);
     if (call.output().json()) {
       call.output().json(report.form(terraform == null ? null : terraform.form()));
@@ -217,8 +223,8 @@ public final class ImportCommand implements Command {
       withGuests = objects.withGuests();
       var selection = new GuestsImport(call, manager, new ImportReport());
       SortedSet<Integer> named = selection.named(objects.guestWords());
-      Inventory inventory = manager.connection().observer().observe(objects.needs(named));
-      VisibilityNote.warn(call, inventory, manager.connection().user());
+      Inventory inventory = manager.ask(new InventoryQuery(objects.needs(named)));
+      VisibilityNote.warn(call, inventory, manager);
       List<ObservedGuest> ready =
           withGuests
               ? selection.ready(inventory, objects.guestWords().isEmpty() ? null : named)
@@ -267,7 +273,7 @@ public final class ImportCommand implements Command {
         "This cluster follows a git repository, so the import is proposed as a change to that repository:");
     List<ManifestChange> changes = new ArrayList<>();
     found.stream()
-        .sorted(Comparator.comparing(one -> !ObjectsImport.precedesGuests(one)))
+        .sorted(Comparator.comparing(one -> !Importing.precedesGuests(one)))
         .forEach(one -> changes.addAll(one.changes()));
     String title =
         "Import " + found.stream().map(Adoption::count).collect(Collectors.joining(", "));

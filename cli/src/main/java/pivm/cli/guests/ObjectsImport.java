@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import pivm.cli.plan.SelectedResources;
 import pivm.cli.terminal.CommandCall;
@@ -16,9 +17,9 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Importing;
 import pivm.engine.orders.keep.ChangeSurvey;
 import pivm.engine.orders.keep.UnappliedEdits;
-import pivm.engine.plan.edit.ManifestTexts;
 import pivm.engine.report.PrintableText;
 
 /**
@@ -119,13 +120,8 @@ record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> gues
     return found;
   }
 
-  /** A guest's new entry depends on what its HA rules list, and its firewall needs that entry. */
-  static boolean precedesGuests(Adoption found) {
-    return ResourceKinds.COLLECTIONS.contains(found.kind());
-  }
-
-  /** Writes the entries into their manifests, or prints them. */
-  void write(List<Adoption> kinds) throws IOException {
+  /** Says where the entries were written, or prints them. */
+  void print(List<Adoption> kinds, Importing.Result result) {
     List<String> sentences = new ArrayList<>();
     List<String> counts = new ArrayList<>();
     var edited = new LinkedHashSet<String>();
@@ -138,7 +134,7 @@ record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> gues
         continue;
       }
       List<String> files =
-          ManifestTexts.write(call.workspace(), found.changes()).files().stream()
+          Objects.requireNonNull(result.files().get(found)).stream()
               .map(call.shell()::relative)
               .toList();
       counts.add(found.count());

@@ -19,6 +19,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Keeping;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.proxmox.json.Json;
@@ -65,7 +66,7 @@ public final class ApplyCommand implements Command {
       }
       // A saved plan doesn't cover changes to the manifests.
       KeepFlow keep =
-          plan == null && KeepFlow.keeps(call) && KeepFlow.mayWrite(manager)
+          plan == null && KeepFlow.keeps(call) && manager.ask(Keeping.POSSIBLE)
               ? new KeepFlow(call, manager, (Request.Reconcile) request.in(RunOptionFlags.of(call)))
               : null;
       var flow =

@@ -1,8 +1,7 @@
 package pivm.cli.plan;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -15,22 +14,17 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.keep.ProxmoxChange;
-import pivm.engine.kinds.keep.ProxmoxChange.Treatment;
-import pivm.engine.manifests.Checkout;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.model.plan.Difference;
-import pivm.engine.model.plan.Side;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.orders.ChangeAdoption;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Keeping;
 import pivm.engine.orders.apply.PlanDecision;
-import pivm.engine.orders.keep.ChangeSurvey;
-import pivm.engine.orders.keep.OfferLog;
+import pivm.engine.orders.keep.KeptChanges;
 import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
-import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
@@ -38,7 +32,6 @@ import pivm.proxmox.ProxmoxException;
 
 /**
  * A person's apply in a folder that keeps: the plan's question also covers the changes in Proxmox.
- * They are written after the run, so a run that is declined or killed leaves the manifests alone.
  */
 public final class KeepFlow {
   private static final String KEEP = "--keep";
@@ -47,32 +40,30 @@ public final class KeepFlow {
   private final CommandCall call;
   private final ClusterManager manager;
   private final boolean asks;
-  private final List<ProxmoxChange> chosenSides = new ArrayList<>();
-  private Request.Reconcile request;
+  private final Keeping keeping;
   private boolean askedSides;
   private boolean replans;
   private boolean incomplete;
-  private ChangeSurvey.@Nullable Result survey;
+
   private KeepScreen screen;
   private NamedChanges named;
-  private ChangeAdoption.@Nullable Result adopted;
 
   KeepFlow(CommandCall call, ClusterManager manager, Request.Reconcile request) {
     this.call = call;
     this.manager = manager;
-    this.request = request;
+    this.keeping = new Keeping(manager, request);
     this.asks = new Prompt(call).present() && !call.parsed().has("--yes");
-    this.screen = new KeepScreen(call, List.of(), Set.of());
+    this.screen = new KeepScreen(call, KeptChanges.NONE);
     this.named = new NamedChanges(call, List.of());
   }
 
-  private void use(KeepScreen next) {
-    screen = next;
-    named = named.renewed(asks ? next.byName() : List.of());
+  private void use(KeptChanges next) {
+    screen = new KeepScreen(call, next);
+    named = named.renewed(asks ? screen.byName() : List.of());
   }
 
   private List<ProxmoxChange> toWrite() {
-    return Stream.concat(screen.toWrite().stream(), named.chosen().stream()).toList();
+    return Stream.concat(screen.kept().toWrite().stream(), named.chosen().stream()).toList();
   }
 
   static CommandOptions declare(CommandOptions options) {
@@ -107,11 +98,6 @@ public final class KeepFlow {
         || (!call.parsed().has(REVERT) && FolderKeys.keeps(call.settings()));
   }
 
-  /** True if a person calls, and the manifests may follow this cluster. */
-  public static boolean mayWrite(ClusterManager manager) {
-    return manager.context().actor() instanceof Actor.Human && ChangeSurvey.isPossible(manager);
-  }
-
   /**
    * @param partial true if the caller knows of differences outside the request
    */
@@ -120,17 +106,17 @@ public final class KeepFlow {
     ExitCode exit;
     do {
       replans = false;
-      flow = new ApplyFlow(call, manager, request).keeping(this).partial(partial);
+      flow = new ApplyFlow(call, manager, keeping.request()).keeping(this).partial(partial);
       exit = flow.apply();
     } while (replans);
     if (flow.outcome().run() == null
         && exit != ExitCode.UNCONFIRMED
-        && !screen.toWrite().isEmpty()
+        && !screen.kept().toWrite().isEmpty()
         && (exit == ExitCode.DONE || !call.parsed().has("--atomic"))) {
       if (!confirm()) {
         return end(ExitCode.UNCONFIRMED);
       }
-      write(toWrite(), List.of());
+      write(toWrite(), null);
     } else if (flow.outcome().run() == null && exit != ExitCode.UNCONFIRMED) {
       offerNamed();
     }
@@ -151,28 +137,8 @@ public final class KeepFlow {
   }
 
   private @Nullable ExitCode catchUp(boolean withNew) throws InterruptedException {
-    PlanningResult planned = manager.plan(request).planned();
-    ChangeSurvey.Result found = ChangeSurvey.of(manager, request, planned, withNew);
-    boolean takesUnknown =
-        asks
-            && found.changes().stream().anyMatch(one -> one.difference().side() == Side.UNKNOWN)
-            && !new Checkout(manager.workspace()).hasUncommittedEdits();
-    survey = found;
-    use(
-        new KeepScreen(
-            call,
-            found.changes().stream()
-                .filter(one ->
-                    withNew
-                        || !one.address().isGuest()
-                        || planned.desired().guest(one.address().vmid()) != null)
-                // Whoever imports takes Proxmox's side, unless that may lose an edit.
-                .map(one ->
-                    takesUnknown && one.difference().side() == Side.UNKNOWN && !one.isDeleted()
-                        ? one.resolved()
-                        : one)
-                .toList(),
-            asks ? KeepScreen.AFTER_QUESTION : Set.of(Treatment.KEEP)));
+    PlanningResult planned = manager.plan(keeping.request()).planned();
+    use(keeping.toImport(planned, withNew, asks));
     ExitCode exit =
         call.printUnread(
             planned.plan().coverage().completeForApply()
@@ -183,15 +149,15 @@ public final class KeepFlow {
           "Most guests are gone, and their entries stay. To bring back a lost cluster: pivm rebuild");
       exit = ExitCode.PARTLY_DONE;
     }
-    if (screen.changes().isEmpty()) {
+    if (screen.kept().changes().isEmpty()) {
       return exit == ExitCode.DONE ? null : exit;
     }
     call.output().text(screen.text().headline() + "\n" + screen.text().sections());
-    if (!screen.toWrite().isEmpty()) {
+    if (!screen.kept().toWrite().isEmpty()) {
       if (!confirm()) {
         return ExitCode.UNCONFIRMED;
       }
-      write(toWrite(), List.of());
+      write(toWrite(), null);
     } else {
       offerNamed();
     }
@@ -201,7 +167,7 @@ public final class KeepFlow {
   private void offerNamed() throws InterruptedException {
     named.offer();
     if (!named.chosen().isEmpty()) {
-      write(named.chosen(), List.of());
+      write(named.chosen(), null);
     }
   }
 
@@ -209,37 +175,18 @@ public final class KeepFlow {
    * Returns the plan for the edits alone; null if the answer to a conflict calls for another plan.
    */
   private @Nullable PreparedPlan edits(PreparedPlan prepared) {
-    ChangeSurvey.Result found = ChangeSurvey.of(manager, request, prepared.planned(), false);
-    survey = found;
-    List<ProxmoxChange> conflicts =
-        found.changes().stream()
-            .filter(one ->
-                one.isConflict()
-                    && prepared.planned().plan().differences().contains(one.difference()))
-            .toList();
+    List<ProxmoxChange> conflicts = keeping.survey(prepared.planned());
     if (asks && !askedSides && !conflicts.isEmpty()) {
       askedSides = true;
       ConflictQuestion.Answers answers = new ConflictQuestion(call).ask(conflicts);
-      chosenSides.addAll(answers.proxmox());
+      keeping.choose(answers.proxmox(), answers.manifest());
       if (!answers.manifest().isEmpty()) {
-        request =
-            request.overwriting(
-                answers.manifest().stream().map(ProxmoxChange::difference).toList());
         replans = true;
         return null;
       }
     }
-    // A plan that was approved beforehand runs without a question.
-    boolean asked =
-        asks
-            && (prepared.planned().reviewed().runnable().isEmpty()
-                || !prepared.planned().answered());
-    use(
-        new KeepScreen(
-            call,
-            found.changes().stream().map(one -> isChosen(one) ? one.resolved() : one).toList(),
-            asked ? KeepScreen.AFTER_QUESTION : Set.of(Treatment.KEEP)));
-    return call.output().json() ? prepared : prepared.with(screen.edits(prepared.planned()));
+    use(keeping.changes(prepared.planned(), asks));
+    return call.output().json() ? prepared : prepared.with(screen.kept().edits(prepared.planned()));
   }
 
   /** Decides on the edits alone, and leaves out the blocked steps of the entries that are to go. */
@@ -255,14 +202,10 @@ public final class KeepFlow {
     return new PlanDecision.Run(run.answers(), leftOut);
   }
 
-  private boolean isChosen(ProxmoxChange change) {
-    return chosenSides.stream().anyMatch(one -> one.isStill(change, List.of()));
-  }
-
   /** Shows a dry run. */
-  void preview(PlanningResult planned) {
-    screen = KeepScreen.ofPlan(call, manager, request, planned);
-    screen.show(screen.edits(planned), null);
+  void preview(PlanningResult planned) throws InterruptedException {
+    screen = KeepScreen.ofPlan(call, manager, keeping.request(), planned);
+    screen.show(screen.kept().edits(planned), null);
   }
 
   KeepScreen screen() {
@@ -271,7 +214,8 @@ public final class KeepFlow {
 
   /** True if some changes in Proxmox still differ from their entries. */
   boolean leavesSome() {
-    return screen.changes().size() > (adopted == null ? 0 : adopted.written().size());
+    return screen.kept().changes().size()
+        > Objects.requireNonNullElse(keeping.written(), List.of()).size();
   }
 
   /**
@@ -282,12 +226,7 @@ public final class KeepFlow {
     PlanningResult left = outcome.left();
     if (!run.interrupted() && !toWrite().isEmpty()) {
       try {
-        left =
-            write(
-                toWrite(),
-                outcome.prepared().planned().plan().differences().stream()
-                    .filter(one -> !one.spared())
-                    .toList());
+        left = write(toWrite(), outcome.prepared().planned());
       } catch (PivmException | ProxmoxException unread) {
         // The run counts, so its result must still be told.
         incomplete = true;
@@ -296,19 +235,17 @@ public final class KeepFlow {
                 + String.valueOf(unread.getMessage()).replace("Nothing was changed.", ""));
       }
     }
-    return left == null || !leavesSome()
-        ? left
-        : new KeepScreen(call, screen.changes(), Set.of()).edits(left);
+    return left == null || !leavesSome() ? left : screen.kept().beside(left);
   }
 
   /** Commits, and returns the beginning of a verified run's last line. */
   String verified() {
-    String id = manager.commits().commit();
+    String id = keeping.commit();
     return id == null ? "Verified: " : "Verified, and committed as " + id + ": ";
   }
 
   private boolean confirm() {
-    return screen.toWrite().stream().allMatch(this::isChosen)
+    return screen.kept().toWrite().stream().allMatch(keeping::isChosen)
         || confirm("Write this to the manifests?");
   }
 
@@ -317,10 +254,9 @@ public final class KeepFlow {
     return named.confirm(question);
   }
 
-  private PlanningResult write(List<ProxmoxChange> changes, List<Difference> applied)
+  private PlanningResult write(List<ProxmoxChange> changes, @Nullable PlanningResult applied)
       throws InterruptedException {
-    ChangeAdoption.Result result = new ChangeAdoption(manager, request).write(changes, applied);
-    adopted = result;
+    ChangeAdoption.Result result = keeping.write(changes, applied);
     incomplete = !result.problems().isEmpty();
     if (!result.written().isEmpty()) {
       String done =
@@ -338,30 +274,21 @@ public final class KeepFlow {
   }
 
   private ExitCode end(ExitCode exit) {
-    boolean declined = exit == ExitCode.UNCONFIRMED && adopted == null;
-    List<ProxmoxChange> written = adopted == null ? List.of() : adopted.written();
+    boolean declined = exit == ExitCode.UNCONFIRMED && keeping.written() == null;
     List<ProxmoxChange> refused =
-        declined && asks
-            ? screen.toWrite().stream()
-                .filter(one ->
-                    one.isNew() && manager.declared().guests().guest(one.address().vmid()) == null)
-                .toList()
-            : List.of();
-    if (survey != null) {
-      new OfferLog(manager).note(survey, declined ? refused : written, written);
-    }
+        keeping.end(declined && asks ? screen.kept().toWrite() : List.of());
     if (!refused.isEmpty()) {
       call.printProgress(
           "What is new is only offered once. To declare it later: pivm import "
               + refused.stream().map(ProxmoxChange::name).collect(Collectors.joining(" ")));
     }
-    if (screen.hasConflicts() && !declined) {
+    if (screen.kept().hasConflicts() && !declined) {
       call.printReason(
           "Some differences need your decision, which pivm apply asks for at a terminal. Or keep them with pivm import NAME, or revert them with pivm apply NAME "
               + REVERT
               + ".");
     }
-    return exit == ExitCode.DONE && (screen.hasConflicts() || incomplete)
+    return exit == ExitCode.DONE && (screen.kept().hasConflicts() || incomplete)
         ? ExitCode.PARTLY_DONE
         : exit;
   }

@@ -18,6 +18,7 @@ import pivm.engine.manifests.SafeFile;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Decision;
 import pivm.engine.orders.edit.FileDiffs;
+import pivm.engine.orders.keep.KeptChanges;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.report.SameReasons;
@@ -92,7 +93,7 @@ public final class PlanCommand implements Command {
     PlanningResult planned;
     boolean follows;
     boolean isNew;
-    KeepScreen kept;
+    KeepScreen screen;
     try (ClusterManager manager = followed.manager(call)) {
       Request.Reconcile request = KeepFlow.chosen(call, SelectedResources.toPlan(call, manager));
       guests = request.guests();
@@ -102,7 +103,7 @@ public final class PlanCommand implements Command {
       if (call.parsed().parameters().isEmpty()) {
         UnseenTimers.noteOnce(call, manager);
       }
-      kept = KeepScreen.ofPlan(call, manager, request, planned);
+      screen = KeepScreen.ofPlan(call, manager, request, planned);
       keep(call, manager, prepared);
       diff = withDiff ? new FileDiffs(manager, planned, call.caller().actor()).lines() : List.of();
       follows = manager.ask(FollowsGit.NOW);
@@ -111,14 +112,15 @@ public final class PlanCommand implements Command {
     // No timer applies the network.
     Instant applied =
         planned.plan().steps().stream().anyMatch(SkippedNetwork::includes) ? null : applied(call);
+    KeptChanges kept = screen.kept();
     PlanningResult edits = kept.edits(planned);
     if (guests.size() == 1
         && call.format() == CommandCall.Format.TABLE
         && (kept.changes().isEmpty() || !edits.plan().changes().isEmpty())) {
       PlanPrinter.details(call, edits, guests.first());
-      call.output().text(kept.text().sections());
+      call.output().text(screen.text().sections());
     } else {
-      kept.show(edits, applied);
+      screen.show(edits, applied);
     }
     PlanPrinter.diff(call, diff);
     boolean outdated = call.parsed().parameters().isEmpty() && SelectedResources.warnOfUnits(call);

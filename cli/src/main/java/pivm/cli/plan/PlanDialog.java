@@ -70,7 +70,7 @@ final class PlanDialog {
   }
 
   /** Shows a plan that won't run. */
-  void preview(PreparedPlan prepared) {
+  void preview(PreparedPlan prepared) throws InterruptedException {
     if (request instanceof Request.Maintenance) {
       remarks(prepared);
     }
@@ -255,7 +255,7 @@ final class PlanDialog {
 
   private PlanDecision nothingToDo(PlanningResult planned) {
     printEmptyRun();
-    if (manner.keep == null || manner.keep.screen().toWrite().isEmpty()) {
+    if (manner.keep == null || manner.keep.screen().kept().toWrite().isEmpty()) {
       next(planned);
     }
     left = PlanPrinter.left(planned);

@@ -57,7 +57,7 @@ final class RunPrinter {
         PlanPrinter.report(
             manner.keep == null
                 ? answered.planned()
-                : manner.keep.screen().edits(answered.planned()));
+                : manner.keep.screen().kept().edits(answered.planned()));
   }
 
   ProgressListener follow(StopSignal stop) {

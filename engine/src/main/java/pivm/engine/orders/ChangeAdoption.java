@@ -49,8 +49,7 @@ public record ChangeAdoption(ClusterManager manager, Request.Reconcile request) 
    *
    * @param applied the edits that were applied since the changes were shown
    */
-  public Result write(List<ProxmoxChange> chosen, List<Difference> applied)
-      throws InterruptedException {
+  Result write(List<ProxmoxChange> chosen, List<Difference> applied) throws InterruptedException {
     if (!(manager.context().actor() instanceof Actor.Human)) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED, "Only a person can write changes in Proxmox to the manifests.");

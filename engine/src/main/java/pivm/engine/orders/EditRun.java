@@ -31,6 +31,8 @@ import pivm.proxmox.ProxmoxException;
  * before the next run if nothing has come of it.
  */
 public final class EditRun {
+  private final boolean imports;
+
   /** The new guests, if the edit has no other purpose. */
   private final SortedSet<Integer> added;
 
@@ -45,6 +47,7 @@ public final class EditRun {
             .allMatch(one ->
                 one instanceof ManifestChange.AddGuest || one instanceof ManifestChange.AddImage);
     this.added = added(onlyAdds ? draft.changes() : List.of());
+    this.imports = draft.changes().stream().anyMatch(ManifestChange.AsItRuns.class::isInstance);
     this.write = draft::declare;
     this.awaitsApproval = false;
   }
@@ -56,6 +59,7 @@ public final class EditRun {
    */
   public EditRun(Workspace workspace, List<ManifestChange> changes, boolean awaitsApproval) {
     this.added = added(changes);
+    this.imports = false;
     this.awaitsApproval = awaitsApproval;
     this.write =
         () -> {
@@ -75,8 +79,12 @@ public final class EditRun {
 
   /** Declares an edit that changes nothing in Proxmox, and so needs no run. */
   public void declare() {
+    declare(write);
+  }
+
+  private void declare(ManifestEditLock.Edit<Runnable> edit) {
     try {
-      back = write.run();
+      back = edit.run();
       takenBack = false;
     } catch (IOException unwritable) {
       throw new PivmException(
@@ -84,6 +92,15 @@ public final class EditRun {
           List.of(
               "The manifest can't be written: " + SafeFile.why(unwritable) + ". Nothing was done."),
           unwritable);
+    }
+  }
+
+  /** Does the same once no run is in progress. What was imported is committed, as by a command. */
+  public void declare(ClusterManager manager, ApplyClient client) throws InterruptedException {
+    try (var _ =
+        manager.awaitTurn("an edit by " + manager.caller().actor().displayName(), client)) {
+      client.hasTurn();
+      declare(imports ? () -> manager.commits().adopting(write) : write);
     }
   }
 

@@ -46,6 +46,10 @@ public record FreeVmid(Inventory seen, Duration duration) implements Instruction
 
     private Set<Integer> of(ClusterSession cluster) {
       HiddenGuests.requireNone(cluster, seen, "No VMID can be assigned");
+      return known(cluster);
+    }
+
+    private Set<Integer> known(ClusterSession cluster) {
       Set<Integer> taken = new HashSet<>(seen.guests().keySet());
       taken.addAll(seen.cluster().claims().keySet());
       Workspace workspace = cluster.workspace();
@@ -64,6 +68,16 @@ public record FreeVmid(Inventory seen, Duration duration) implements Instruction
     public Integer answer(ClusterSession cluster, Visibility viewer) {
       Set<Integer> taken = new Taken(seen).answer(cluster, viewer);
       return range(cluster).lowest(one -> !taken.contains(one) && !planned.contains(one));
+    }
+  }
+
+  /** The VMID that a form begins with. It may be that of a guest which PIVM can't see. */
+  public record Suggested(Inventory seen) implements Query<Integer> {
+    @Override
+    public Integer answer(ClusterSession cluster, Visibility viewer) {
+      Set<Integer> taken = new Taken(seen).known(cluster);
+      taken.addAll(new ReservedVmids(cluster.context().store()).all(cluster.time().now()));
+      return range(cluster).endless().lowest(one -> !taken.contains(one));
     }
   }
 

@@ -7,11 +7,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.kind.FirewallAdoption;
 import pivm.engine.connect.NewerKeys;
 import pivm.engine.kinds.guest.adopt.GuestAdoption;
-import pivm.engine.kinds.keep.KeepRules;
 import pivm.engine.manifests.GuestManifests;
-import pivm.engine.manifests.ManifestEditLock;
 import pivm.engine.manifests.Workspace;
-import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Notes;
@@ -19,6 +16,8 @@ import pivm.engine.model.manifest.edit.ImportedFields;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.edit.FreeAddresses;
+import pivm.engine.orders.keep.ImportedGuests;
+import pivm.engine.orders.keep.UnappliedEdits;
 import pivm.engine.plan.edit.ManifestTexts;
 
 /**
@@ -38,16 +37,14 @@ public record ImportGuest(int vmid, String word, List<String> fields, boolean dr
   public record Result(List<ManifestChange> unwritten, @Nullable GuestAdoption written) {}
 
   @Override
-  public Result carryOut(ClusterManager manager) throws IOException {
+  public Result carryOut(ClusterManager manager) throws IOException, InterruptedException {
     Workspace workspace = manager.workspace();
     var vmids = new TreeSet<>(List.of(vmid));
     Inventory seen = new FirewallAdoption(manager).observe(ObservationRequest.whole(vmids));
     ObservedGuest guest = seen.guest(vmid);
     if (guest == null
         || !(word.equals(Integer.toString(vmid)) || word.equalsIgnoreCase(guest.name()))
-        || guest.rehearsalCopy()
-        || notNow(guest) != null
-        || KeepRules.isExcluded(guest, workspace.settings())) {
+        || !manager.ask(new ImportedGuests.Among(seen, null, true)).vmids().contains(vmid)) {
       return new Result(List.of(), null);
     }
     boolean editsNotes =
@@ -63,48 +60,13 @@ public record ImportGuest(int vmid, String word, List<String> fields, boolean dr
           .apply(List.of(entry, new ManifestChange.SetFields(vmid, fields)))
           .changed();
     }
-    GuestAdoption adoption =
-        manager
-            .commits()
-            .adopting(
-                () -> ManifestEditLock.withLock(workspace, () -> write(workspace, entry, seen)));
-    if (adoption != null) {
-      manager.base().imported(adoption.guests());
-    }
-    return new Result(List.of(), adoption);
-  }
-
-  /** Returns null if another command has declared it in the meantime. */
-  private @Nullable GuestAdoption write(Workspace workspace, ManifestChange entry, Inventory seen)
-      throws IOException {
-    if (isDeclared(workspace, vmid)) {
-      return null;
-    }
-    ManifestTexts texts = new ManifestTexts(workspace, _ -> seen).apply(List.of(entry));
-    texts.write();
-    return texts.adoption();
+    var importing =
+        new Importing(seen, new UnappliedEdits(manager, List.of()), List.of(), entry, false, true);
+    return new Result(List.of(), manager.commits().adopting(() -> importing.all(manager)).added());
   }
 
   public static boolean isDeclared(Workspace workspace, int vmid) throws IOException {
     return GuestManifests.of(workspace).declaring(vmid) != null
         || GuestManifests.desired(workspace, NewerKeys.of(workspace)).guest(vmid) != null;
-  }
-
-  /** Returns the reason why a guest can't be imported now; null if it can. */
-  public static @Nullable String notNow(ObservedGuest guest) {
-    if (guest.isBeingCreated()) {
-      return "it has the lock \""
-          + guest.lock()
-          + "\", so it is still being created; import it when its task has finished";
-    }
-    int ownerVmid = DiskKeeper.ownerVmid(guest);
-    if (ownerVmid != 0 && DiskKeeper.isInRestore(guest)) {
-      return "it is left over from an interrupted restore; to finish that: pivm resume";
-    }
-    if (ownerVmid != 0) {
-      return "it is left over from an interrupted re-creation; to finish re-creating it: pivm guest recreate "
-          + ownerVmid;
-    }
-    return guest.config() == null ? "its configuration could not be read" : null;
   }
 }

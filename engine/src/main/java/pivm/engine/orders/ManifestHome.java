@@ -12,7 +12,6 @@ import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.orders.edit.EntryCompletion;
 import pivm.engine.orders.edit.ManifestCopy;
-import pivm.engine.orders.edit.NewestManifests;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.edit.ManifestTexts;
 import pivm.engine.plan.result.Finished;

@@ -4,7 +4,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.orders.edit.NewestManifests;
 import pivm.engine.plan.result.Finished;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Actor;

@@ -18,7 +18,6 @@ import pivm.engine.kinds.image.NamedImage;
 import pivm.engine.manifests.GuestManifests;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.migration.MigratingStore;
-import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.plan.Plan;
@@ -357,11 +356,6 @@ public class ClusterSession implements AutoCloseable {
       }
       return new FoundImage(image.sample(), null, word);
     }
-  }
-
-  /** Returns the next free VMID, without reserving it. */
-  public int freeId(Inventory seen) {
-    return planner().recovery().spare(seen);
   }
 
   /** Looks up the names in entries' {@code template} among this manager's images. */

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.orders.edit.NewestManifests;
+import pivm.engine.orders.NewestManifests;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Actor;
 import pivm.gitops.cluster.ManagedCluster;

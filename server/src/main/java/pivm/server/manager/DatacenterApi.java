@@ -46,7 +46,7 @@ import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.orders.ClusterManager;
-import pivm.engine.orders.edit.NewestManifests;
+import pivm.engine.orders.NewestManifests;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.report.StorageContent;

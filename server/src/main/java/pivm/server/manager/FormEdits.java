@@ -10,17 +10,14 @@ import pivm.engine.answers.kind.FirewallAdoption;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.DiskKeeper;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.orders.NewestManifests;
 import pivm.engine.orders.edit.NewGuestFields;
-import pivm.engine.orders.edit.NewestManifests;
-import pivm.engine.orders.keep.UnappliedEdits;
-import pivm.engine.plan.result.PlanningResult;
+import pivm.engine.orders.keep.ImportedGuests;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.report.LineWrapper;
@@ -135,11 +132,7 @@ record FormEdits(ClusterCache cache, NewestManifests manifests) {
                                   : Edit.Verb.IGNORE))));
       case FIREWALL -> firewall(overview, rights, request);
       case AS_IT_RUNS ->
-          List.of(
-              new ManifestChange.AsItRuns(
-                  one,
-                  false,
-                  manifests.read(manager -> UnappliedEdits.of(manager, List.of(), one).rest())));
+          manifests.read(manager -> manager.ask(new ImportedGuests.Keep(request.vmid())));
       case IGNORE -> List.of(new ManifestChange.Ignore(one, differing(overview, request.vmid())));
       case IMPORT -> List.of(new ManifestChange.AsItRuns(undeclared(overview, rights)));
     };
@@ -182,18 +175,12 @@ record FormEdits(ClusterCache cache, NewestManifests manifests) {
     return vmids;
   }
 
-  /** Returns the undeclared guests that the user may add to git. Incomplete guests are omitted. */
-  private static SortedSet<Integer> undeclared(GuestOverview overview, AccessRights rights) {
-    PlanningResult planned = overview.view().planned();
-    var guests = new TreeSet<Integer>();
-    for (ObservedGuest guest : planned.inventory().guests().values()) {
-      if (planned.desired().guest(guest.vmid()) == null
-          && !guest.isBeingCreated()
-          && DiskKeeper.ownerVmid(guest) == 0
-          && ProposalApi.may(rights, guest.vmid())) {
-        guests.add(guest.vmid());
-      }
-    }
+  /** Returns the undeclared guests that the user may declare. */
+  private SortedSet<Integer> undeclared(GuestOverview overview, AccessRights rights)
+      throws InterruptedException {
+    var among = new ImportedGuests.Among(overview.view().planned().inventory(), null, false);
+    SortedSet<Integer> guests = manifests.read(manager -> manager.ask(among)).vmids();
+    guests.removeIf(vmid -> !ProposalApi.may(rights, vmid));
     if (guests.isEmpty()) {
       throw new AccessRefused(false, "Every guest that you can change is already in a manifest.");
     }
@@ -233,7 +220,9 @@ record FormEdits(ClusterCache cache, NewestManifests manifests) {
     if (request.kind() == Kind.JOIN_JOB) {
       return name + ": " + request.fields().getFirst();
     }
-    return switch (request.kind() == Kind.FIREWALL ? changes.getLast() : changes.getFirst()) {
+    return switch (request.kind() == Kind.FIREWALL || request.kind() == Kind.AS_IT_RUNS
+        ? changes.getLast()
+        : changes.getFirst()) {
       case ManifestChange.SetFirewalls(var owners) ->
           "Firewall of "
               + owners.keySet().iterator().next()

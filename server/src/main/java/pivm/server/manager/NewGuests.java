@@ -10,6 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.image.NamedImage;
@@ -23,6 +24,7 @@ import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.settings.RailPolicy.RamBasis;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.FreeVmid;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.space.StorageSpace;
 import pivm.proxmox.GuestType;
@@ -87,7 +89,8 @@ final class NewGuests {
     return cache.get("new guests", FRESH, manager -> seen(manager, known));
   }
 
-  private static CachedInventory seen(ClusterManager manager, Inventory known) {
+  private static CachedInventory seen(ClusterManager manager, Inventory known)
+      throws InterruptedException {
     SortedMap<String, SortedSet<String>> volumes = new TreeMap<>();
     var nodes = new TreeSet<String>();
     var shared = new TreeSet<String>();
@@ -105,8 +108,8 @@ final class NewGuests {
     }
     var needs = new PlanningNeeds(new TreeSet<>(), new TreeSet<>(), volumes, nodes);
     return new CachedInventory(
-        manager.connection().observer().details(known, needs),
-        manager.freeId(known),
+        manager.ask(new InventoryQuery.Details(known, needs)),
+        manager.ask(new FreeVmid.Suggested(known)),
         declared(manager.declared().ifValid(ResourceKinds.IMAGES)));
   }
 

@@ -3,16 +3,15 @@ package pivm.server.manager;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.observe.ObservationRequest;
-import pivm.engine.plan.ClusterSession;
+import pivm.engine.orders.ClusterManager;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.schema.GuestKeys;
@@ -39,17 +38,14 @@ record NewHardware(
    *
    * @throws AccessRefused if an answer is wrong, or the guest has no room
    */
-  static String field(ClusterSession manager, EntryEditRequest request) {
+  static String field(ClusterManager manager, EntryEditRequest request)
+      throws InterruptedException {
     int vmid = request.vmid();
     DesiredGuest entry = manager.declared().guests().guest(vmid);
     if (entry == null) {
       throw ProposalApi.undeclared("Guest " + vmid);
     }
-    Inventory seen =
-        manager
-            .connection()
-            .observer()
-            .observe(ObservationRequest.of(new TreeSet<>(List.of(vmid))));
+    Inventory seen = manager.ask(InventoryQuery.of(List.of(vmid)));
     ObservedGuest guest = seen.guest(vmid);
     if (guest == null || guest.config() == null) {
       throw new AccessRefused(

@@ -3,14 +3,15 @@ package pivm.server.manager;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.answers.FollowsGit;
 import pivm.engine.answers.kind.FirewallAdoption;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.NewestManifests;
 import pivm.engine.orders.edit.ManifestCopy;
-import pivm.engine.orders.edit.NewestManifests;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.stored.Edit;
@@ -151,7 +152,7 @@ public record PendingEdits(
           };
       FormEdits.Titled edit = new FormEdits(cache, folder).of(overview, rights, asked);
       refuse(
-          manager.source() == null
+          !manager.ask(FollowsGit.AT_ALL)
               ? ""
               : "This cluster follows git from another machine. Edit its manifests in the repository.");
       try (var draft =

@@ -12,8 +12,8 @@ import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.orders.SecretKeys;
 import pivm.engine.rails.Actor;
-import pivm.engine.store.secret.ClusterKey;
 import pivm.engine.store.secret.SealedSecret;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.proposal.Proposals;
@@ -143,15 +143,15 @@ public final class ProposalApi implements ProposalService {
     requireMayCreate(visitors.rights(visitor), vmid);
     try {
       return cache.read(manager -> {
-        ClusterKey key = ClusterKey.read(manager.context().store());
-        if (key == null) {
+        List<String> recipients = manager.ask(SecretKeys.RECIPIENTS);
+        if (recipients.isEmpty()) {
           throw new AccessRefused(
               false,
               "PIVM has no key to encrypt the password with. Run pivm secret init once on the machine that serves this page, and type the password again. An SSH key works without that.");
         }
         return new SealedSecret(
                 new TreeSet<>(List.of(vmid)), container ? "password" : "cipassword", password)
-            .seal(key.recipients())
+            .seal(recipients)
             .toString();
       });
     } catch (InterruptedException interrupted) {

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +18,13 @@ import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.kinds.keep.KeepRules;
 import pivm.engine.kinds.keep.ProxmoxChange;
 import pivm.engine.manifests.ManifestVersions;
 import pivm.engine.memory.FieldSet;
 import pivm.engine.memory.ManifestVersion;
+import pivm.engine.model.identity.Fate;
+import pivm.engine.model.identity.GuestMatch;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Subject;
@@ -37,6 +41,7 @@ import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.edit.KindEntries;
+import pivm.engine.plan.pipeline.EntryIdentities;
 import pivm.engine.request.Request;
 
 /** The edits of a folder that no import may overwrite, because they are yet to be applied. */
@@ -165,6 +170,30 @@ public record UnappliedEdits(ClusterSession manager, List<Difference> difference
         found.text(),
         found.leftOut(),
         found.complete());
+  }
+
+  /** A guest that has got a deleted one's VMID must not inherit its template, setup or checks. */
+  public List<ManifestChange> removals(SortedSet<Integer> vmids) {
+    List<DesiredGuest> entries =
+        vmids.isEmpty() ? List.of() : manager.declared().guests().only(vmids).guests();
+    if (entries.isEmpty()) {
+      return new ArrayList<>();
+    }
+    var identities = EntryIdentities.read(manager.context(), vmids);
+    var replaced = new TreeSet<Integer>();
+    for (DesiredGuest entry : entries) {
+      GuestMatch match = identities.of(entry);
+      if (match != null && match.fate() == Fate.REPLACED && KeepRules.hadGuest(entry, match)) {
+        replaced.add(entry.vmid());
+        manager
+            .workspace()
+            .remark(
+                "note: "
+                    + entry.asSubject()
+                    + " was deleted, so its entry makes way for the guest that has its VMID now.");
+      }
+    }
+    return new AdoptionEdits(manager, identities.seen()).removals(replaced);
   }
 
   /** Names the edits of some objects and guests, with a sentence for each. */

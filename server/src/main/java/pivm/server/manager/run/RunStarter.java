@@ -128,10 +128,7 @@ public final class RunStarter {
             run(runOrder, edit, own, manager);
             return;
           }
-          try (var _ = manager.awaitTurn("an edit by " + own.user(), client(runOrder, own))) {
-            hasTurn(own);
-            edit.declare();
-          }
+          edit.declare(manager, client(runOrder, own));
           tracker.refused("The manifest is saved. Nothing had to change in Proxmox.");
         });
   }

@@ -1,15 +1,16 @@
-package pivm.engine.orders.edit;
+package pivm.engine.orders;
 
 import java.util.List;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.plan.ClusterSession;
+import pivm.engine.orders.edit.EditChanges;
+import pivm.engine.orders.edit.EditCompletion;
 import pivm.engine.plan.stored.Edit;
 
 /** The manifests that an edit starts from: a folder's, or those of a branch's newest commit. */
 public interface NewestManifests {
   /** Reads something with a manager that has these manifests. */
   interface Reading<T> {
-    T apply(ClusterSession manager) throws InterruptedException;
+    T apply(ClusterManager manager) throws InterruptedException;
   }
 
   <T> T read(Reading<T> query) throws InterruptedException;
