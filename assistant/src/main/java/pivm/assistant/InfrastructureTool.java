@@ -278,7 +278,7 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
     PlanReport report = null;
     if (declared) {
       PreparedPlan planned = context.manager().plan(Request.Reconcile.of(ResourceKinds.NETWORK));
-      report = ToolContext.report(planned);
+      report = planned.planned().report();
     }
     List<String> named =
         seen.nodes().keySet().stream()

@@ -61,7 +61,7 @@ final class PlanData {
     List<Json.Obj> changes = new ArrayList<>();
     List<Json> consequences = new ArrayList<>();
     for (PlanningResult one : planned) {
-      ToolContext.report(one)
+      one.report()
           .changes()
           .forEach(change -> changes.add(change(change, one.plan().coverage(), one.inventory())));
       ConsequenceLine.of(one.reviewed().consequences(), _ -> true)

@@ -293,7 +293,7 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
       return resolved;
     }
     var fields = new TreeSet<String>();
-    ToolContext.report(context.guests(vmids)).changes().stream()
+    context.guests(vmids).planned().report().changes().stream()
         .filter(one -> one.vmid() != null && vmids.contains(one.vmid()))
         .flatMap(one -> one.fields().stream())
         .forEach(field -> fields.add(field.path()));

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.FollowsGit;
 import pivm.engine.answers.HealthQuery;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.records.PlanQueries;
@@ -18,20 +19,17 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.trouble.TroubleReader;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.ScheduleNotes;
 import pivm.engine.plan.ManagerCaller;
-import pivm.engine.plan.books.GitSource;
-import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.report.DateText;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.request.Request;
-import pivm.engine.store.Store;
 import pivm.gitops.agent.FollowedManifests;
+import pivm.gitops.agent.Following;
 
 /** The state of the cluster, as read during a single tool call. */
 final class ToolContext implements AutoCloseable {
@@ -58,12 +56,10 @@ final class ToolContext implements AutoCloseable {
       return new ToolContext(workspace, caller);
     }
     try (ClusterManager agent = ClusterManager.open(settings, caller)) {
-      GitSource source = agent.source();
+      boolean follows =
+          agent.ask(Following.SOURCE).filter(source -> source.pauseAt(now) == null).isPresent();
       return new ToolContext(
-          source == null || source.pauseAt(now) != null
-              ? workspace
-              : FollowedManifests.shown(settings, agent.context().store()),
-          caller);
+          follows ? agent.ask(FollowedManifests.shown(settings)) : workspace, caller);
     }
   }
 
@@ -73,10 +69,6 @@ final class ToolContext implements AutoCloseable {
 
   ClusterManager manager() {
     return manager;
-  }
-
-  Store store() {
-    return manager.context().store();
   }
 
   /** Finds an assistant's plan by its id or that of its run; null if there is none. */
@@ -96,7 +88,7 @@ final class ToolContext implements AutoCloseable {
   Inventory seen() {
     Inventory known = seen;
     if (known == null) {
-      known = manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
+      known = manager.ask(InventoryQuery.OUTLINE);
       seen = known;
     }
     return known;
@@ -132,22 +124,12 @@ final class ToolContext implements AutoCloseable {
   }
 
   PlanReport report() throws InterruptedException {
-    return report(guests());
-  }
-
-  static PlanReport report(PreparedPlan prepared) {
-    return report(prepared.planned());
-  }
-
-  static PlanReport report(PlanningResult planned) {
-    return PlanReport.of(
-        planned.reviewed(), planned.inventory(), planned.preflights(), planned.took());
+    return guests().planned().report();
   }
 
   /** Returns true if the cluster can only be changed by merging a commit. */
   boolean followsGit() {
-    GitSource source = manager.source();
-    return source != null && source.pauseAt(manager.time().now()) == null;
+    return manager.ask(FollowsGit.NOW);
   }
 
   /**

@@ -304,7 +304,7 @@ final class ToolPlanText {
    */
   private static List<String> changes(
       PlanningResult planned, Order order, String empty, List<String> more) {
-    PlanReport report = ToolContext.report(planned);
+    PlanReport report = planned.report();
     Inventory seen = planned.inventory();
     List<String> lines = new ArrayList<>();
     var alike = new AlikeLines();

@@ -89,6 +89,21 @@ class BriefTest {
   }
 
   @Test
+  void aFolderThatOnlyAllowsPlansAppliesNoChange() throws Exception {
+    try (var place = new Place(folder, true)) {
+      ToolAnswer plan =
+          place.call(
+              "plan_change",
+              "{'changes': [{'action': 'change', 'kind': 'guest', 'id': '100', 'set': ['memory=640']}]}");
+      place.approve(Place.plan(plan));
+      Files.writeString(folder.resolve("variables.json"), "{\"proxmox_dsc\": {\"DRY_RUN\": true}}");
+
+      assertThat(place.apply(Place.plan(plan)).text()).contains("only allows plans");
+      assertThat(folder.resolve(ResourceKinds.GUESTS.path())).content().doesNotContain("640");
+    }
+  }
+
+  @Test
   void hostsAreConfiguredByTheirManifest() throws Exception {
     try (var place = new Place(folder, false)) {
       assertThat(place.call("show_infrastructure", "{'kind': 'host_updates'}").text())

@@ -67,9 +67,6 @@ record GuessedTargets(CommandEnvironment shell, ParsedArguments parsed, CommandO
           .orElse("");
     } catch (PivmException unconfigured) {
       return "";
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return "";
     }
   }
 

@@ -134,7 +134,7 @@ public final class GitopsEnableCommand implements Command {
                 planned.inventory().guest(entry.vmid()) == null
                     && planned.inventory().wouldShow(entry.vmid()))
             .toList();
-    if (!missing.isEmpty() && PlanPrinter.report(planned).inSync() && !call.output().json()) {
+    if (!missing.isEmpty() && planned.report().inSync() && !call.output().json()) {
       call.output().line("This plan changes nothing.");
     } else {
       PlanPrinter.ofMerge(call, planned);

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import pivm.cli.plan.PlanPrinter;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -178,7 +177,7 @@ final class TerraformHandover {
     try (ClusterManager manager = call.manager()) {
       var guests = new TreeSet<ResourceKind<?>>(List.of(ResourceKinds.GUESTS));
       PlanningResult planned = manager.plan(new Request.Reconcile(guests, vmids)).planned();
-      if (!PlanPrinter.report(planned).coverage().complete()) {
+      if (!planned.report().coverage().complete()) {
         return vmids;
       }
       vmids.stream().filter(vmid -> planned.desired().guest(vmid) == null).forEach(open::add);

@@ -1,5 +1,6 @@
 package pivm.cli.plan;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -179,7 +180,7 @@ public final class ApplyFlow implements ApplyClient {
   private boolean agreesTo(ClusterManager draft) throws InterruptedException {
     outdated = false;
     PreparedPlan prepared = draft.plan(request, call.parsed().confirmations());
-    if (PlanPrinter.report(prepared.planned()).isEmpty()) {
+    if (prepared.planned().report().isEmpty()) {
       return true;
     }
     PlanDecision decision = decide(prepared);
@@ -284,8 +285,8 @@ public final class ApplyFlow implements ApplyClient {
   private void startDuePlans() throws InterruptedException {
     var stop = new StopSignal();
     try (var _ = InterruptHandler.asking(stop, () -> {})) {
-      new ScheduledPlans(manager.context().store()).runDue(manager, new RunObserver(stop));
-    } catch (PivmException | ProxmoxException | UncheckedIOException later) {
+      manager.carryOut(ScheduledPlans.runningDue(new RunObserver(stop)));
+    } catch (PivmException | ProxmoxException | IOException | UncheckedIOException later) {
       call.printProgress("warning: a scheduled plan can't start yet: " + later.getMessage());
     }
   }
@@ -402,9 +403,7 @@ public final class ApplyFlow implements ApplyClient {
     PlanDecision settled = dialog.unlessRunnable(prepared);
     if (settled != null) {
       // A timer would apply an edit that couldn't be compared, and so nobody has seen its plan.
-      return edit != null
-              && dialog.exit() != ExitCode.DONE
-              && PlanPrinter.report(planned).waiting().isEmpty()
+      return edit != null && dialog.exit() != ExitCode.DONE && planned.report().waiting().isEmpty()
           ? new PlanDecision.Cancel()
           : settled;
     }

@@ -18,6 +18,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.answers.DriftHistory;
 import pivm.engine.answers.FollowsGit;
 import pivm.engine.answers.PromiseReport;
+import pivm.engine.answers.records.RunQueries;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Change;
@@ -80,7 +81,7 @@ public final class DriftCommand implements Command {
       watched = manager.ask(FollowsGit.AT_ALL);
       PreparedPlan prepared = manager.plan(SelectedResources.toPlan(call, manager).keeping(false));
       planned = prepared.planned();
-      manager.openRestarts().forEach(one -> call.printProgress(one + "."));
+      manager.ask(RunQueries.OPEN_RESTARTS).forEach(one -> call.printProgress(one + "."));
       past =
           manager.ask(
               new DriftHistory.Of(
@@ -121,7 +122,7 @@ public final class DriftCommand implements Command {
           .line(
               onlyPromises
                   ? promises.totals() + " Nothing else is declared here."
-                  : PlanPrinter.report(planned).status());
+                  : planned.report().status());
     } else {
       var table = new DriftTable(plan, past.since(), past.authors());
       call.output().line(answer(plan, source) + table.edits());

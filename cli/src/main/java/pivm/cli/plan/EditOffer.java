@@ -123,7 +123,7 @@ public record EditOffer(CommandCall call, ManifestHome home, String next) {
   private ExitCode apply(ApplyFlow flow) throws InterruptedException {
     try {
       ExitCode exit = flow.apply();
-      if (PlanPrinter.report(flow.outcome().prepared().planned()).isEmpty()) {
+      if (flow.outcome().prepared().planned().report().isEmpty()) {
         return ExitCode.DONE;
       }
       return flow.hasBegun() ? exit : stays(exit);

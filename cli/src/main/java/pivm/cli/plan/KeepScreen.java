@@ -45,7 +45,7 @@ record KeepScreen(CommandCall call, KeptChanges kept) {
       PlanPrinter.show(call, edits, applied);
       call.printProgress(text().sections().stripTrailing());
     } else {
-      call.output().text(PlanText.beside(text(), PlanPrinter.report(edits), applied));
+      call.output().text(PlanText.beside(text(), edits.report(), applied));
     }
   }
 }

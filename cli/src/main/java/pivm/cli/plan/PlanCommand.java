@@ -15,6 +15,7 @@ import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.FollowsGit;
 import pivm.engine.manifests.SafeFile;
+import pivm.engine.orders.AcceptCluster;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Decision;
 import pivm.engine.orders.edit.FileDiffs;
@@ -98,7 +99,7 @@ public final class PlanCommand implements Command {
       Request.Reconcile request = KeepFlow.chosen(call, SelectedResources.toPlan(call, manager));
       guests = request.guests();
       prepared = manager.plan(request);
-      isNew = !manager.identityCheck().problem().isEmpty();
+      isNew = !manager.ask(AcceptCluster.Manifests.QUERY).fits();
       planned = prepared.planned();
       if (call.parsed().parameters().isEmpty()) {
         UnseenTimers.noteOnce(call, manager);
@@ -124,7 +125,7 @@ public final class PlanCommand implements Command {
     }
     PlanPrinter.diff(call, diff);
     boolean outdated = call.parsed().parameters().isEmpty() && SelectedResources.warnOfUnits(call);
-    PlanReport report = PlanPrinter.report(planned);
+    PlanReport report = planned.report();
     ExitCode tried =
         call.parsed().has("--try") ? PlanTrial.run(call, followed, guests) : ExitCode.DONE;
     String page = call.parsed().text("--html");

@@ -104,13 +104,13 @@ final class PlanDialog {
     brief =
         person
             && manner.shows
-            && !PlanPrinter.report(planned).isEmpty()
+            && !planned.report().isEmpty()
             && (manner.speltOut
                 || !(request instanceof Request.Reconcile || request instanceof Request.Undo));
     remarks(prepared);
     if (brief) {
-      call.output().text(PlanText.brief(PlanPrinter.report(planned), call.output().screen()));
-    } else if (manner.offered && PlanPrinter.report(planned).inSync()) {
+      call.output().text(PlanText.brief(planned.report(), call.output().screen()));
+    } else if (manner.offered && planned.report().inSync()) {
       call.output().line(PlanPrinter.NO_EFFECT);
     } else if (manner.shows
         && (!call.output().json()
@@ -130,7 +130,7 @@ final class PlanDialog {
   @Nullable PlanDecision unlessRunnable(PreparedPlan prepared) {
     PlanningResult planned = prepared.planned();
     ReviewedPlan reviewed = planned.reviewed();
-    if (PlanPrinter.report(planned).isEmpty()) {
+    if (planned.report().isEmpty()) {
       return !prepared.editsManifests() || new Prompt(call).confirmBriefly("Change the manifest?")
           ? nothingToDo(planned)
           : leave(ExitCode.UNCONFIRMED);
@@ -305,7 +305,7 @@ final class PlanDialog {
 
   /** True if there is work, but none of it can run, so that only the plan tells why. */
   private static boolean isHeldUp(PlanningResult planned) {
-    PlanReport report = PlanPrinter.report(planned);
+    PlanReport report = planned.report();
     return report.isEmpty()
         ? !report.gone().isEmpty() || !report.coverage().completeForApply()
         : planned.reviewed().stopped() || planned.reviewed().runnable().isEmpty();

@@ -48,11 +48,6 @@ public final class PlanPrinter {
   static final String CHANGE_MANIFEST = "Next: change the manifest, then pivm plan";
   static final String NO_EFFECT = "This edit changes nothing in Proxmox.";
 
-  public static PlanReport report(PlanningResult planned) {
-    return PlanReport.of(
-        planned.reviewed(), planned.inventory(), planned.preflights(), planned.took());
-  }
-
   /** Prints a plan that the user asked for or that is about to be applied. */
   public static void show(CommandCall call, PlanningResult planned) {
     show(call, planned, null);
@@ -64,7 +59,7 @@ public final class PlanPrinter {
    * @param applied time at which a timer applies it; null without a timer
    */
   public static void show(CommandCall call, PlanningResult planned, @Nullable Instant applied) {
-    PlanReport report = report(planned);
+    PlanReport report = planned.report();
     CommandOutput output = call.output();
     switch (call.format()) {
       case JSON -> output.json(PlanJson.of(report));
@@ -76,7 +71,7 @@ public final class PlanPrinter {
                 : PlanText.of(report, output.screen(), applied);
         output.text(text.isEmpty() ? NO_EFFECT + "\n" : text);
         if (call.parsed().has("--commands") && !report.steps().isEmpty()) {
-          output.text("\nEquivalent commands:\n" + NodeScript.of(report(withBackups(planned))));
+          output.text("\nEquivalent commands:\n" + NodeScript.of(withBackups(planned).report()));
         }
       }
     }
@@ -119,7 +114,7 @@ public final class PlanPrinter {
     if (prepared.request() instanceof Request.Rehearse
         && !prepared.leftOut().isEmpty()
         && !call.output().json()
-        && report(prepared.planned()).isEmpty()) {
+        && prepared.planned().report().isEmpty()) {
       call.output().line("No backup can be rehearsed.");
     } else if (prepared.revertsNothing() && !call.output().json()) {
       call.output().line("Nothing in the cluster can be reverted.");
@@ -131,7 +126,7 @@ public final class PlanPrinter {
   /** Prints the plan that a merge would produce. This plan can't be approved yet. */
   public static void ofMerge(CommandCall call, PlanningResult planned) {
     if (call.format() == CommandCall.Format.TABLE) {
-      call.output().text(PlanText.ofMerge(report(planned), call.output().screen()));
+      call.output().text(PlanText.ofMerge(planned.report(), call.output().screen()));
     } else {
       show(call, planned);
     }
@@ -140,7 +135,7 @@ public final class PlanPrinter {
   /** Prints an assistant's plan, in which every change needs a person's approval. */
   static void ofAssistant(CommandCall call, PlanningResult planned) {
     if (call.format() == CommandCall.Format.TABLE) {
-      call.output().text(PlanText.ofAnother(report(planned), call.output().screen()));
+      call.output().text(PlanText.ofAnother(planned.report(), call.output().screen()));
     } else {
       show(call, planned);
     }
@@ -148,7 +143,7 @@ public final class PlanPrinter {
 
   /** Prints the whole plan for one guest, and for those whose IP sets change with it. */
   public static void details(CommandCall call, PlanningResult planned, int vmid) {
-    PlanReport report = report(planned);
+    PlanReport report = planned.report();
     String details = PlanDetails.of(report, vmid, call.output().screen());
     call.output().text(details.isEmpty() ? report.status() + "\n" : details);
     report.changes().stream()
@@ -172,7 +167,7 @@ public final class PlanPrinter {
 
   /** Returns the exit code with which a read-only command reports what the plan found. */
   public static ExitCode found(PlanningResult planned) {
-    PlanReport report = report(planned);
+    PlanReport report = planned.report();
     List<ExitCode> ends = new ArrayList<>();
     if (planned.reviewed().notPermitted()) {
       ends.add(ExitCode.NOT_PERMITTED);
@@ -191,7 +186,7 @@ public final class PlanPrinter {
 
   /** Returns the exit code for an apply that has no changes left to make. */
   public static ExitCode left(PlanningResult planned) {
-    return report(planned).isApplied() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
+    return planned.report().isApplied() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }
 
   /** Returns the command that the user should run next; empty if there is none. */
@@ -243,7 +238,7 @@ public final class PlanPrinter {
     if (!planned.plan().steps().isEmpty()) {
       return unblocking(reviewed).orElse("Next: pivm plan, once that has changed");
     }
-    for (Change change : report(planned).waiting()) {
+    for (Change change : planned.report().waiting()) {
       if (change.vmid() != null) {
         DesiredGuest entry = planned.desired().guest(change.vmid());
         boolean later =
@@ -254,14 +249,14 @@ public final class PlanPrinter {
         return (later
                 ? "The first apply in the maintenance window restarts it. Or now: "
                 : "Next: ")
-            + report(planned).waiting().stream()
+            + planned.report().waiting().stream()
                 .flatMap(one -> Stream.ofNullable(one.vmid()))
                 .distinct()
                 .map(vmid -> restart(vmid, planned.inventory()))
                 .collect(Collectors.joining("\n      "));
       }
       if (change.node() != null && change.waits()) {
-        return reboots(report(planned).waiting());
+        return reboots(planned.report().waiting());
       }
     }
     Coverage coverage = planned.plan().coverage();
@@ -337,7 +332,7 @@ public final class PlanPrinter {
 
   /** Returns the question to ask when some of a plan's changes are blocked. */
   static String applyTheRest(PlanningResult planned) {
-    int blocked = report(planned).summary().blocked();
+    int blocked = planned.report().summary().blocked();
     return CountedNouns.of(blocked, "change")
         + (blocked == 1 ? " is" : " are")
         + " blocked. Apply the rest?";

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.PersonalLogin;
 import pivm.cli.terminal.Prompt;
-import pivm.engine.answers.Query;
 import pivm.engine.connect.ConfiguredEndpoints;
 import pivm.engine.connect.OwnLogin;
 import pivm.engine.manifests.SavedLogin;
@@ -177,7 +176,7 @@ final class PrivilegeOffer {
     return !asked.containsAll(missing)
         && PivmRole.OPTIONAL.keySet().containsAll(missing)
         && !reviewed.isReadOnly()
-        && ask(RoleExtension.MATTERS)
+        && manager.ask(RoleExtension.MATTERS)
         && reviewed.actor() instanceof Actor.Human
         && !call.parsed().has("--yes")
         && new Prompt(call).present();
@@ -198,7 +197,7 @@ final class PrivilegeOffer {
             + "? It applies to the whole cluster, and to everybody with that role, such as timers and commits.")) {
       return false;
     }
-    OwnLogin login = root == null ? ask(RoleExtension.ROOT).orElse(null) : root;
+    OwnLogin login = root == null ? manager.ask(RoleExtension.ROOT).orElse(null) : root;
     if (login == null) {
       login =
           new PersonalLogin(call, prompt)
@@ -213,14 +212,6 @@ final class PrivilegeOffer {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return false;
-    }
-  }
-
-  private <R> R ask(Query<R> query) {
-    try {
-      return manager.ask(query);
-    } catch (InterruptedException interrupted) {
-      throw new IllegalStateException("these questions wait for nothing", interrupted);
     }
   }
 }

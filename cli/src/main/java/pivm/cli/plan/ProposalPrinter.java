@@ -92,9 +92,7 @@ public record ProposalPrinter(CommandCall call) {
         .put("page", proposal.page())
         .put(
             "plan",
-            proposal.planned() == null
-                ? Json.Null.NULL
-                : PlanJson.of(PlanPrinter.report(proposal.planned())))
+            proposal.planned() == null ? Json.Null.NULL : PlanJson.of(proposal.planned().report()))
         .build();
   }
 }

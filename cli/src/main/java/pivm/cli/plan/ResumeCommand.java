@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -52,9 +51,7 @@ public final class ResumeCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     try (ClusterManager manager = call.manager()) {
       if (call.isDryRun()) {
-        Stream.concat(
-                manager.unfinished().stream(), new InterruptedPlans(manager).unfinished().stream())
-            .forEach(call::printProgress);
+        manager.ask(InterruptedPlans.ALL_WORK).forEach(call::printProgress);
       }
       call.stopIfDryRun(
           "look up what interrupted runs have done, and then show the plan for the rest");

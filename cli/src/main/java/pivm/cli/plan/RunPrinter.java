@@ -54,10 +54,10 @@ final class RunPrinter {
 
   void begins(PreparedPlan answered) {
     approvedPlan =
-        PlanPrinter.report(
-            manner.keep == null
+        (manner.keep == null
                 ? answered.planned()
-                : manner.keep.screen().kept().edits(answered.planned()));
+                : manner.keep.screen().kept().edits(answered.planned()))
+            .report();
   }
 
   ProgressListener follow(StopSignal stop) {
@@ -106,7 +106,7 @@ final class RunPrinter {
 
   /** Says whether the plan that was made after the run has anything left to do. */
   ExitCode verify(ApplyOutcome outcome, PlanningResult now, RunResult result) {
-    PlanReport report = PlanPrinter.report(now);
+    PlanReport report = now.report();
     if (report.inSync()) {
       if (!manner.printsResult) {
         return ExitCode.DONE;

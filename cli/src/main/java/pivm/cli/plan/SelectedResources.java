@@ -12,6 +12,7 @@ import pivm.cli.install.UnseenTimers;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -124,7 +125,7 @@ public final class SelectedResources {
   private static boolean isGuest(ClusterManager manager, String name) {
     return Stream.concat(
             manager.declared().guests().guests().stream().map(DesiredGuest::asSubject),
-            manager.connection().observer().listed().stream().map(ObservedGuest::asSubject))
+            manager.ask(new InventoryQuery.Listed()).stream().map(ObservedGuest::asSubject))
         .anyMatch(guest -> guest.name().equalsIgnoreCase(name));
   }
 

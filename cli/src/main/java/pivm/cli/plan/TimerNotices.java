@@ -59,7 +59,7 @@ final class TimerNotices {
     }
     unread(call, outcome.prepared().planned().plan());
     for (Notice notice :
-        PlanNotices.of(PlanPrinter.report(outcome.prepared().planned()), call.output().dates())) {
+        PlanNotices.of(outcome.prepared().planned().report(), call.output().dates())) {
       notices.sendOnce(notice.on(pages), now);
     }
   }

@@ -111,7 +111,7 @@ record RebuildText(CommandCall call) {
 
   ExitCode result(RebuildResult result, String fingerprint) {
     PlanningResult left = result.left();
-    boolean inSync = left != null && PlanPrinter.report(left).inSync();
+    boolean inSync = left != null && left.report().inSync();
     boolean complete = result.guests().stream().noneMatch(LostGuest::isOpen);
     if (call.output().json()) {
       call.output()

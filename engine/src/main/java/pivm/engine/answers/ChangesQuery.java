@@ -3,15 +3,18 @@ package pivm.engine.answers;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.timeline.Timeline;
 import pivm.engine.answers.timeline.TimelineReader;
 import pivm.engine.answers.timeline.TimelineUndos;
 import pivm.engine.answers.viewer.Visibility;
+import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.ClusterSession;
+import pivm.engine.store.observed.ChangeLog;
 
 /**
  * Asks for all changes since a time that the viewer may see, and for what has undone them.
@@ -36,5 +39,13 @@ public record ChangesQuery(Instant since, SortedSet<Integer> guests, @Nullable I
       all = new Timeline(all.seenBy(viewer.rights()), List.of());
     }
     return new Changes(all, TimelineUndos.of(all, cluster.context().records().undoneSince(since)));
+  }
+
+  /** Differs whenever a change has been recorded. */
+  public static final RecordQuery<String> VERSION = (store, _) -> new ChangeLog(store).version();
+
+  /** Asks for a recorded change by its id. */
+  public static RecordQuery<Optional<ObservedChange>> one(String id) {
+    return (store, _) -> Optional.ofNullable(new ChangeLog(store).find(id));
   }
 }

@@ -4,16 +4,24 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.connect.NodeAccess;
+import pivm.engine.connect.SimulatedNodes;
 import pivm.engine.plan.ClusterSession;
 import pivm.proxmox.ClusterStatus;
 
 /** Asks how PIVM reaches the cluster, for messages. It takes no call. */
-public record ConnectionQuery() implements Query<ConnectionQuery.Facts> {
+public record ConnectionQuery() implements Query.Brief<ConnectionQuery.Facts> {
   /** Makes the cheapest call, and fails if Proxmox doesn't answer it. */
   public static final Query<Boolean> ANSWERS =
       (cluster, _) -> {
         cluster.connection().proxmox().version();
         return true;
+      };
+
+  /** The password of a simulated cluster; empty for a real one. */
+  public static final Query<String> SIMULATORS_PASSWORD =
+      (cluster, _) -> {
+        SimulatedNodes nodes = cluster.connection().simulated();
+        return nodes == null ? "" : nodes.password();
       };
 
   /** The name of the cluster, or of a standalone node. It takes one call. */

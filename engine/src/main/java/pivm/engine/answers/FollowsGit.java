@@ -5,7 +5,7 @@ import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.books.GitSource;
 
 /** Asks whether the cluster follows a repository. */
-public enum FollowsGit implements Query<Boolean> {
+public enum FollowsGit implements Query.Brief<Boolean> {
   /** It does, even if the agent is paused. */
   AT_ALL,
   /** Only a commit can change it now. */

@@ -19,7 +19,7 @@ import pivm.proxmox.ClusterStatus;
  * Reads the cluster's nodes, storages and guests. Only the guests are filtered for a viewer, so
  * questions about nodes and storages have queries of their own.
  */
-public record InventoryQuery(ObservationRequest request) implements Query<Inventory> {
+public record InventoryQuery(ObservationRequest request) implements Query.Brief<Inventory> {
   /** The cluster without any guest's configuration. */
   public static final InventoryQuery OUTLINE = of(List.of());
 
@@ -66,7 +66,7 @@ public record InventoryQuery(ObservationRequest request) implements Query<Invent
               .collect(Collectors.toCollection(TreeSet::new));
 
   /** Every guest's name, node, tags and pool, which takes one call. */
-  public record Listed() implements Query<List<ObservedGuest>> {
+  public record Listed() implements Query.Brief<List<ObservedGuest>> {
     @Override
     public List<ObservedGuest> answer(ClusterSession cluster, Visibility viewer) {
       return cluster.connection().observer().listed().stream()

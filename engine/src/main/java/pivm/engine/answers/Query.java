@@ -9,4 +9,10 @@ import pivm.engine.plan.ClusterSession;
  */
 public interface Query<R> {
   R answer(ClusterSession cluster, Visibility viewer) throws InterruptedException;
+
+  /** A question whose answer waits for no other thread. */
+  interface Brief<R> extends Query<R> {
+    @Override
+    R answer(ClusterSession cluster, Visibility viewer);
+  }
 }

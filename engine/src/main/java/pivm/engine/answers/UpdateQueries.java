@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.LastUpdates.Part;
@@ -126,7 +127,7 @@ public final class UpdateQueries {
         };
   }
 
-  /** True for an update that a manifest or a setting restricts to dry runs. */
+  /** True for an apply or update that a manifest or a setting restricts to dry runs. */
   public record OnlyPlanned(Request request) implements Query<Boolean> {
     @Override
     public Boolean answer(ClusterSession cluster, Visibility viewer) {
@@ -134,6 +135,11 @@ public final class UpdateQueries {
         case Request.UpdateAll _ -> guests(cluster) || nodes(cluster);
         case Request.UpdateContainers _, Request.UpdateVms _ -> guests(cluster);
         case Request.UpdateHosts _ -> nodes(cluster);
+        case Request.Reconcile apply ->
+            !cluster.caller().rebuilds()
+                && (cluster.workspace().settings().flag(SettingKeys.DRY_RUN)
+                    || (apply.resources().equals(Set.of(ResourceKinds.IMAGES))
+                        && cluster.workspace().settings().flag(SettingKeys.IMAGE_DRY_RUN)));
         default -> false;
       };
     }

@@ -139,7 +139,7 @@ public final class ClusterManager extends ClusterSession {
     if (resumed == null && ask(new UpdateQueries.OnlyPlanned(request))) {
       throw new PivmException(
           ExitCode.BLOCKED,
-          "Nothing was changed: dry_run in the update's manifest, or DRY_RUN in the settings, only allows plans.");
+          "Nothing was changed: DRY_RUN in the settings, or dry_run in an update's manifest, only allows plans.");
     }
 
     RequestApplier applier = applier();
@@ -304,6 +304,10 @@ public final class ClusterManager extends ClusterSession {
   /** Answers a question with all that PIVM's own account may see. */
   public <R> R ask(Query<R> query) throws InterruptedException {
     return ask(query, new Visibility(AccessRights.all()));
+  }
+
+  public <R> R ask(Query.Brief<R> query) {
+    return query.answer(this, new Visibility(AccessRights.all()));
   }
 
   /** Answers a question with what a viewer may see. */

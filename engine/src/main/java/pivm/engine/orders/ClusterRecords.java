@@ -1,7 +1,9 @@
 package pivm.engine.orders;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.RecordQuery;
 import pivm.engine.answers.viewer.Visibility;
@@ -13,7 +15,9 @@ import pivm.engine.migration.MigratingStore;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.plan.books.ClusterBooks;
 import pivm.engine.store.FileStore;
+import pivm.engine.store.LastKnownStore;
 import pivm.engine.store.Store;
+import pivm.engine.store.postgres.PostgresStore;
 import pivm.proxmox.ProxmoxException;
 
 /** Takes the manager's place for what needs only PIVM's records. It keeps no connection open. */
@@ -66,6 +70,17 @@ public final class ClusterRecords {
    */
   public ClusterRecords sharedWith(Workspace cluster, Consumer<String> remarks) {
     return new ClusterRecords(store, cluster, remarks);
+  }
+
+  /**
+   * Returns records that can still be read, as they last were, while their database is away.
+   *
+   * @param refusal what a change throws then
+   */
+  public ClusterRecords lastKnownWhile(BooleanSupplier away, Supplier<RuntimeException> refusal) {
+    return store.plain() instanceof PostgresStore shared
+        ? new ClusterRecords(new LastKnownStore(store, shared.documents(), away, refusal))
+        : this;
   }
 
   public <R> R ask(RecordQuery<R> query) {

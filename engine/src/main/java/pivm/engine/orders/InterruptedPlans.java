@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.Query;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.operation.HostOperation;
@@ -33,6 +34,14 @@ public record InterruptedPlans(ClusterSession manager) {
 
   /** The actor that continues an update after PIVM's own node has restarted. */
   private static final String AT_BOOT = "timer:pivm-continue.service";
+
+  /** Asks for all interrupted work, with these plans. */
+  public static final Query<List<String>> ALL_WORK =
+      (cluster, _) ->
+          Stream.concat(
+                  cluster.unfinished().stream(),
+                  new InterruptedPlans(cluster).unfinished().stream())
+              .toList();
 
   /** True if a run has ended because it is rebooting the node that PIVM runs on. */
   static boolean rebootsThisNode(ApplyOutcome outcome, ClusterSession manager) {

@@ -13,11 +13,11 @@ import pivm.proxmox.Proxmox;
 public record RoleExtension(OwnLogin root, List<String> privileges)
     implements Instruction<Boolean> {
   /** Asks whether the connection uses a token of PIVM's own user, which has that role. */
-  public static final Query<Boolean> MATTERS =
+  public static final Query.Brief<Boolean> MATTERS =
       (cluster, _) -> String.valueOf(cluster.connection().user()).startsWith(PivmRole.USER + "!");
 
   /** Asks for root's login through the connection's root shell, if it has one. */
-  public static final Query<Optional<OwnLogin>> ROOT =
+  public static final Query.Brief<Optional<OwnLogin>> ROOT =
       (cluster, _) -> Optional.ofNullable(OwnLogin.ofRoot(cluster.connection()));
 
   @Override

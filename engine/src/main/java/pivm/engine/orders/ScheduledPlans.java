@@ -209,6 +209,13 @@ public record ScheduledPlans(Store store) {
     return ended;
   }
 
+  public static Instruction<Boolean> runningDue(RunObserver observer) {
+    return manager -> {
+      of(manager).runDue(manager, observer);
+      return true;
+    };
+  }
+
   /** Takes care of the due plans that {@linkplain #isForAnyProcess any process} may run. */
   public void runDue(ClusterManager manager, RunObserver observer) throws InterruptedException {
     TimeSource time = manager.context().time();

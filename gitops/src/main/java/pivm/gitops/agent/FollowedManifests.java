@@ -9,6 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.Query;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.plan.RequestedFields;
@@ -182,4 +183,9 @@ public final class FollowedManifests {
   }
 
   private FollowedManifests() {}
+
+  /** Asks a manager for the same as {@link #shown(Workspace, Store)}. */
+  public static Query<Workspace> shown(Workspace settings) {
+    return (cluster, _) -> shown(settings, cluster.context().store());
+  }
 }

@@ -80,8 +80,7 @@ public record StatusReport(
       var store = cluster.context().store();
       Run last = new History(store).before(null).findFirst().orElse(null);
       List<String> ended = new ScheduledPlans(store).unsuccessful(planned.request().now());
-      List<String> waiting = new ArrayList<>(cluster.unfinished());
-      waiting.addAll(new InterruptedPlans(cluster).unfinished());
+      List<String> waiting = new ArrayList<>(InterruptedPlans.ALL_WORK.answer(cluster, viewer));
       waiting.addAll(new ScheduledPlans(store).lines(local));
       waiting.addAll(ended);
       List<String> copies = LeftoverCopies.lines(seen);

@@ -28,7 +28,6 @@ import pivm.server.manager.assistant.Assistants;
 import pivm.server.manager.cache.BackgroundReadings;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.ClusterIndex;
-import pivm.server.manager.cache.LastKnownStore;
 import pivm.server.manager.cache.RunIndex;
 import pivm.server.manager.plan.PlanApi;
 import pivm.server.manager.plan.PlanFilter;
@@ -173,7 +172,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   @Override
   public RuntimeException filtered(RuntimeException error, List<?> arguments) {
     if (error instanceof StoreUnavailable) {
-      return LastKnownStore.unavailable();
+      return ClusterCache.withoutDatabase();
     }
     PivmException cause =
         error instanceof PivmException own

@@ -11,7 +11,6 @@ import pivm.engine.report.plan.PlanComment;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.gitops.proposal.Proposals;
 import pivm.server.manager.cache.ClusterCache;
-import pivm.server.manager.plan.NextChanges;
 import pivm.server.manager.plan.PlanFilter;
 import pivm.server.manager.plan.PlanPicture;
 import pivm.server.service.DraftView;
@@ -37,7 +36,7 @@ record DraftViews(ClusterCache.View view, AccessRights rights) {
     return new DraftView(
         List.of(),
         lines,
-        filter.masked(PlanGroup.of(NextChanges.report(visible), view.dates())),
+        filter.masked(PlanGroup.of(visible.report(), view.dates())),
         filter.consequences(visible),
         PlanPicture.of(visible, rights));
   }
@@ -55,6 +54,6 @@ record DraftViews(ClusterCache.View view, AccessRights rights) {
       return "Nothing is applied when it is merged. Any changed settings affect later runs.";
     }
     var filter = new PlanFilter(planned, rights);
-    return filter.text(PlanComment.answer(NextChanges.report(filter.of(planned)), view.dates()));
+    return filter.text(PlanComment.answer(filter.of(planned).report(), view.dates()));
   }
 }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.store.StoreUnavailable;
 import pivm.gitops.fleet.SharedSessions;
 import pivm.proxmox.TimeSource;
-import pivm.server.manager.cache.LastKnownStore;
+import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.ServiceUnavailable;
 import pivm.server.service.SessionService;
@@ -59,7 +59,7 @@ public record SessionApi(
 
   private SharedSessions sessions() {
     if (shared == null || shared.fleet().awaySince() != null) {
-      throw LastKnownStore.unavailable();
+      throw ClusterCache.withoutDatabase();
     }
     return new SharedSessions(shared.cluster().settings(), place, time);
   }

@@ -22,6 +22,9 @@ import pivm.engine.store.observed.ChangeLog;
 
 /** Questions about past runs, newest first. A journal is only read when it is needed. */
 public final class RunQueries {
+  /** The restarts and restores that a run has begun, and that none is finishing. */
+  public static final Query<List<String>> OPEN_RESTARTS = (cluster, _) -> cluster.openRestarts();
+
   private RunQueries() {}
 
   /** The run with this name, or with this unambiguous end of it. */

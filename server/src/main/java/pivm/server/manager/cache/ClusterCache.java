@@ -12,9 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.ConnectionQuery;
 import pivm.engine.answers.DriftHistory;
 import pivm.engine.connect.DeclaredResources;
-import pivm.engine.connect.SimulatedNodes;
 import pivm.engine.model.inventory.HealthLimits;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.settings.SettingKeys;
@@ -27,8 +27,6 @@ import pivm.engine.rails.Actor;
 import pivm.engine.report.DateText;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.request.Request;
-import pivm.engine.store.Store;
-import pivm.engine.store.postgres.PostgresStore;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.fleet.Fleet;
 import pivm.proxmox.TimeSource;
@@ -36,6 +34,7 @@ import pivm.server.manager.ManagerFactory;
 import pivm.server.manager.plan.NextChanges;
 import pivm.server.service.ChangeCounter;
 import pivm.server.service.PastMoment;
+import pivm.server.service.ServiceUnavailable;
 
 /**
  * Caches the latest readings of the cluster, in particular the plan for all declarations. All pages
@@ -117,7 +116,7 @@ public final class ClusterCache {
   public record View(
       PreparedPlan prepared,
       PlanReport report,
-      Store store,
+      ClusterRecords records,
       DateText dates,
       String commit,
       String place,
@@ -127,9 +126,6 @@ public final class ClusterCache {
       boolean growsFileSystems,
       boolean hasRoot,
       DeclaredResources declared) {
-    public ClusterRecords records() {
-      return new ClusterRecords(store);
-    }
 
     public PlanningResult planned() {
       return prepared.planned();
@@ -145,7 +141,7 @@ public final class ClusterCache {
       return new View(
           other,
           all.report(),
-          store,
+          records,
           dates,
           commit,
           place,
@@ -215,7 +211,7 @@ public final class ClusterCache {
   private boolean isCurrent(CachedReading<View> cached, View seen, Duration fresh) {
     return cached.isFresh(fresh)
         && isWithin(seen, fresh)
-        && seen.commit().equals(commit(seen.store()));
+        && seen.commit().equals(commit(seen.records()));
   }
 
   private boolean isWithin(View seen, Duration fresh) {
@@ -303,8 +299,7 @@ public final class ClusterCache {
     requireDatabase();
     long stamp = inProgress.readLockInterruptibly();
     try (ClusterManager manager = managers.open(new Actor.Timer("page"))) {
-      SimulatedNodes nodes = manager.connection().simulated();
-      simulatorPassword = nodes == null ? "" : nodes.password();
+      simulatorPassword = manager.ask(ConnectionQuery.SIMULATORS_PASSWORD);
       return reading.read(manager);
     } finally {
       inProgress.unlockRead(stamp);
@@ -427,14 +422,14 @@ public final class ClusterCache {
     // Opening a manager selects the manifests. If the commit were read after that, a view of the
     // old manifests could pass for one of a commit that the agent has just applied.
     View last = all().value();
-    String commit =
-        commit(last == null ? read(manager -> manager.context().store()) : last.store());
+    String commit = commit(last == null ? read(manager -> manager.records()) : last.records());
     try (ClusterManager manager = managers.open(actor)) {
       DeclaredResources known = declared;
       if (known != null) {
         manager.declared().startFrom(known);
       }
-      Store store = manager.context().store();
+      ClusterRecords records = manager.records();
+      ConnectionQuery.Facts route = manager.ask(new ConnectionQuery());
 
       PreparedPlan prepared = earlier == null ? manager.plan(request) : manager.plan(ALL, earlier);
       PlanningResult planned = prepared.planned();
@@ -449,26 +444,26 @@ public final class ClusterCache {
       var dates = new DateText(ZoneId.systemDefault(), now, false);
       return new View(
           prepared,
-          NextChanges.report(planned),
-          sharing != null && store.plain() instanceof PostgresStore shared
-              ? new LastKnownStore(store, shared.documents(), () -> databaseAway() != null)
-              : store,
+          planned.report(),
+          sharing == null
+              ? records
+              : records.lastKnownWhile(() -> databaseAway() != null, ClusterCache::withoutDatabase),
           dates,
           commit,
-          manager.connection().place(),
+          route.place(),
           next,
           earlier == null || before == null
               ? new FullObservation(now, Duration.between(now, time.now()))
               : before.fullObservation(),
           manager.workspace().settings().healthLimits(),
           manager.workspace().settings().flag(SettingKeys.GROW_FILESYSTEMS),
-          manager.connection().hasRoot(),
+          route.hasRoot(),
           manager.declared());
     }
   }
 
-  private static String commit(Store store) {
-    return Objects.requireNonNullElse(AgentState.of(store).applied(), "");
+  private static String commit(ClusterRecords records) {
+    return Objects.requireNonNullElse(records.ask(AgentState.stored()).applied(), "");
   }
 
   /**
@@ -563,7 +558,7 @@ public final class ClusterCache {
    */
   public void requireDatabase() {
     if (databaseAway() != null) {
-      throw LastKnownStore.unavailable();
+      throw withoutDatabase();
     }
   }
 
@@ -589,5 +584,11 @@ public final class ClusterCache {
     readings.clear();
     declared = null;
     unloaded.run();
+  }
+
+  /** Names no address, since any user may read it. */
+  public static ServiceUnavailable withoutDatabase() {
+    return new ServiceUnavailable(
+        "This needs PIVM's database, which can't be used at the moment. For the reason, run pivm managers, or read the manager's log.");
   }
 }

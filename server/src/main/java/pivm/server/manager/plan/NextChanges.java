@@ -50,7 +50,7 @@ public record NextChanges(
 
   /** Selects all differences. */
   public static NextChanges whole(PlanningResult all, List<Answer> declines) {
-    return new NextChanges(all, report(all), new TreeSet<>(), declines, null);
+    return new NextChanges(all, all.report(), new TreeSet<>(), declines, null);
   }
 
   public static NextChanges of(PlanningResult all, ClusterManager manager)
@@ -64,14 +64,14 @@ public record NextChanges(
     PlanningResult still = all.without(whole.steps().stream().map(Step::id).toList(), manual);
     PreparedPlan open = CommitWork.open(manager);
     if (open == null) {
-      return new NextChanges(still, report(still), manual, declines, null);
+      return new NextChanges(still, still.report(), manual, declines, null);
     }
     Plan asked = open.planned().request().plan();
     manual.removeAll(guests(asked));
     ReviewRequest both = open.planned().request().withPlan(joined(asked, still.request().plan()));
     PlanningResult planned = open.planned().withReview(both, Rails.review(both));
     return new NextChanges(
-        planned, report(planned), manual, declines, (Request.Reconcile) open.request());
+        planned, planned.report(), manual, declines, (Request.Reconcile) open.request());
   }
 
   /** Adds what is known about the rest of the cluster to the plan of a commit. */
@@ -107,11 +107,6 @@ public record NextChanges(
             .noneMatch(
                 one -> Objects.equals(one.vmid(), vmid) && one.action() == ChangeAction.PENDING)
         && !manual.contains(vmid);
-  }
-
-  public static PlanReport report(PlanningResult planned) {
-    return PlanReport.of(
-        planned.reviewed(), planned.inventory(), planned.preflights(), planned.took());
   }
 
   /** Returns the guests with differences that need a decision. */

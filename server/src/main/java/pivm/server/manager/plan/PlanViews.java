@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import pivm.engine.answers.ChangesQuery;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
@@ -20,7 +21,6 @@ import pivm.engine.report.SameReasons;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.plan.PlanReport.StepState;
-import pivm.engine.store.observed.ChangeLog;
 import pivm.gitops.git.ManifestPatch;
 import pivm.server.manager.OtherNodes;
 import pivm.server.manager.cache.ClusterCache;
@@ -224,7 +224,7 @@ public record PlanViews(
     if (request.action() == Action.UNDO) {
       ObservedChange manual =
           ObservedChange.isId(request.object())
-              ? new ChangeLog(seen.store()).find(request.object())
+              ? seen.records().ask(ChangesQuery.one(request.object())).orElse(null)
               : null;
       if (manual != null) {
         return "Undo the change of " + manual.name();

@@ -21,7 +21,7 @@ public record ScheduledChanges(SortedSet<Integer> guests, String opens) {
 
   public static ScheduledChanges of(ClusterCache.View view) {
     WindowState window = view.planned().request().window();
-    SortedSet<Integer> guests = AgentState.of(view.store()).scheduled();
+    SortedSet<Integer> guests = view.records().ask(AgentState.stored()).scheduled();
     return window.open() || window.opens() == null || guests.isEmpty()
         ? NOTHING
         : new ScheduledChanges(guests, view.dates().next(window.opens()));

@@ -81,7 +81,7 @@ public final class UserPlan {
     this.report =
         planned.plan().equals(view.next().planned().plan()) && planned.inventory().access() == null
             ? view.next().report()
-            : NextChanges.report(planned);
+            : planned.report();
     this.permissionCheck = PermissionCheck.of(planned.request(), rights);
     build();
   }

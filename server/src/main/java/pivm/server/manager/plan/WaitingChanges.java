@@ -166,7 +166,7 @@ public record WaitingChanges(GuestOverview overview, AccessRights rights, List<P
    * pending.
    */
   private @Nullable Instant since(List<PlanGroup.Line> lines) {
-    AgentState agent = AgentState.of(overview.view().store());
+    AgentState agent = overview.view().records().ask(AgentState.stored());
     Instant reportedSince = agent.outcome().since();
     return lines.stream()
         .flatMap(line -> line.vmids().stream())

@@ -20,7 +20,6 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.report.DateText;
 import pivm.engine.run.activity.ActivityEntry;
-import pivm.engine.store.observed.ChangeLog;
 import pivm.gitops.proposal.Proposals;
 import pivm.proxmox.TimeSource;
 import pivm.server.manager.GuestOverview;
@@ -196,7 +195,7 @@ public record HistoryApi(ClusterCache cache, ClusterIndex index, TimeSource time
     Inventory seen = view.planned().inventory();
     // The cache drops this mark after each run, while the last reading stays on the pages.
     Instant mark = cache.keep("activity", ClusterCache.SLOWLY, time::now);
-    String version = cache.databaseAway() == null ? new ChangeLog(view.store()).version() : "";
+    String version = cache.databaseAway() == null ? view.records().ask(ChangesQuery.VERSION) : "";
     return index
         .side()
         .value(

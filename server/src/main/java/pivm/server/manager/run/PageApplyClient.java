@@ -19,7 +19,6 @@ import pivm.engine.report.DateText;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
-import pivm.server.manager.plan.NextChanges;
 import pivm.server.manager.plan.PlanSelection;
 
 /**
@@ -88,8 +87,7 @@ record PageApplyClient(
   public void begins(PreparedPlan answered) {
     PlanningResult planned = answered.planned();
     tracker.announce(
-        NextChanges.report(planned),
-        new DateText(ZoneId.systemDefault(), planned.request().now(), false));
+        planned.report(), new DateText(ZoneId.systemDefault(), planned.request().now(), false));
   }
 
   @Override

@@ -34,7 +34,6 @@ import pivm.server.manager.ManagerFactory;
 import pivm.server.manager.ProposalApi;
 import pivm.server.manager.UserLookup;
 import pivm.server.manager.cache.ClusterCache;
-import pivm.server.manager.plan.NextChanges;
 import pivm.server.manager.plan.PlanSelection;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.LoggedInUser;
@@ -221,7 +220,7 @@ public final class RunStarter {
         tracker.queueChanged();
       } else {
         by = own.user();
-        tracker.announce(NextChanges.report(own.chosen()), dates);
+        tracker.announce(own.chosen().report(), dates);
       }
     }
     queue(
@@ -263,7 +262,7 @@ public final class RunStarter {
         tracker::on,
         prepared ->
             tracker.announce(
-                NextChanges.report(prepared.planned()),
+                prepared.planned().report(),
                 new DateText(ZoneId.systemDefault(), prepared.planned().request().now(), false)));
   }
 

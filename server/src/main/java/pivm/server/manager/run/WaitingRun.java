@@ -8,7 +8,6 @@ import pivm.engine.rails.Question;
 import pivm.engine.report.DateText;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.run.follow.StopSignal;
-import pivm.server.manager.plan.NextChanges;
 
 /**
  * A run that a user has approved on the page, until it has its turn.
@@ -31,7 +30,7 @@ record WaitingRun(
 
   String what() {
     List<String> lines =
-        PlanGroup.of(NextChanges.report(chosen), dates).stream()
+        PlanGroup.of(chosen.report(), dates).stream()
             .flatMap(group -> group.lines().stream())
             .filter(line -> !line.steps().isEmpty())
             .map(line ->

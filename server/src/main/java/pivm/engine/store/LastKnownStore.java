@@ -1,17 +1,15 @@
-package pivm.server.manager.cache;
+package pivm.engine.store;
 
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.store.Store;
-import pivm.engine.store.StoreUnavailable;
 import pivm.proxmox.json.Json;
-import pivm.server.service.ServiceUnavailable;
 
 /**
  * Lets pages read the documents as they last were while the database is away. It lists no journals
@@ -20,23 +18,23 @@ import pivm.server.service.ServiceUnavailable;
 public final class LastKnownStore implements Store {
   private final Store store;
   private final BooleanSupplier away;
+  private final Supplier<RuntimeException> refusal;
   private final Map<String, Json> documents;
 
-  LastKnownStore(Store store, Map<String, Json> stored, BooleanSupplier away) {
+  public LastKnownStore(
+      Store store,
+      Map<String, Json> stored,
+      BooleanSupplier away,
+      Supplier<RuntimeException> refusal) {
+    this.refusal = refusal;
     this.store = store;
     this.away = away;
     this.documents = new ConcurrentHashMap<>(stored);
   }
 
-  /** Names no address, since any user may read it. */
-  public static ServiceUnavailable unavailable() {
-    return new ServiceUnavailable(
-        "This needs PIVM's database, which can't be used at the moment. For the reason, run pivm managers, or read the manager's log.");
-  }
-
   private Store present() {
     if (away.getAsBoolean()) {
-      throw unavailable();
+      throw refusal.get();
     }
     return store;
   }
