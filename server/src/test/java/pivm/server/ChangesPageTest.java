@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,33 @@ class ChangesPageTest {
       assertThat(Files.readString(folder.resolve(MANIFEST))).contains("1024");
       assertThat(site.value(100, "memory")).isEqualTo("1024");
       site.await(() -> !root.get("/history").body().contains(KEEP));
+    }
+  }
+
+  @Test
+  void aLockedGuestKeepsItsEntryAndAnImportLeavesOutExcludedGuests() throws Exception {
+    try (var site =
+        new Site(
+            folder,
+            ENTRY.formatted(100, 640),
+            Simulation.Options.standard().withSpeed(200),
+            false,
+            Map.of("PIVM_FOLDER_EXCLUDE", "102"))) {
+      site.applyUnattended(new Actor.Human("root"));
+      setInProxmox(site, 100, "memory", "1024");
+      setInProxmox(site, 100, "lock", "rollback");
+      site.lookAnew();
+      Visitor root = site.root();
+
+      String preview =
+          root.post("/change", root.form("/history") + "&of=100&what=as-it-runs")
+              .headers()
+              .firstValue("Location")
+              .orElseThrow();
+      assertThat(root.get(preview).body()).contains("keeps its entry: it has the lock");
+
+      keep(site, root, "&of=0&what=import");
+      assertThat(folder.resolve(MANIFEST)).content().contains("ct104").doesNotContain("ct102");
     }
   }
 

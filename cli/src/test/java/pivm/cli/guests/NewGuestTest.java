@@ -160,6 +160,23 @@ class NewGuestTest {
   }
 
   @Test
+  void aGuestLikeAnotherAvoidsItsNode() {
+    here().run("guest", "add", "web-1", "--image", "debian-13", "--yes");
+    here().run("guest", "add", "web-2", "--like", "web-1", "--yes");
+
+    List<String> nodes =
+        here()
+            .run("guest", "list")
+            .out()
+            .lines()
+            .filter(line -> line.contains("web-"))
+            .map(line -> line.replaceFirst(".*(pve-\\d).*", "$1"))
+            .toList();
+    assertThat(nodes).hasSize(2).doesNotHaveDuplicates();
+    assertThat(manifest()).content().contains("\"node\": \"" + nodes.getLast());
+  }
+
+  @Test
   void whoDeclinesLeavesNoTrace() throws IOException {
     InProcess.Result declined = here().run("guest", "add", "web-1", "--image", "debian-13");
     assertThat(declined.exit()).as(declined.toString()).isEqualTo(ExitCode.UNCONFIRMED);

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.fixture.RestoreScene;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.shape.Shape;
+import pivm.simulator.state.ApiError;
 
 /** {@code --apply} and {@code --dry-run}. */
 class EditAndApplyTest {
@@ -66,6 +68,22 @@ class EditAndApplyTest {
       assertThat(manifests()).isEqualTo(before);
     }
     assertThat(scene.approved("guest set wiki state=stopped --apply")).endsWith("exit DONE");
+  }
+
+  @Test
+  void anEditThatProxmoxRefusesIsTakenBack() throws IOException {
+    Map<Path, String> before = manifests();
+    scene
+        .simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.isWrite() && request.path().equals("/storage")
+                ? SimResponse.error(ApiError.die("not today"))
+                : answer.apply(request));
+
+    assertThat(scene.run("storage add lab type=dir path=/srv/lab --apply --yes"))
+        .contains("not today", "taken back");
+    assertThat(manifests()).isEqualTo(before);
   }
 
   @Test

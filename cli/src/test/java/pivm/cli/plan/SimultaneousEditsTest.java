@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -71,6 +72,37 @@ class SimultaneousEditsTest extends GuestsFixture {
     ends(ExitCode.BLOCKED, "guest", "set", "100", "memory=900G", "--apply", "--yes");
 
     assertThat(manifest()).hasContent(before.replace("ct104", "later"));
+  }
+
+  @Test
+  void anEditIsNotDeclaredBeforeItsRunHasTheTurn() {
+    var begun = new AtomicBoolean();
+    var seen = new AtomicBoolean();
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          if (request.isWrite()
+              && request.path().endsWith("/100/config")
+              && !begun.getAndSet(true)) {
+            pivm.run("guest", "set", "102", "hostname=early", "--apply", "--yes", "--no-wait");
+          }
+          seen.compareAndSet(false, text().contains("early"));
+          return answer.apply(request);
+        });
+
+    done("guest", "set", "100", "swap=88", "--apply", "--yes");
+
+    assertThat(begun).isTrue();
+    assertThat(seen).isFalse();
+    assertThat(text()).doesNotContain("early");
+  }
+
+  private String text() {
+    try {
+      return Files.readString(manifest());
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
   }
 
   /** At a terminal, an edit is planned before it is written. */

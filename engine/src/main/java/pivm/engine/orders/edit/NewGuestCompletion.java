@@ -1,6 +1,7 @@
 package pivm.engine.orders.edit;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +94,8 @@ final class NewGuestCompletion {
     if (cluster.caller().actor() instanceof Actor.Assistant) {
       tag(source);
     }
+    // A part can only be set in an entry that is complete without it.
+    fields.sort(Comparator.comparing(CurrentValues::isPartial));
     return new NewGuestEntry(type, image, source, fields);
   }
 
@@ -140,8 +143,10 @@ final class NewGuestCompletion {
       return null;
     }
     type = listed.type();
+    // The list may not know yet that a container runs, which decides how it is cloned.
     ObservedGuest read =
-        listed.running() || fields.stream().anyMatch(CurrentValues::isPartial)
+        (type == GuestType.LXC && !listed.template())
+                || fields.stream().anyMatch(CurrentValues::isPartial)
             ? cluster.connection().observer().guest(vmid)
             : null;
     if (read == null || read.config() == null) {
@@ -170,7 +175,7 @@ final class NewGuestCompletion {
     fields.add(TAGS + "=" + String.join(";", all));
   }
 
-  /** Puts fields first, so that {@code net0.tag} edits them, unless they are replaced anyway. */
+  /** Puts fields first, unless they are replaced anyway. */
   private void under(Map<String, String> earlier) {
     fields.addAll(
         0,
