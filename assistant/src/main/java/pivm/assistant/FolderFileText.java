@@ -164,7 +164,7 @@ record FolderFileText(ToolContext context, ManagerCaller caller, UserRights user
     if (mode != null) {
       return DeclaredContent.isPrivate(mode);
     }
-    ObjectListing listing = ObjectListing.read(context.manager(), ResourceKinds.of(row));
+    ObjectListing listing = context.manager().ask(ObjectListing.of(ResourceKinds.of(row)));
     List<String> modes =
         listing.existing().entrySet().stream()
             .filter(one -> row.key(one.getKey()).equals(row.key(use.id())))

@@ -66,8 +66,7 @@ record GitPlans(ToolContext context, ManagerCaller caller, TimeSource time) {
       PlanningResult result = proposed.planned();
       if (result != null) {
         lines.addAll(
-            lines.size() - 1,
-            PlanNotes.replacedTexts(result.plan(), newest.manager().declared(), newest.manager()));
+            lines.size() - 1, newest.manager().ask(PlanNotes.replacedTexts(result.plan())));
       }
       return ToolAnswer.of(lines)
           .with(
@@ -126,7 +125,9 @@ record GitPlans(ToolContext context, ManagerCaller caller, TimeSource time) {
   private ToolAnswer compared(PlanRecord storedPlan) throws InterruptedException {
     try (var applied = ToolContext.counting(context.workspace(), caller, time.now())) {
       List<String> lines = new ArrayList<>();
-      UnmetChanges.now(storedPlan.order(), applied.manager())
+      applied
+          .manager()
+          .ask(UnmetChanges.now(storedPlan.order()))
           .forEach(one -> lines.add(UntrustedText.sentence(one, applied.seen())));
       lines.addAll(applied.schedules().unmet(storedPlan.order()));
       List<String> unchecked =

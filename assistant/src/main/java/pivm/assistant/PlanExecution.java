@@ -39,7 +39,7 @@ record PlanExecution(
       return status.show(storedPlan.id(), false);
     }
     if (runs.status(storedPlan.id()) == null) {
-      try (PlanDraft draft = PlanDraft.of(context.manager(), storedPlan)) {
+      try (PlanDraft draft = context.manager().ask(PlanDraft.of(storedPlan))) {
 
         ToolAnswer refusal = refusal(draft, storedPlan);
         if (refusal != null) {

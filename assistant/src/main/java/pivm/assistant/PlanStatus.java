@@ -260,7 +260,7 @@ final class PlanStatus {
     if (waitsForItsTime(storedPlan)) {
       return scheduled(storedPlan);
     }
-    try (PlanDraft draft = PlanDraft.of(context.manager(), storedPlan)) {
+    try (PlanDraft draft = context.manager().ask(PlanDraft.of(storedPlan))) {
       String changed = draft.whyChanged(storedPlan);
       return changed == null ? shown(draft, storedPlan) : stale(storedPlan, changed);
     }

@@ -29,7 +29,6 @@ import pivm.engine.model.manifest.schema.FieldNames;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.orders.edit.EditCompletion;
 import pivm.engine.orders.edit.FileTexts;
-import pivm.engine.orders.edit.FreeAddresses;
 import pivm.engine.orders.edit.NewGuestFields;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.plan.stored.Order;
@@ -62,7 +61,7 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
         List<Edit> earlier =
             Stream.concat(before.stream().flatMap(one -> one.edits().stream()), edits.stream())
                 .toList();
-        edits.add(new EditCompletion(context.manager(), earlier).of(edit));
+        edits.add(context.manager().ask(EditCompletion.of(edit, earlier)));
       } else if (edit.createsGuest()) {
         edits.addAll(
             new ServiceGuest(context, planned, asked.edits().size() == 1 && before.isEmpty())
@@ -76,9 +75,8 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
         edits.add(resolveTargets(edit));
       }
     }
-    edits.replaceAll(new FileTexts(context.manager(), before)::of);
-    return asked.with(
-        NewGuestFields.inEdits(context.manager(), FreeAddresses.inEdits(context.manager(), edits)));
+    edits.replaceAll(context.manager().ask(FileTexts.after(before))::of);
+    return asked.with(context.manager().ask(NewGuestFields.inEdits(edits)));
   }
 
   /**
@@ -135,7 +133,7 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
       throw Order.refused(
           "Only a person can edit promises. For a node or vnet, set id to node:NAME or vnet:NAME.");
     }
-    var firewall = new FirewallAdoption(context.manager());
+    var firewall = context.manager().ask(FirewallAdoption.OF_CLUSTER);
     List<Edit> edits = new ArrayList<>();
     for (FirewallAdoption.RuleList list : firewall.lists(edit.id())) {
       List<String> fields =
@@ -175,9 +173,12 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
                     Stream.concat(
                             change.set().stream()
                                 .filter(field -> FirewallEditor.ofGuest(field) == null),
-                            new FirewallAdoption(context.manager())
-                                .completed(FirewallScope.guest(vmid), own).stream()
-                                    .map(DeclaredFirewall::path))
+                            context
+                                .manager()
+                                .ask(FirewallAdoption.OF_CLUSTER)
+                                .completed(FirewallScope.guest(vmid), own)
+                                .stream()
+                                .map(DeclaredFirewall::path))
                         .toList()))
         .toList();
   }

@@ -11,8 +11,8 @@ import pivm.engine.answers.RightsQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.ClusterRecords;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.assistant.ClientTokens.Token;
 import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.orders.records.AssistantClients;
@@ -104,7 +104,7 @@ public final class ServedAssistants implements AssistantProvider {
       if (why != null && askedAt.plus(FRESH).isAfter(time.now())) {
         throw why;
       }
-      try (ClusterManager manager = ClusterManager.open(workspace, caller)) {
+      try (Manager manager = Manager.open(workspace, caller)) {
         existing = manager.records();
         records = existing;
         return existing;
@@ -174,7 +174,7 @@ public final class ServedAssistants implements AssistantProvider {
       if (before != null && before.at().plus(FRESH).isAfter(now)) {
         return before.rights();
       }
-      try (ClusterManager manager = ClusterManager.open(workspace, caller)) {
+      try (Manager manager = Manager.open(workspace, caller)) {
         AccessRights rights = manager.ask(new RightsQuery(user, now)).orElse(null);
         if (rights == null) {
           throw new AccessRefused(

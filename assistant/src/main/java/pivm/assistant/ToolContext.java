@@ -20,7 +20,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.trouble.TroubleReader;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.ScheduleNotes;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.result.PreparedPlan;
@@ -34,13 +34,13 @@ import pivm.gitops.agent.Following;
 /** The state of the cluster, as read during a single tool call. */
 final class ToolContext implements AutoCloseable {
   private final Workspace workspace;
-  private final ClusterManager manager;
+  private final Manager manager;
   private @Nullable PreparedPlan guests;
   private @Nullable Inventory seen;
 
   ToolContext(Workspace workspace, ManagerCaller caller) {
     this.workspace = workspace;
-    this.manager = ClusterManager.open(workspace, caller);
+    this.manager = Manager.open(workspace, caller);
   }
 
   /**
@@ -55,7 +55,7 @@ final class ToolContext implements AutoCloseable {
     if (settings == null) {
       return new ToolContext(workspace, caller);
     }
-    try (ClusterManager agent = ClusterManager.open(settings, caller)) {
+    try (Manager agent = Manager.open(settings, caller)) {
       boolean follows =
           agent.ask(Following.SOURCE).filter(source -> source.pauseAt(now) == null).isPresent();
       return new ToolContext(
@@ -67,7 +67,7 @@ final class ToolContext implements AutoCloseable {
     return workspace;
   }
 
-  ClusterManager manager() {
+  Manager manager() {
     return manager;
   }
 

@@ -14,7 +14,7 @@ import pivm.engine.PivmException;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.VolumeName;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 
@@ -51,7 +51,7 @@ record GuessedTargets(CommandEnvironment shell, ParsedArguments parsed, CommandO
    * @return {@code node}, {@code vm}, {@code ct}, {@code guest} for both of these, or nothing
    */
   String kindOf(List<String> words) {
-    try (ClusterManager manager = new CommandCall(shell.silent(), parsed).manager()) {
+    try (Manager manager = new CommandCall(shell.silent(), parsed).manager()) {
       Inventory seen = manager.ask(InventoryQuery.OUTLINE);
       List<KnownGuest> named =
           seen.guests().values().stream()
@@ -103,7 +103,7 @@ record GuessedTargets(CommandEnvironment shell, ParsedArguments parsed, CommandO
   private List<KnownGuest> known(List<String> words) throws IOException, InterruptedException {
     var call = new CommandCall(shell.silent(), parsed);
     List<KnownGuest> known = new ArrayList<>();
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       manager
           .ask(new InventoryQuery.Listed())
           .forEach(one -> known.add(new KnownGuest(one.vmid(), one.name(), one.type())));

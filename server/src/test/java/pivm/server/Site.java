@@ -188,7 +188,7 @@ final class Site implements AutoCloseable {
             .put("sentence", sentence)
             .put("details", Json.array(Arrays.stream(errors).<Json>map(Json::of).toList()))
             .build();
-    try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
+    try (ClusterManager manager = ClusterManager.of(managers.open(new Actor.Timer("test")))) {
       manager
           .context()
           .store()
@@ -217,7 +217,7 @@ final class Site implements AutoCloseable {
    */
   void follow(Path repository, String applied) throws IOException, InterruptedException {
     write("variables.json", "{}\n");
-    try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
+    try (ClusterManager manager = ClusterManager.of(managers.open(new Actor.Timer("test")))) {
       Json.Obj nothing =
           Json.object()
               .put("guests", Json.array(List.of()))
@@ -249,7 +249,7 @@ final class Site implements AutoCloseable {
     var all = new HashMap<>(settings);
     all.put("PIVM_GITOPS_URL", repository.toString());
     Workspace own = workspace(all);
-    try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
+    try (ClusterManager manager = ClusterManager.of(managers.open(new Actor.Timer("test")))) {
       manager.follow(new GitSource("work", "main", "human:anna", Instant.EPOCH, null));
       var agent =
           new GitAgent(
@@ -278,7 +278,7 @@ final class Site implements AutoCloseable {
 
   /** As if Proxmox's records told who has changed something by hand. */
   void changedBy(String user) throws InterruptedException {
-    try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
+    try (ClusterManager manager = ClusterManager.of(managers.open(new Actor.Timer("test")))) {
       var log = new DriftLog(manager.context().store());
       SortedMap<DriftLog.Field, String> found = new TreeMap<>();
       log.differing().forEach(field -> found.put(field, user));
@@ -299,7 +299,7 @@ final class Site implements AutoCloseable {
             null);
     Json.Obj state =
         Json.object().put("applied", "5c398cc").put("left", RecordCodec.COMMON.write(left)).build();
-    try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
+    try (ClusterManager manager = ClusterManager.of(managers.open(new Actor.Timer("test")))) {
       manager.context().store().change("gitops", _ -> state);
     }
   }
@@ -324,7 +324,7 @@ final class Site implements AutoCloseable {
             .put("outcome", status)
             .put("status", status)
             .build();
-    try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
+    try (ClusterManager manager = ClusterManager.of(managers.open(new Actor.Timer("test")))) {
       manager.context().store().change("gitops", _ -> state);
     }
   }
@@ -348,7 +348,7 @@ final class Site implements AutoCloseable {
   void ranBefore(Actor by, String change) throws InterruptedException {
     Instant at = Instant.now().minus(Duration.ofHours(1));
     String run = History.runName(at, "0123456789ab");
-    try (ClusterManager manager = managers.open(new Actor.Timer("test"));
+    try (ClusterManager manager = ClusterManager.of(managers.open(new Actor.Timer("test")));
         RunJournal journal = new History(manager.context().store()).open(run)) {
       journal.write(
           new JournalRecord.RunStarted(
@@ -370,20 +370,20 @@ final class Site implements AutoCloseable {
 
   /** Does what {@code pivm secret init} does. */
   void makeSecretKey() throws InterruptedException {
-    try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
+    try (ClusterManager manager = ClusterManager.of(managers.open(new Actor.Timer("test")))) {
       ClusterKey.make(manager.context().store(), AgeKey.fresh().recipient());
     }
   }
 
   /** What people have approved beforehand. */
   List<Answer> approvals() throws InterruptedException {
-    try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
+    try (ClusterManager manager = ClusterManager.of(managers.open(new Actor.Timer("test")))) {
       return manager.answers().approvals();
     }
   }
 
   List<Answer> approvalsOf(String plan) throws InterruptedException {
-    try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
+    try (ClusterManager manager = ClusterManager.of(managers.open(new Actor.Timer("test")))) {
       return new PlanRecords(manager.context().store())
           .assistantPlans().stream()
               .filter(one -> one.id().equals(plan))
@@ -419,7 +419,7 @@ final class Site implements AutoCloseable {
 
   /** Records what has changed in Proxmox. */
   void readChanges() throws InterruptedException {
-    try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
+    try (ClusterManager manager = ClusterManager.of(managers.open(new Actor.Timer("test")))) {
       manager.changes().readAll();
     }
   }
@@ -431,7 +431,7 @@ final class Site implements AutoCloseable {
 
   /** Applies the changes that need no approval, as the git agent does. */
   void applyUnattended(Actor by, Integer... only) throws InterruptedException {
-    try (ClusterManager manager = managers.open(by)) {
+    try (ClusterManager manager = ClusterManager.of(managers.open(by))) {
       manager.apply(
           Request.Reconcile.usual().on(new TreeSet<>(List.of(only))),
           List.of(),

@@ -19,7 +19,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.ActionRequests;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.request.Request;
@@ -89,7 +89,7 @@ public record ActionCommand(Action action, FollowedCluster followed) implements 
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     List<String> words = call.parsed().parameters();
     List<String> targets = words.subList(0, words.size() - required().size());
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       Request request;
       try {
         request =

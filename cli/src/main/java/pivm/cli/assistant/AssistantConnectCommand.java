@@ -22,7 +22,7 @@ import pivm.engine.connect.SimulatedNodes;
 import pivm.engine.manifests.SafeFile;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.assistant.ClientTokens;
 import pivm.engine.orders.records.AssistantClients;
 import pivm.engine.text.ManifestFormatter;
@@ -152,7 +152,7 @@ public final class AssistantConnectCommand implements Command {
   /** Creates a token for the client. The token's secret is shown once and isn't stored. */
   private static void give(CommandCall call, String client) throws InterruptedException {
     int days = call.parsed().number("--days", USUAL_DAYS, 1, 366);
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       String own = manager.ask(new ConnectionQuery()).user();
       // A token's ID consists of the user's name followed by the token's name.
       String usual = own == null ? "root@pam" : own.replaceFirst("!.*", "");
@@ -185,7 +185,7 @@ public final class AssistantConnectCommand implements Command {
    * Returns true if the user can see the whole cluster, or if PIVM can't check this. In the latter
    * case, a missing permission only shows up later, as an error in the client.
    */
-  private static boolean seesAll(ClusterManager manager, String user) throws InterruptedException {
+  private static boolean seesAll(Manager manager, String user) throws InterruptedException {
     try {
       AccessRights rights = manager.ask(new RightsQuery(user, manager.time().now())).orElse(null);
       return rights != null && rights.has("/vms", "VM.Audit") && rights.has("/nodes", "Sys.Audit");

@@ -8,7 +8,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.RunObserver;
 import pivm.engine.orders.ScheduledPlans;
 import pivm.engine.plan.stored.PlanRecord;
@@ -25,7 +25,7 @@ public final class RunScheduledCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     var stop = new StopSignal();
-    try (ClusterManager manager = new FollowedRepository().acting(call);
+    try (Manager manager = new FollowedRepository().acting(call);
         var _ =
             InterruptHandler.asking(
                 stop,

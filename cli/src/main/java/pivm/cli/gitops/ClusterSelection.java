@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.books.GitSource;
 import pivm.gitops.agent.Following;
 import pivm.gitops.agent.SyncStatus;
@@ -50,7 +50,7 @@ final class ClusterSelection {
 
   /** Returns null if the cluster follows no repository, or can't be asked. */
   private static @Nullable GitSource followedElsewhere(CommandCall call) {
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       return manager.ask(Following.SOURCE).orElse(null);
     } catch (PivmException | ProxmoxException unreachable) {
       return null;

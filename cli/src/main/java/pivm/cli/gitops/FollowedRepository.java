@@ -28,8 +28,7 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
     if (own == null) {
       return null;
     }
-    FollowedManifests.CommitWorkspace applied =
-        FollowedManifests.applied(own.settings(), own.store());
+    FollowedManifests.CommitWorkspace applied = FollowedManifests.applied(own);
     if (Actors.of(call.shell()) instanceof Actor.Timer) {
       printCommit(call, applied.commit());
     }
@@ -46,7 +45,7 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
   @Override
   public @Nullable Workspace appliedWorkspace(CommandCall call) throws InterruptedException {
     ManagedCluster own = own(call);
-    return own == null ? null : FollowedManifests.shown(own.settings(), own.store());
+    return own == null ? null : FollowedManifests.shown(own);
   }
 
   @Override
@@ -56,8 +55,7 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
     if (own == null) {
       return call.workspace();
     }
-    FollowedManifests.CommitWorkspace applied =
-        FollowedManifests.applied(own.settings(), own.store());
+    FollowedManifests.CommitWorkspace applied = FollowedManifests.applied(own);
     Workspace workspace = call.connected().readingApplied(applied.folder());
     var added = new ArrayList<>(commands.in(workspace));
     if (!added.isEmpty()) {
@@ -87,8 +85,7 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
     if (own == null) {
       return call.workspace();
     }
-    FollowedManifests.CommitWorkspace applied =
-        FollowedManifests.lastKnown(own.settings(), own.store());
+    FollowedManifests.CommitWorkspace applied = FollowedManifests.lastKnown(own);
     printCommit(call, applied.commit());
     return call.connected().readingApplied(applied.folder());
   }

@@ -10,7 +10,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.books.GitSource;
 import pivm.gitops.agent.Following;
 import pivm.gitops.cluster.ManagedCluster;
@@ -39,14 +39,14 @@ public final class GitopsDisableCommand implements Command {
       return endWithoutAgent(call);
     }
     ManagedCluster cluster = ClusterSelection.one(call);
-    try (ClusterManager manager = ClusterManager.open(cluster.settings(), call.caller())) {
+    try (Manager manager = Manager.open(cluster.settings(), call.caller())) {
       return end(call, cluster, manager);
     }
   }
 
   private static ExitCode endWithoutAgent(CommandCall call)
       throws IOException, InterruptedException {
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       GitSource source = manager.ask(Following.SOURCE).orElse(null);
       if (source == null) {
         call.output().line("This machine finds no repository that the cluster follows.");
@@ -66,7 +66,7 @@ public final class GitopsDisableCommand implements Command {
     return ExitCode.DONE;
   }
 
-  private static ExitCode end(CommandCall call, ManagedCluster cluster, ClusterManager manager)
+  private static ExitCode end(CommandCall call, ManagedCluster cluster, Manager manager)
       throws IOException, InterruptedException {
     if (!new Prompt(call)
         .confirmPlan(cluster.sentence("Stop following the repository? Guests stay as they are."))) {

@@ -9,7 +9,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.kind.ObjectName;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.ManifestHome;
 import pivm.engine.orders.edit.EditCompletion;
 import pivm.engine.plan.stored.Edit;
@@ -56,11 +56,11 @@ public final class GitopsDriftAnswerCommand implements Command {
     Edit.Verb verb = updates ? Edit.Verb.UPDATE_GIT : Edit.Verb.IGNORE;
     List<Edit> edits = new ArrayList<>();
     List<String> guests = new ArrayList<>();
-    try (ClusterManager manager = git.open()) {
+    try (Manager manager = git.open()) {
       for (String word : updates ? words : words.subList(0, 1)) {
         List<ObjectName> named = SelectedResources.objects(manager, word);
         for (ObjectName one : named) {
-          edits.add(new EditCompletion(manager, List.of()).of(one.edit(verb, fields)));
+          edits.add(manager.ask(EditCompletion.of(one.edit(verb, fields), List.of())));
         }
         if (named.isEmpty()) {
           guests.add(word);

@@ -24,7 +24,7 @@ import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingSource;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.request.Request;
@@ -98,7 +98,7 @@ public final class GitopsEnableCommand implements Command {
       return ExitCode.UNCONFIRMED;
     }
     FollowPreview preview = preview(call, settings, draft, prompt);
-    try (ClusterManager manager = ClusterManager.open(preview.workspace(), call.caller())) {
+    try (Manager manager = Manager.open(preview.workspace(), call.caller())) {
       requireNoOtherAgent(clusters, manager.ask(ConnectionQuery.FINGERPRINT), name);
       PreparedPlan shown = manager.plan(request(call, preview, clusters, name, manager));
       PlanningResult planned = shown.planned();
@@ -152,7 +152,7 @@ public final class GitopsEnableCommand implements Command {
       FollowPreview preview,
       ManagedClusters clusters,
       String name,
-      ClusterManager manager)
+      Manager manager)
       throws InterruptedException {
     try {
       return manager.ask(new Following.FirstRequest(preview, clusters, name));

@@ -10,7 +10,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manifests.Workspace;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.books.GitSource;
 import pivm.gitops.agent.Following;
 import pivm.gitops.cluster.ManagedCluster;
@@ -39,7 +39,7 @@ public final class GitopsPauseCommand implements Command {
     Actors.needPerson(call, suspends ? "suspend the agent" : "resume the agent");
     ManagedCluster cluster = ClusterSelection.one(call);
     Workspace settings = cluster.settings();
-    try (ClusterManager manager = ClusterManager.open(settings, call.caller())) {
+    try (Manager manager = Manager.open(settings, call.caller())) {
       if (call.isDryRun()) {
         call.stopIfDryRun(
             (suspends ? "stop" : "resume")
@@ -50,7 +50,7 @@ public final class GitopsPauseCommand implements Command {
     }
   }
 
-  private static ExitCode suspend(CommandCall call, ManagedCluster cluster, ClusterManager manager)
+  private static ExitCode suspend(CommandCall call, ManagedCluster cluster, Manager manager)
       throws IOException, InterruptedException {
     Instant now = TimeSource.system().now();
     Duration time = call.parsed().time("--for");
@@ -68,7 +68,7 @@ public final class GitopsPauseCommand implements Command {
     return ExitCode.DONE;
   }
 
-  private static ExitCode resume(CommandCall call, ManagedCluster cluster, ClusterManager manager)
+  private static ExitCode resume(CommandCall call, ManagedCluster cluster, Manager manager)
       throws IOException, InterruptedException {
     List<String> words = call.parsed().parameters();
     change(manager, new Following.Change(null, words.isEmpty() ? null : words.getFirst()));
@@ -80,7 +80,7 @@ public final class GitopsPauseCommand implements Command {
     return ExitCode.DONE;
   }
 
-  private static void change(ClusterManager manager, Following.Change change)
+  private static void change(Manager manager, Following.Change change)
       throws IOException, InterruptedException {
     if (!manager.carryOut(change)) {
       throw new IllegalStateException("a configured cluster must have a git source");

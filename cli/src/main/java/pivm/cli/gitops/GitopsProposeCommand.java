@@ -12,7 +12,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manifests.GuestManifests;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.ManifestHome;
 
 /** {@code pivm gitops propose}: creates a merge request with changes to the manifests. */
@@ -40,7 +40,7 @@ public final class GitopsProposeCommand implements Command {
             words.getFirst() + ": " + String.join(" ", words.subList(1, words.size())));
     List<String> fields = GuestAddCommand.fields(call);
     List<ManifestChange> changes;
-    try (ClusterManager manager = git.open()) {
+    try (Manager manager = git.open()) {
       SortedSet<Integer> guests = manager.guests(words.subList(0, 1));
       ManifestChange typed =
           guests.size() == 1

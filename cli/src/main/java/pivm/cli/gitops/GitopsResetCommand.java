@@ -9,13 +9,13 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.kind.ObjectListing;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.plan.RequestedFields;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.cluster.ManagedCluster;
@@ -36,9 +36,7 @@ public final class GitopsResetCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     ManagedCluster cluster = ClusterSelection.one(call);
-    try (ClusterManager manager =
-        ClusterManager.open(
-            FollowedManifests.workspace(cluster.settings(), cluster.store()), call.caller())) {
+    try (Manager manager = Manager.open(FollowedManifests.workspace(cluster), call.caller())) {
       var kinds = new TreeSet<ResourceKind<?>>();
       List<String> guests = new ArrayList<>();
       RequestedFields fields = RequestedFields.NONE;
@@ -51,7 +49,7 @@ public final class GitopsResetCommand implements Command {
           single |= !whole;
           fields =
               fields.and(
-                  (whole ? one : one.in(ObjectListing.read(manager, one.kind()), manager))
+                  (whole ? one : manager.ask(one.listed(manager.ask(InventoryQuery.OUTLINE))))
                       .fields());
         }
         if (named.isEmpty()) {

@@ -9,12 +9,13 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.orders.ClusterRecords;
 import pivm.engine.plan.books.GitSource;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
-import pivm.engine.store.Store;
 import pivm.gitops.agent.AgentState;
+import pivm.gitops.agent.Following;
 import pivm.gitops.agent.RepositorySettings;
 import pivm.gitops.agent.SyncStatus;
 import pivm.gitops.cluster.ManagedCluster;
@@ -42,7 +43,7 @@ public final class GitopsStatusCommand implements Command {
   private record ClusterAgentState(ManagedCluster cluster, @Nullable AgentState state) {
     static ClusterAgentState of(ManagedCluster cluster) {
       try {
-        return new ClusterAgentState(cluster, AgentState.of(cluster.store()));
+        return new ClusterAgentState(cluster, cluster.records().ask(AgentState.stored()));
       } catch (ProxmoxException | PivmException away) {
         return new ClusterAgentState(cluster, null);
       }
@@ -51,7 +52,7 @@ public final class GitopsStatusCommand implements Command {
     SyncStatus status() {
       return state == null
           ? SyncStatus.of(SyncStatus.State.UNREACHABLE, "Not reached yet.", Instant.EPOCH)
-          : state.shown(cluster.store());
+          : cluster.records().ask(state.shown());
     }
   }
 
@@ -80,9 +81,9 @@ public final class GitopsStatusCommand implements Command {
 
   private static ExitCode show(CommandCall call, ManagedCluster cluster) {
     RepositorySettings repository = RepositorySettings.of(cluster.settings());
-    Store store = cluster.store();
-    AgentState state = AgentState.of(store);
-    SyncStatus status = state.status(store, cluster.settings());
+    ClusterRecords records = cluster.records();
+    AgentState state = records.ask(AgentState.stored());
+    SyncStatus status = records.ask(state.status(cluster.settings()));
     if (call.output().json()) {
       call.output().json(form(cluster, repository, state, status));
       return ClusterSelection.exit(status);
@@ -91,7 +92,7 @@ public final class GitopsStatusCommand implements Command {
     call.output().line(PrintableText.line(cluster.sentence(status.sentence())));
     status.details().forEach(one -> call.output().line("  " + PrintableText.line(one)));
     call.output().line("");
-    GitSource source = GitSource.of(store);
+    GitSource source = records.ask(Following.KNOWN_SOURCE).orElse(null);
     TextTable.Builder table =
         TextTable.of("", "")
             .row("Repository", repository.address().text())

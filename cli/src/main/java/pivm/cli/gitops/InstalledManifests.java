@@ -45,7 +45,7 @@ final class InstalledManifests {
     }
     FollowedManifests.CommitWorkspace applied;
     try {
-      applied = FollowedManifests.applied(cluster.settings(), cluster.store());
+      applied = FollowedManifests.applied(cluster);
     } catch (PivmException unreadable) {
       return "warning: the manifests in "
           + installed

@@ -13,7 +13,7 @@ import pivm.cli.terminal.DisplayUnits;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.StoredFiles;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.TextTable;
 
 /** {@code pivm backup list}: lists each backup, also those of guests that no longer exist. */
@@ -30,7 +30,7 @@ record BackupListCommand(FollowedCluster followed) implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     List<String> words = call.parsed().parameters();
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       Set<Integer> vmids = words.isEmpty() ? Set.of() : manager.guests(words);
       StoredFiles stored = manager.ask(new StoredFiles.Backups(vmids));
       TextTable.Builder table =

@@ -8,7 +8,7 @@ import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.ReviewRequest;
@@ -27,7 +27,7 @@ record CloneSnapshot(CommandCall call, int source, int copy) {
    * Shows the clone's plan if it would be refused even with the snapshot, and returns the exit code
    * for that.
    */
-  Optional<ExitCode> refusal(ClusterManager drafted, Request clone) throws InterruptedException {
+  Optional<ExitCode> refusal(Manager drafted, Request clone) throws InterruptedException {
     PlanningResult planned = drafted.plan(clone).planned();
     ReviewRequest now = planned.request();
     ReviewRequest then =
@@ -51,7 +51,7 @@ record CloneSnapshot(CommandCall call, int source, int copy) {
             + ", and delete it again");
     call.printProgress(
         "note: a running container is cloned from a snapshot; the clone's own plan follows.");
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       return flow(
               manager,
               new GuestActionPlanner.Snapshot(
@@ -64,7 +64,7 @@ record CloneSnapshot(CommandCall call, int source, int copy) {
   boolean delete() throws InterruptedException {
     String name = OwnSnapshot.forClone(copy);
     boolean deleted = false;
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       deleted =
           flow(manager, new GuestActionPlanner.DeleteSnapshot(name))
                   .unasked()
@@ -81,7 +81,7 @@ record CloneSnapshot(CommandCall call, int source, int copy) {
     return deleted;
   }
 
-  private ApplyFlow flow(ClusterManager manager, GuestActionPlanner action) {
+  private ApplyFlow flow(Manager manager, GuestActionPlanner action) {
     return new ApplyFlow(call, manager, new Request.Act(source, action))
         .withoutConfirmations()
         .silentOnSuccess();

@@ -12,7 +12,7 @@ import pivm.engine.answers.GuestQuery;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.connect.ConfiguredEndpoints;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.proxmox.GuestType;
 
 /**
@@ -31,7 +31,7 @@ public final class ConsoleCommand implements Command {
     int vmid;
     ObservedGuest guest;
     String node;
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       vmid = manager.guest(call.parsed().parameters().getFirst());
       guest = manager.ask(new GuestQuery(vmid, manager.ask(InventoryQuery.OUTLINE))).guest();
       node = manager.ask(new ConnectionQuery()).node();

@@ -19,7 +19,7 @@ import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.MaintainedSet;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.GuestSelector;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 
 /** Reads the {@code .fw} files that {@code pivm import} names. */
 final class FirewallFiles {
@@ -29,9 +29,8 @@ final class FirewallFiles {
     return word.endsWith(".fw") && Files.isRegularFile(call.workspace().directory().resolve(word));
   }
 
-  static Adoption read(CommandCall call, ClusterManager manager, Inventory inventory)
-      throws IOException {
-    var edits = new FirewallAdoption(manager);
+  static Adoption read(CommandCall call, Manager manager, Inventory inventory) throws IOException {
+    var edits = manager.ask(FirewallAdoption.OF_CLUSTER);
     var fields = new LinkedHashMap<FirewallScope, List<String>>();
     List<String> leftOut = new ArrayList<>();
     for (String word :

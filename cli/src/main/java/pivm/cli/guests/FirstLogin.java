@@ -22,7 +22,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.FileRole;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Origin;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.text.SpelledTime;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.TimeSource;
@@ -32,7 +32,7 @@ import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
 
 /** Tells the user how to get into a guest that has just been created and started. */
-record FirstLogin(CommandCall call, ClusterManager manager, DesiredGuest entry) {
+record FirstLogin(CommandCall call, Manager manager, DesiredGuest entry) {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   void print(Instant began) throws InterruptedException {

@@ -11,7 +11,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.action.Action;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
 
 /**
@@ -53,7 +53,7 @@ public final class GuestActionCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     GuestActionPlanner action = actionFactory.action(call);
 
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       SortedSet<Integer> vmids = manager.guests(call.parsed().parameters());
       return new ActionFlow(call, manager, followed)
           .run(new Request.Act(vmids, action).in(RunOptionFlags.of(call)));

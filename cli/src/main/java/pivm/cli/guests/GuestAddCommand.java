@@ -30,7 +30,7 @@ import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.edit.RepeatedFields;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.schema.FieldNames;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.ManifestHome;
 import pivm.engine.plan.stored.Edit;
 
@@ -97,7 +97,7 @@ public final class GuestAddCommand implements Command {
       return edit(call, flow, fields, new TreeSet<>(List.of(call.parsed().vmid(0))));
     }
     SortedSet<Integer> chosen;
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       chosen = manager.guestsToEdit(guest);
     }
     return edit(call, flow, fields, chosen);
@@ -107,7 +107,7 @@ public final class GuestAddCommand implements Command {
   private ExitCode propose(CommandCall call, EditFlow edit, List<String> guest, List<String> fields)
       throws IOException, InterruptedException {
     List<ManifestChange> changes;
-    try (ClusterManager manager = edit.manager()) {
+    try (Manager manager = edit.manager()) {
       changes =
           changes(
               call,

@@ -18,8 +18,8 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Decision;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
@@ -54,7 +54,7 @@ public final class GuestApproveCommand implements Command {
           List.of("Nothing was approved: only a person at a terminal can do that."),
           null);
     }
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       DesiredState desired = manager.declared().guests();
       SortedSet<Integer> vmids = manager.guests(call.parsed().parameters());
       PlanningResult planned =

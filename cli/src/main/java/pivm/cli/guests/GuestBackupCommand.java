@@ -6,7 +6,7 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
 
 /** {@code pivm guest backup}: backs up guests now. */
@@ -32,7 +32,7 @@ public final class GuestBackupCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       var request =
           new Request.BackUp(
               manager.guests(call.parsed().parameters()),

@@ -14,7 +14,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkCard;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.Subnet;
 
@@ -37,7 +37,7 @@ record GuestCloneCommand(FollowedCluster followed) implements Command {
     List<String> words = call.parsed().parameters();
     // A copy that starts by itself would compete with its source for addresses and work.
     List<String> fields = new ArrayList<>(List.of("state=stopped", "options.onboot=0"));
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       int source = manager.guest(words.getFirst());
       fields.add("template=" + source);
       if (EditOffer.isAttended(call)) {

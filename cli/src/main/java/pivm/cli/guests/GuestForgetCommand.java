@@ -19,8 +19,8 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.MemberEdits;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.orders.ClusterManager;
-import pivm.engine.orders.keep.OfferLog;
+import pivm.engine.orders.Keeping;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.records.IdentifyGuest;
 import pivm.proxmox.ProxmoxException;
 
@@ -40,14 +40,14 @@ record GuestForgetCommand(FollowedCluster followed) implements Command {
     var edit = new EditFlow(call, followed);
     SortedSet<Integer> vmids;
     List<ManifestChange> changes = new ArrayList<>();
-    try (ClusterManager manager = edit.manager()) {
+    try (Manager manager = edit.manager()) {
       vmids =
           new TreeSet<>(
               manager.guests(
                   EntryNames.resolve(call.parsed().parameters(), manager.declared().guests())));
       vmids.removeIf(vmid -> manager.declared().guests().guest(vmid) == null);
       if (!call.isDryRun()) {
-        OfferLog.noteDeclared(manager);
+        manager.carryOut(Keeping.NOTE_DECLARED);
       }
       changes.add(new ManifestChange.RemoveGuests(vmids));
       for (ClusterCollection row : ClusterCollections.ALL) {
@@ -69,7 +69,7 @@ record GuestForgetCommand(FollowedCluster followed) implements Command {
             "Nothing changes in Proxmox. To declare again what runs there: pivm import " + ids);
     if (exit == ExitCode.DONE) {
 
-      try (ClusterManager manager = edit.manager()) {
+      try (Manager manager = edit.manager()) {
         manager.carryOut(new IdentifyGuest.Forget(vmids));
       } catch (PivmException | ProxmoxException | UncheckedIOException outOfReach) {
         call.printProgress(

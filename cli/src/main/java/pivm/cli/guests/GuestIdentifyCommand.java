@@ -7,7 +7,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.records.IdentifyGuest;
 
 /** {@code pivm guest identify}: records whether a guest is the one that its entry had. */
@@ -29,7 +29,7 @@ record GuestIdentifyCommand(FollowedCluster followed) implements Command {
     if (same == call.parsed().has("--other")) {
       throw call.parsed().usage("give either --same or --other");
     }
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
 
       int vmid =
           manager.guest(

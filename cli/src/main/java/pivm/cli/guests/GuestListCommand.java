@@ -31,7 +31,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.report.DeclaredIn;
@@ -90,7 +90,7 @@ public final class GuestListCommand implements Command {
     GuestAspect aspect;
     Map<Integer, List<String>> addresses = Map.of();
     SortedMap<Integer, GuestState> states = new TreeMap<>();
-    try (ClusterManager manager = followed.manager(call)) {
+    try (Manager manager = followed.manager(call)) {
       PlanningResult planned =
           call.output().json() || !show.isEmpty() ? null : planned(call, manager, new TreeSet<>());
       Inventory inventory =
@@ -184,8 +184,7 @@ public final class GuestListCommand implements Command {
    * @param guests empty for all
    */
   public static @Nullable PlanningResult planned(
-      CommandCall call, ClusterManager manager, SortedSet<Integer> guests)
-      throws InterruptedException {
+      CommandCall call, Manager manager, SortedSet<Integer> guests) throws InterruptedException {
     try {
       return manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS).on(guests)).planned();
     } catch (PivmException wrong) {
@@ -204,13 +203,13 @@ public final class GuestListCommand implements Command {
     if (applied == null) {
       return null;
     }
-    try (ClusterManager manager = ClusterManager.open(applied, call.caller())) {
-      return CommitWork.open(manager);
+    try (Manager manager = Manager.open(applied, call.caller())) {
+      return manager.ask(CommitWork.open()).orElse(null);
     }
   }
 
   private SortedMap<Integer, GuestState> states(
-      CommandCall call, ClusterManager manager, @Nullable PlanningResult planned)
+      CommandCall call, Manager manager, @Nullable PlanningResult planned)
       throws InterruptedException {
     var states = new TreeMap<Integer, GuestState>();
     if (planned != null) {

@@ -12,7 +12,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.action.Action;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
 
 /**
@@ -37,7 +37,7 @@ public final class GuestMigrateCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     List<String> words = call.parsed().parameters();
     String node = words.getLast();
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       SortedSet<Integer> vmids = manager.guests(words.subList(0, words.size() - 1));
       var move = new GuestActionPlanner.Migrate(node);
       return new ActionFlow(call, manager, followed)

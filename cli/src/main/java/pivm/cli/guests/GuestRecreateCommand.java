@@ -6,7 +6,7 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
 
 /**
@@ -27,7 +27,7 @@ public final class GuestRecreateCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
       var flow = new ApplyFlow(call, manager, new Request.Recreate(vmid));
       ExitCode exit = flow.apply();

@@ -17,7 +17,7 @@ import pivm.engine.model.identity.GuestMatch;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.ManifestHome;
 import pivm.engine.orders.edit.RemovalCheck;
 import pivm.engine.request.Request;
@@ -39,7 +39,7 @@ public final class GuestRemoveCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     ManifestHome home = followed.home(call);
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
       boolean proposed =
           home.proposes() && GuestManifests.of(home.newest()).declaring(vmid) != null;

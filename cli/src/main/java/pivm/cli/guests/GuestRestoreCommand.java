@@ -13,7 +13,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.answers.RemovedGuests;
 import pivm.engine.kinds.guest.restore.BackupDate;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
 
 /** {@code pivm guest restore}: restores a guest from a backup. */
@@ -54,9 +54,11 @@ public final class GuestRestoreCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     RestoreOptions options = options(call);
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       Request.Restore restore =
-          new RemovedGuests(manager).restore(call.parsed().parameters().getFirst(), options);
+          manager
+              .ask(RemovedGuests.OF_CLUSTER)
+              .restore(call.parsed().parameters().getFirst(), options);
       int vmid = restore.vmid();
       var flow = new ApplyFlow(call, manager, restore);
       if (call.parsed().has("--dry-run")) {

@@ -18,7 +18,7 @@ import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manifests.GuestManifests;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.ManifestHome;
 import pivm.engine.request.Request;
 import pivm.proxmox.GuestType;
@@ -77,13 +77,13 @@ public final class GuestSetCommand implements Command {
   }
 
   private int guest(CommandCall call) throws InterruptedException {
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       return manager.guest(call.parsed().parameters().getFirst());
     }
   }
 
   private ExitCode refresh(CommandCall call, int vmid, String field) throws InterruptedException {
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       GuestActionPlanner sending =
           sending(call, manager.declared().guests().guest(vmid), vmid, field);
       return new ApplyFlow(call, manager, new Request.Act(vmid, sending)).apply();
@@ -168,7 +168,7 @@ public final class GuestSetCommand implements Command {
                   + DIRECT),
           null);
     }
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       if (manager.ask(new InventoryQuery.Listed()).stream().anyMatch(one -> one.vmid() == vmid)) {
         call.printProgress(
             "Guest "

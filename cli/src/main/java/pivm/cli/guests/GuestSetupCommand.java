@@ -10,7 +10,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
 
 /** {@code pivm guest setup}: runs the first-boot set-up defined in a guest's entry. */
@@ -29,7 +29,7 @@ public final class GuestSetupCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
       DesiredGuest guest = manager.declared().guests().guest(vmid);
       if (guest == null || guest.setup() == null) {

@@ -32,7 +32,7 @@ import pivm.engine.model.outage.ReplicaStart;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.PendingChange;
@@ -65,7 +65,7 @@ public final class GuestShowCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    try (ClusterManager manager = followed.manager(call)) {
+    try (Manager manager = followed.manager(call)) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
       boolean declared = GuestListCommand.declared(followed.workspace(call)).contains(vmid);
       var one = new TreeSet<>(Set.of(vmid));

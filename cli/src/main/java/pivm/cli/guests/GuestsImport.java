@@ -22,8 +22,8 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.edit.ImportedFields;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Importing;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.keep.ImportedGuests;
 import pivm.engine.plan.edit.NamedGuest;
 import pivm.engine.report.SameReasons;
@@ -31,11 +31,11 @@ import pivm.engine.report.SameReasons;
 /** The part of {@code pivm import} for guests. */
 final class GuestsImport {
   private final CommandCall call;
-  private final ClusterManager manager;
+  private final Manager manager;
   private final ImportReport report;
   private boolean complete = true;
 
-  GuestsImport(CommandCall call, ClusterManager manager, ImportReport report) {
+  GuestsImport(CommandCall call, Manager manager, ImportReport report) {
     this.call = call;
     this.manager = manager;
     this.report = report;

@@ -13,7 +13,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.records.HoldsQuery;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.records.HoldGuests;
 import pivm.engine.orders.records.ReleaseGuests;
 import pivm.engine.rails.Hold;
@@ -47,7 +47,7 @@ public final class HoldCommand implements Command {
     if (!hold) {
       Actors.needPerson(call, "release a guest from its hold");
     }
-    try (ClusterManager manager = followed.manager(call)) {
+    try (Manager manager = followed.manager(call)) {
       SortedSet<Integer> guests = guests(call, manager);
       call.stopIfDryRun(
           (hold ? "hold " : "release ")
@@ -58,8 +58,7 @@ public final class HoldCommand implements Command {
     }
   }
 
-  private static ExitCode release(
-      CommandCall call, ClusterManager manager, SortedSet<Integer> guests) {
+  private static ExitCode release(CommandCall call, Manager manager, SortedSet<Integer> guests) {
     var release = manager.carryOut(new ReleaseGuests(isAll(call) ? null : guests));
     SortedSet<Integer> told = isAll(call) ? release.found() : guests;
     if (told.isEmpty()) {
@@ -78,8 +77,7 @@ public final class HoldCommand implements Command {
     return call.parsed().parameters().equals(List.of("all"));
   }
 
-  private SortedSet<Integer> guests(CommandCall call, ClusterManager manager)
-      throws InterruptedException {
+  private SortedSet<Integer> guests(CommandCall call, Manager manager) throws InterruptedException {
     if (!isAll(call)) {
       return manager.guests(call.parsed().parameters());
     }
@@ -91,8 +89,7 @@ public final class HoldCommand implements Command {
     return all;
   }
 
-  private static ExitCode hold(
-      CommandCall call, ClusterManager manager, SortedSet<Integer> guests) {
+  private static ExitCode hold(CommandCall call, Manager manager, SortedSet<Integer> guests) {
     if (guests.isEmpty()) {
       call.output().line("No guest is declared.");
       return ExitCode.DONE;

@@ -23,7 +23,6 @@ import pivm.engine.PivmException;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.kind.Adoption;
 import pivm.engine.answers.kind.FirewallAdoption;
-import pivm.engine.answers.kind.KindContract;
 import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -35,9 +34,9 @@ import pivm.engine.model.manifest.edit.ImportedFields;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.observe.ObservationRequest;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Importing;
 import pivm.engine.orders.Keeping;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.ManifestHome;
 import pivm.engine.orders.keep.UnappliedEdits;
 
@@ -99,7 +98,7 @@ public final class ImportCommand implements Command {
     if (!call.parsed().has("--print")) {
       GuestManifests.of(call.workspace()).main();
     }
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       if (!isPlain(call)
           || call.output().json()
           || !(new Prompt(call).present() || call.parsed().has("--yes"))
@@ -128,14 +127,14 @@ public final class ImportCommand implements Command {
         && Stream.of(ObjectsImport.ALL, "--minimal", "--print").noneMatch(call.parsed()::has);
   }
 
-  static boolean declaresNothing(ClusterManager manager) {
+  static boolean declaresNothing(Manager manager) {
     return manager.declared().guests().guests().isEmpty()
         && ResourceKinds.COLLECTIONS.stream()
             .allMatch(kind -> manager.declared().ifValid(kind).isEmpty());
   }
 
   private static ExitCode write(
-      CommandCall call, ClusterManager manager, @Nullable TerraformHandover terraform)
+      CommandCall call, Manager manager, @Nullable TerraformHandover terraform)
       throws IOException, InterruptedException {
     var report = new ImportReport();
     var guests = new GuestsImport(call, manager, report);
@@ -143,7 +142,9 @@ public final class ImportCommand implements Command {
     SortedSet<Integer> words = guests.named(objects.guestWords());
     ObservationRequest wanted = objects.needs(words);
     Inventory inventory =
-        new FirewallAdoption(manager).observe(terraform == null ? wanted : wanted.andOthers());
+        manager
+            .ask(FirewallAdoption.OF_CLUSTER)
+            .observe(terraform == null ? wanted : wanted.andOthers());
     VisibilityNote.warn(call, inventory, manager);
     SortedSet<Integer> named = terraform == null ? words : terraform.guests(inventory);
     boolean byName = !named.isEmpty() || !objects.guestWords().isEmpty();
@@ -152,7 +153,7 @@ public final class ImportCommand implements Command {
     var vmids = new TreeSet<>(ready.stream().map(ObservedGuest::vmid).toList());
     List<ResourceKind<?>> updated =
         objects.named().stream().<ResourceKind<?>>map(ObjectName::kind).toList();
-    UnappliedEdits found = UnappliedEdits.of(manager, updated, vmids);
+    UnappliedEdits found = manager.ask(UnappliedEdits.of(updated, vmids));
     // A handover proves that the entries match their guests.
     UnappliedEdits edits =
         call.parsed().has(DISCARD) || terraform != null ? found.discarded() : found;
@@ -204,7 +205,7 @@ public final class ImportCommand implements Command {
   }
 
   /** Returns the guests that this import gives their first entry. */
-  private static List<ObservedGuest> newcomers(ClusterManager manager, List<ObservedGuest> ready) {
+  private static List<ObservedGuest> newcomers(Manager manager, List<ObservedGuest> ready) {
     return ready.stream()
         .filter(one -> manager.declared().guests().guest(one.vmid()) == null)
         .toList();
@@ -217,7 +218,7 @@ public final class ImportCommand implements Command {
     var guests = new TreeSet<Integer>();
     boolean withGuests;
     List<Adoption> kinds;
-    try (ClusterManager manager = git.open()) {
+    try (Manager manager = git.open()) {
       ObjectsImport objects = ObjectsImport.of(call, manager);
 
       withGuests = objects.withGuests();
@@ -232,21 +233,18 @@ public final class ImportCommand implements Command {
       ready.forEach(one -> guests.add(one.vmid()));
       kinds =
           objects.read(
-              manager,
-              inventory,
-              newcomers(manager, ready),
-              new UnappliedEdits(manager, List.of()));
+              manager, inventory, newcomers(manager, ready), manager.ask(UnappliedEdits.none()));
       Adoption ofGuests =
-          KindContract.of(ResourceKinds.GUESTS)
-              .adopt(
-                  manager,
+          manager.ask(
+              Adoption.of(
+                  ResourceKinds.GUESTS,
                   new Adoption.Scope(
                       inventory,
                       guests.stream().map(String::valueOf).collect(Collectors.joining(",")),
                       Adoption.Depth.VALUES,
                       true,
                       List.of(),
-                      false));
+                      false)));
       kinds = Stream.concat(Stream.of(ofGuests), kinds.stream()).toList();
     }
     Predicate<Adoption> copies =

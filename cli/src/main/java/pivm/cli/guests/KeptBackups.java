@@ -10,7 +10,7 @@ import pivm.engine.kinds.guest.restore.RestoreAdvice;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.rails.backup.BackupPurpose;
 import pivm.proxmox.ProxmoxException;
 
@@ -26,7 +26,7 @@ final class KeptBackups {
   /**
    * @param before the cluster before the run, whose guest is the one to go back to
    */
-  static void print(CommandCall call, ClusterManager manager, int vmid, Inventory before)
+  static void print(CommandCall call, Manager manager, int vmid, Inventory before)
       throws InterruptedException {
     try {
       Inventory seen = manager.ask(InventoryQuery.OUTLINE);

@@ -29,9 +29,9 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.GuestLikeness;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.EditRun;
 import pivm.engine.orders.FreeVmid;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.ManifestHome;
 import pivm.engine.orders.edit.ManifestCopy;
 import pivm.engine.orders.edit.NewGuestEntry;
@@ -117,7 +117,7 @@ final class NewGuest {
 
   /** The next attempt gets the same VMID, unless a guest or an entry has it by now. */
   private void release() throws IOException, InterruptedException {
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       manager.carryOut(new FreeVmid.Release(reserved));
     } catch (PivmException | ProxmoxException | UncheckedIOException unreachable) {
       // The reservation expires by itself.
@@ -146,7 +146,7 @@ final class NewGuest {
     NewGuestEntry entry;
     List<ManifestChange> changes = new ArrayList<>();
     Request.Reconcile request;
-    try (ClusterManager manager = ClusterManager.open(workspace, call.caller())) {
+    try (Manager manager = Manager.open(workspace, call.caller())) {
       Inventory seen = manager.ask(InventoryQuery.OUTLINE);
       List<Integer> waiting =
           byAssistant && !home.proposes()
@@ -185,7 +185,7 @@ final class NewGuest {
     }
     var snapshot = new CloneSnapshot(call, source.vmid(), vmid);
     try (ManifestCopy draft = home.draft(changes);
-        ClusterManager drafted = ClusterManager.open(draft.workspace(), call.caller())) {
+        Manager drafted = Manager.open(draft.workspace(), call.caller())) {
       Optional<ExitCode> refused = snapshot.refusal(drafted, request);
       if (refused.isPresent()) {
         return refused.get();
@@ -216,7 +216,7 @@ final class NewGuest {
         !byAssistant
             && new Prompt(call).present()
             && Files.isDirectory(call.workspace().selectedManifests());
-    try (ClusterManager manager = call.manager();
+    try (Manager manager = call.manager();
         ManifestCopy draft = drafts ? home.draft(changes) : null) {
       var flow = new ApplyFlow(call, manager, request).silentOnSuccess();
       if (!request.resources().contains(ResourceKinds.of(SdnRows.VNETS))) {
@@ -249,7 +249,7 @@ final class NewGuest {
     return field == null ? null : field.substring(field.indexOf('=') + 1);
   }
 
-  private DesiredGuest model(ClusterManager manager, String like) {
+  private DesiredGuest model(Manager manager, String like) {
     DesiredGuest model = manager.declared().guests().guest(manager.guest(like));
     if (model == null) {
       throw call.parsed()
@@ -295,8 +295,7 @@ final class NewGuest {
     return changes;
   }
 
-  private int free(ClusterManager manager, Inventory seen)
-      throws IOException, InterruptedException {
+  private int free(Manager manager, Inventory seen) throws IOException, InterruptedException {
     if (chosen == 0) {
       reserved = manager.carryOut(new FreeVmid(seen, home.reservation(call.isDryRun())));
       return reserved;
@@ -311,8 +310,7 @@ final class NewGuest {
     return chosen;
   }
 
-  private ExitCode apply(ApplyFlow flow, ClusterManager manager, int vmid)
-      throws InterruptedException {
+  private ExitCode apply(ApplyFlow flow, Manager manager, int vmid) throws InterruptedException {
     Instant began = TimeSource.system().now();
     ExitCode exit = flow.apply();
     DesiredGuest guest =

@@ -7,8 +7,8 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.InventoryQuery;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.FreeVmid;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.ManifestHome;
 import pivm.engine.plan.stored.ReservedVmids;
 import pivm.proxmox.json.Json;
@@ -35,7 +35,7 @@ public final class NextIdCommand implements Command {
     ManifestHome git = followed.proposals(call);
     // Include guests that are declared in merged proposals but don't exist yet.
     int id;
-    try (ClusterManager manager = git == null ? call.manager() : git.open()) {
+    try (Manager manager = git == null ? call.manager() : git.open()) {
       id =
           manager.carryOut(
               new FreeVmid(manager.ask(InventoryQuery.OUTLINE), ReservedVmids.USUAL_TIME));

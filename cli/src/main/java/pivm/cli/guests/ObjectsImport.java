@@ -16,8 +16,8 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.observe.ObservationRequest;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Importing;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.keep.ChangeSurvey;
 import pivm.engine.orders.keep.UnappliedEdits;
 import pivm.engine.report.PrintableText;
@@ -32,7 +32,7 @@ record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> gues
   static final String ALL = "--all";
   private static final int MOST_NAMED = 6;
 
-  static ObjectsImport of(CommandCall call, ClusterManager manager) {
+  static ObjectsImport of(CommandCall call, Manager manager) {
     List<ObjectName> named = new ArrayList<>();
     List<String> guests = new ArrayList<>();
     for (String word : call.parsed().parameters()) {
@@ -48,11 +48,11 @@ record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> gues
    * A folder that keeps begins with the storages, pools and backup jobs, so that their changes
    * show.
    */
-  private boolean beginsKeeping(ClusterManager manager) {
+  private boolean beginsKeeping(Manager manager) {
     return FolderKeys.keeps(call.settings())
         && ImportCommand.isPlain(call)
         && ImportCommand.declaresNothing(manager)
-        && ChangeSurvey.isPossible(manager);
+        && manager.ask(ChangeSurvey.POSSIBLE);
   }
 
   /** True if the command also applies to guests. */
@@ -76,10 +76,7 @@ record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> gues
    * @param newcomers the guests that the same command declares
    */
   List<Adoption> read(
-      ClusterManager manager,
-      Inventory inventory,
-      List<ObservedGuest> newcomers,
-      UnappliedEdits edits)
+      Manager manager, Inventory inventory, List<ObservedGuest> newcomers, UnappliedEdits edits)
       throws IOException {
     boolean all = call.parsed().has(ALL);
     var selected =
@@ -95,21 +92,20 @@ record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> gues
     }
     List<Adoption> found = new ArrayList<>();
     for (ObjectName one : selected) {
-      String id =
-          one.id().isEmpty() ? "" : one.in(one.contract().list(manager, inventory), manager).id();
+      String id = one.id().isEmpty() ? "" : manager.ask(one.listed(inventory)).id();
       found.add(
           edits.sparing(
               new ObjectName(one.kind(), id),
-              one.contract()
-                  .adopt(
-                      manager,
+              manager.ask(
+                  Adoption.of(
+                      one.kind(),
                       new Adoption.Scope(
                           inventory,
                           id,
                           named.contains(one) ? Adoption.Depth.VALUES : Adoption.Depth.NEW,
                           !all && !call.parsed().parameters().contains(ClusterCollections.EVERY),
                           newcomers,
-                          call.parsed().has("--minimal"))),
+                          call.parsed().has("--minimal")))),
               inventory));
     }
     found.add(FirewallFiles.read(call, manager, inventory));

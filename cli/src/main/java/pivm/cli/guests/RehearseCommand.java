@@ -14,7 +14,7 @@ import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.Rehearsals;
 import pivm.engine.model.backup.RehearsalResult;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.RehearsalText;
 import pivm.engine.report.SameReasons;
 import pivm.engine.request.Request;
@@ -54,7 +54,7 @@ public final class RehearseCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     int share = call.parsed().has("--clean") ? 0 : call.parsed().number("--share", 100, 1, 100);
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       SortedSet<Integer> vmids = manager.guests(call.parsed().parameters());
       if (call.parsed().has("--last")) {
         return last(call, manager.ask(Rehearsals.of(vmids)));

@@ -16,7 +16,7 @@ import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.records.HoldsQuery;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.ActionRequests;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.OwnSnapshot;
@@ -51,7 +51,7 @@ public final class RollbackCommand implements Command {
     if (words.size() > 1 && call.parsed().has("--to")) {
       throw call.parsed().usage("name the snapshot only once");
     }
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
       String named = call.parsed().text("--to", words.size() > 1 ? words.get(1) : "");
       Request request = request(call, manager, vmid, named);
@@ -87,7 +87,7 @@ public final class RollbackCommand implements Command {
     }
   }
 
-  private static Request request(CommandCall call, ClusterManager manager, int vmid, String named)
+  private static Request request(CommandCall call, Manager manager, int vmid, String named)
       throws InterruptedException {
     var vmids = new TreeSet<>(Set.of(vmid));
     String target = named;

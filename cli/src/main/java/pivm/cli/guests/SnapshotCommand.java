@@ -9,7 +9,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
 
 /** {@code pivm snapshot}. */
@@ -48,7 +48,7 @@ public final class SnapshotCommand implements Command {
         call.parsed().has("--delete")
             ? new GuestActionPlanner.DeleteSnapshot(name)
             : new GuestActionPlanner.Snapshot(name, call.parsed().text("--description", ""));
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       var request = new Request.Act(manager.guests(List.of(words.getFirst())), action);
       return new ApplyFlow(call, manager, request).apply();
     }

@@ -15,7 +15,7 @@ import pivm.engine.answers.ClusterCopies;
 import pivm.engine.answers.ExpiredCopies;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
 
 /** {@code pivm snapshot expire}: deletes old safety copies. */
@@ -42,7 +42,7 @@ record SnapshotExpireCommand(FollowedCluster followed) implements Command {
                 .truncatedTo(ChronoUnit.SECONDS)
             : null;
     List<String> named = call.parsed().texts("--guest");
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       Instant before = given != null ? given : manager.ask(new ExpiredCopies.OldBefore());
       var copies =
           manager.ask(

@@ -18,7 +18,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.edit.NamedGuest;
 import pivm.engine.report.TextTable;
 
@@ -37,7 +37,7 @@ record SnapshotListCommand(FollowedCluster followed) implements Command {
             .right("VMID")
             .noWrap("Taken");
     List<UnreadPart> unread = new ArrayList<>();
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       Inventory seen = manager.ask(InventoryQuery.OUTLINE);
       if (words.isEmpty()) {
         VisibilityNote.warn(call, seen, manager);

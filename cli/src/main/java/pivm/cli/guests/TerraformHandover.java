@@ -17,7 +17,7 @@ import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.request.Request;
 import pivm.proxmox.command.NodeCommand;
@@ -174,7 +174,7 @@ final class TerraformHandover {
   /** Returns the guests with differences, and those that could not be compared. */
   private SortedSet<Integer> differing(SortedSet<Integer> vmids) throws InterruptedException {
     var open = new TreeSet<Integer>();
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       var guests = new TreeSet<ResourceKind<?>>(List.of(ResourceKinds.GUESTS));
       PlanningResult planned = manager.plan(new Request.Reconcile(guests, vmids)).planned();
       if (!planned.report().coverage().complete()) {

@@ -9,8 +9,8 @@ import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.kinds.guest.adopt.GuestAdoption;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.ImportGuest;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.ManifestHome;
 import pivm.engine.rails.Actor;
 
@@ -28,7 +28,7 @@ public record UndeclaredGuest(CommandCall call, FollowedCluster followed, int vm
     if (!isWanted()) {
       return List.of();
     }
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       String word = call.parsed().parameters().getFirst();
       ImportGuest.Result result =
           manager.carryOut(new ImportGuest(vmid, word, fields, call.isDryRun()));

@@ -7,7 +7,7 @@ import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.AccessQueries;
 import pivm.engine.answers.InventoryQuery;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.AccessAnswer;
 import pivm.engine.report.PrintableText;
 
@@ -34,7 +34,7 @@ public final class WhoCanCommand implements Command {
           .usage(
               "Say what to ask, such as: pivm who-can delete db-1, or pivm who-can --user anna@pve");
     }
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       AccessAnswer answer =
           manager.ask(new AccessQueries.WhoCan(manager.ask(InventoryQuery.OUTLINE), words, user));
       if (call.output().json()) {

@@ -63,7 +63,7 @@ record DoctorShutdown(CommandCall call, DoctorReport report) {
   }
 
   private @Nullable String obstacle() throws InterruptedException {
-    try (ClusterManager manager = PowerManager.open(call)) {
+    try (ClusterManager manager = ClusterManager.of(PowerManager.open(call))) {
       var request = new Request.ShutDownCluster(new ShutdownOptions(null, true));
       ReviewedPlan plan = manager.plan(request).planned().reviewed();
       return Stream.concat(

@@ -349,7 +349,8 @@ public final class LoginCommand implements Command {
   /** Says nothing, since the import has just told why git can't commit, if it can't. */
   private static void commitSettings(CommandCall call, Path folder) {
     try (ClusterManager manager =
-        new CommandCall(call.shell().in(folder).silent(), call.parsed()).manager()) {
+        ClusterManager.of(
+            new CommandCall(call.shell().in(folder).silent(), call.parsed()).manager())) {
       manager.commits().commitAll();
     }
   }

@@ -14,6 +14,7 @@ import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingSource;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.procedures.install.InstalledTimers;
 import pivm.engine.procedures.install.JobSchedules;
 import pivm.engine.rails.Actor;
@@ -34,14 +35,14 @@ public final class UnseenTimers {
   }
 
   /** Only says it if the values have changed since this last said it. */
-  public static void noteOnce(CommandCall call, ClusterManager manager) {
+  public static void noteOnce(CommandCall call, Manager manager) {
     SortedMap<String, String> declared = declared(call);
     if (declared.isEmpty() || call.parsed().has("--quiet")) {
       return;
     }
     var noted =
         new Document(
-            manager.context().store(),
+            ClusterManager.of(manager).context().store(),
             "local/timers-" + TextDigest.of(call.workspace().selectedManifests().toString(), 12));
     Json values = Json.object().put("noted", TextDigest.of(declared.toString(), 12)).build();
     try {

@@ -9,7 +9,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.procedures.kit.KitDestination;
 import pivm.engine.procedures.kit.KitRecord;
 import pivm.engine.store.RecordCodec;
@@ -46,8 +46,7 @@ final class KitCommand implements Command {
           .usage("name a place off the cluster with --to, or set kit.to in variables.json");
     }
     call.stopIfDryRun("write a recovery kit to " + CountedNouns.of(destinations.size(), "place"));
-    try (ClusterManager manager =
-        ClusterManager.openForManyReads(call.connected(), call.caller())) {
+    try (Manager manager = Manager.openForManyReads(call.connected(), call.caller())) {
       KitRun run = manager.carryOut(new KitRun.Write(followed, destinations, true));
       if (call.output().json()) {
         call.output().json(KitText.json(run));

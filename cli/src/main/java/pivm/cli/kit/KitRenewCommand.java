@@ -19,7 +19,7 @@ import pivm.engine.connect.ClusterName;
 import pivm.engine.connect.NodeAccess;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.procedures.kit.KitDestination;
 import pivm.engine.procedures.kit.KitWriter;
 import pivm.engine.rails.Actor;
@@ -72,7 +72,7 @@ final class KitRenewCommand implements Command {
     if (destinations.isEmpty()) {
       return;
     }
-    try (ClusterManager manager = ClusterManager.openForManyReads(workspace, call.caller())) {
+    try (Manager manager = Manager.openForManyReads(workspace, call.caller())) {
       if (renewed.add(manager.ask(ConnectionQuery.FINGERPRINT))) {
         KitRun run = manager.carryOut(new KitRun.Write(followed, destinations, false));
         ends.add(run.exit());

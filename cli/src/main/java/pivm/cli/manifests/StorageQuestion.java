@@ -9,7 +9,7 @@ import pivm.engine.PivmException;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.kinds.guest.create.DefaultStorage;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.proxmox.ProxmoxException;
 
 /**
@@ -90,10 +90,10 @@ public final class StorageQuestion {
    * Returns null if no cluster is configured, since the manifest folder can be created without one.
    */
   private @Nullable Inventory cluster() throws InterruptedException {
-    if (!ClusterManager.isConfigured(call.workspace())) {
+    if (!Manager.isConfigured(call.workspace())) {
       return null;
     }
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       return manager.ask(InventoryQuery.OUTLINE);
     } catch (ProxmoxException unreachable) {
       call.printProgress("note: PIVM can't suggest a storage: " + unreachable.getMessage());

@@ -19,7 +19,7 @@ import pivm.engine.model.backup.JobContent;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.BackupServerText;
 import pivm.engine.report.BackupText;
 import pivm.engine.report.PrintableText;
@@ -44,7 +44,7 @@ public final class BackupsCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     BackupReport report;
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       Inventory seen = manager.ask(InventoryQuery.OUTLINE);
       VisibilityNote.warn(call, seen, manager);
       report = manager.ask(new BackupReport.Of(seen));

@@ -9,7 +9,7 @@ import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.ConnectionQuery;
 import pivm.engine.orders.AcceptCluster;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.identity.IdentityFile;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.proxmox.json.Json;
@@ -28,7 +28,7 @@ final class ClusterAcceptCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     Actors.needPerson(call, "accept a cluster");
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       String fingerprint = manager.ask(ConnectionQuery.FINGERPRINT);
       call.stopIfDryRun("accept the cluster whose certificate authority is " + fingerprint);
       var manifests = manager.ask(AcceptCluster.Manifests.QUERY);

@@ -7,7 +7,7 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
 import pivm.engine.request.ShutdownOptions;
 
@@ -37,7 +37,7 @@ final class ClusterShutdownCommand implements Command {
         call.parsed().has("--timeout")
             ? (Integer) call.parsed().number("--timeout", 0, 1, 86_400)
             : null;
-    try (ClusterManager manager = PowerManager.open(call)) {
+    try (Manager manager = PowerManager.open(call)) {
       var flow =
           new ApplyFlow(
               call, manager, new Request.ShutDownCluster(new ShutdownOptions(timeout, unattended)));

@@ -10,7 +10,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.ClusterShutdown;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
@@ -36,7 +36,7 @@ final class ClusterStartCommand implements Command {
     int seconds = call.parsed().number("--wait", shows || forget ? 0 : WAIT_SECONDS, 0, 86_400);
     awaitNodes(call, TimeSource.system().now().plusSeconds(seconds));
 
-    try (ClusterManager manager = PowerManager.open(call)) {
+    try (Manager manager = PowerManager.open(call)) {
       ClusterShutdown shutdown = manager.ask(ClusterShutdown.QUERY);
       if (shutdown.left() == null) {
         if (shutdown.alone()) {
@@ -66,7 +66,7 @@ final class ClusterStartCommand implements Command {
     String lastMessage = "";
     while (TimeSource.system().now().isBefore(until)) {
       String awaited;
-      try (ClusterManager manager = ClusterManager.openForPower(call.workspace(), call.caller())) {
+      try (Manager manager = Manager.openForPower(call.workspace(), call.caller())) {
         awaited = manager.ask(ClusterShutdown.AWAITED).orElse(null);
       } catch (ProxmoxException.Unreachable | ProxmoxException.NodeUnreachable booting) {
         awaited = "Proxmox to answer";

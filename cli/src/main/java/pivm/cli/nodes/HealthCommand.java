@@ -29,7 +29,7 @@ import pivm.engine.model.trouble.PhysicalDisk;
 import pivm.engine.model.trouble.SectorCounts;
 import pivm.engine.observe.trouble.SmartReadings;
 import pivm.engine.observe.trouble.TroubleReader;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.rails.rebuild.RebuildForecast;
 import pivm.engine.report.BackupJson;
 import pivm.engine.report.BackupText;
@@ -73,7 +73,7 @@ public final class HealthCommand implements Command {
     }
     Inventory seen;
     HealthReport report;
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       seen = manager.ask(InventoryQuery.OUTLINE);
       if (call.parsed().has("--if-down") || call.parsed().has("--power-cut")) {
         return new OutageOutput(call, manager.ask(new OutageQuery(seen)))

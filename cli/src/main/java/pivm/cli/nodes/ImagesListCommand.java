@@ -16,7 +16,7 @@ import pivm.engine.answers.StoredFiles;
 import pivm.engine.answers.cluster.ImageQuery;
 import pivm.engine.kinds.image.ImageState;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
 
@@ -39,7 +39,7 @@ public final class ImagesListCommand implements Command {
     String name = String.join("", call.parsed().parameters());
     List<ImageState> states;
     StoredFiles stored;
-    try (ClusterManager manager = new FollowedRepository().manager(call)) {
+    try (Manager manager = new FollowedRepository().manager(call)) {
       Inventory inventory = manager.ask(InventoryQuery.OUTLINE);
       VisibilityNote.warn(call, inventory, manager);
       states =

@@ -9,7 +9,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
 
 /** {@code pivm images sync}: plans and applies images only. */
@@ -23,7 +23,7 @@ public final class ImagesSyncCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    try (ClusterManager manager = new FollowedRepository().manager(call)) {
+    try (Manager manager = new FollowedRepository().manager(call)) {
       var flow = new ApplyFlow(call, manager, Request.Reconcile.of(ResourceKinds.IMAGES));
       if (call.parsed().has("--dry-run")
           || call.settings().flag(SettingKeys.DRY_RUN)

@@ -12,7 +12,7 @@ import pivm.engine.answers.cluster.ClusterMetrics;
 import pivm.engine.manifests.SafeFile;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.MetricsText;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.cluster.ManagedCluster;
@@ -50,8 +50,8 @@ public final class MetricsCommand implements Command {
         metrics.on(cluster.name());
       }
       try {
-        Workspace workspace = FollowedManifests.workspace(cluster.settings(), cluster.store());
-        add(ClusterManager.open(workspace, call.caller()), metrics);
+        Workspace workspace = FollowedManifests.workspace(cluster);
+        add(Manager.open(workspace, call.caller()), metrics);
       } catch (ProxmoxException | PivmException away) {
         call.printProgress(cluster.sentence(String.valueOf(away.getMessage())));
         metrics.away();
@@ -67,8 +67,8 @@ public final class MetricsCommand implements Command {
     return ExitCode.DONE;
   }
 
-  private static void add(ClusterManager opened, MetricsText metrics) throws InterruptedException {
-    try (ClusterManager manager = opened) {
+  private static void add(Manager opened, MetricsText metrics) throws InterruptedException {
+    try (Manager manager = opened) {
       manager.ask(ClusterMetrics.QUERY).addTo(metrics);
     }
   }

@@ -10,7 +10,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.answers.NetworkDiff;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
@@ -35,7 +35,7 @@ final class NetworkApplyCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     Request request = SelectedResources.of(call, List.of(ResourceKinds.NETWORK));
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       var flow = new ApplyFlow(call, manager, request);
       if (call.parsed().has("--dry-run") || call.settings().flag(SettingKeys.DRY_RUN)) {
         diffs(call, manager, flow.show().planned());
@@ -50,7 +50,7 @@ final class NetworkApplyCommand implements Command {
   }
 
   /** Shows the changes to each node's interfaces file, without writing anything. */
-  static void diffs(CommandCall call, ClusterManager manager, PlanningResult planned)
+  static void diffs(CommandCall call, Manager manager, PlanningResult planned)
       throws InterruptedException {
     for (NetworkDiff diff : manager.ask(NetworkDiff.of(planned.plan()))) {
       if (diff.problem() != null) {

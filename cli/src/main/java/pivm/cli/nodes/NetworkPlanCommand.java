@@ -13,7 +13,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.plan.Step;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 
@@ -39,7 +39,7 @@ final class NetworkPlanCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    try (ClusterManager manager = new FollowedRepository().manager(call)) {
+    try (Manager manager = new FollowedRepository().manager(call)) {
       PreparedPlan prepared =
           manager.plan(SelectedResources.of(call, List.of(ResourceKinds.NETWORK)));
       PlanningResult planned = prepared.planned();

@@ -8,7 +8,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.SettleNetwork;
 import pivm.engine.request.Request;
 import pivm.proxmox.json.Json;
@@ -45,7 +45,7 @@ final class NetworkSettleCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     String node = call.parsed().parameters().getFirst();
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       var settled = manager.carryOut(new SettleNetwork(node, keep, call.isDryRun()));
       if (settled.revertsConfirmed()) {
         return goBackTo(call, manager, node);
@@ -68,7 +68,7 @@ final class NetworkSettleCommand implements Command {
   }
 
   /** Reverting a confirmed change counts as a new change, with its own automatic rollback. */
-  private static ExitCode goBackTo(CommandCall call, ClusterManager manager, String node)
+  private static ExitCode goBackTo(CommandCall call, Manager manager, String node)
       throws InterruptedException {
     var request = new Request.RevertNetwork(node, SelectedResources.network(call));
     ExitCode exit = new ApplyFlow(call, manager, request).apply();

@@ -9,7 +9,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.cluster.NodeQuery;
 import pivm.engine.observe.trouble.NodeLog;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.PrintableText;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.ReadValues;
@@ -47,7 +47,7 @@ final class NodeLogCommand implements Command {
             given.text("--until", ""),
             given.has("--previous-boot"),
             given.number("--limit", USUAL, 1, MOST));
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       NodeLog.Excerpt log =
           manager.ask(new NodeQuery.Log(manager.ask(InventoryQuery.OUTLINE), query, null));
       log.lines().forEach(line -> ReadValues.report("log", line));

@@ -15,8 +15,8 @@ import pivm.cli.terminal.ParsedArguments;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.MaintenanceQueries;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Decision;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.ScheduleMaintenance;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.stored.ScheduledMaintenance;
@@ -46,7 +46,7 @@ public final class NodeMaintenanceCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
-    try (ClusterManager manager = new FollowedRepository().acting(call)) {
+    try (Manager manager = new FollowedRepository().acting(call)) {
       if (call.parsed().has("--cancel")) {
         return cancel(call, manager, request(call, StayingOptions.read(call, manager)).node());
       }
@@ -120,7 +120,7 @@ public final class NodeMaintenanceCommand implements Command {
    * @return the exit code if there is nothing to wait for, otherwise null
    */
   private static @Nullable ExitCode awaitWindow(
-      CommandCall call, ClusterManager manager, ApplyFlow flow, Request.Maintenance request)
+      CommandCall call, Manager manager, ApplyFlow flow, Request.Maintenance request)
       throws InterruptedException {
     if (call.parsed().has("--confirm")) {
       throw call.parsed()
@@ -192,7 +192,7 @@ public final class NodeMaintenanceCommand implements Command {
     return ExitCode.UNCONFIRMED;
   }
 
-  private static ExitCode cancel(CommandCall call, ClusterManager manager, String node) {
+  private static ExitCode cancel(CommandCall call, Manager manager, String node) {
     ScheduledMaintenance scheduled = manager.ask(MaintenanceQueries.scheduled(node)).orElse(null);
     if (scheduled == null) {
       call.printProgress(

@@ -23,7 +23,7 @@ import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.manifest.schema.NearestName;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.PrintableText;
 import pivm.engine.text.SpelledTime;
 import pivm.proxmox.NodeStatus;
@@ -39,7 +39,7 @@ final class NodeShowCommand implements Command {
   public ExitCode run(CommandCall call) throws InterruptedException {
     String name = call.parsed().parameters().getFirst();
     NodeReport report;
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       Inventory seen = manager.ask(InventoryQuery.OUTLINE);
       if (seen.node(name) == null) {
         throw new PivmException(

@@ -19,7 +19,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.load.NodeLoad;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.settings.RailPolicy;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.move.RebalancingMove;
 import pivm.engine.report.DateText;
@@ -47,7 +47,7 @@ public final class NodesCommand implements Command {
     Inventory seen;
     List<NodeReport> nodes;
     RebalancingMove relief;
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       seen = manager.ask(InventoryQuery.OUTLINE);
       VisibilityNote.warn(call, seen, manager);
       nodes = manager.ask(new NodeQuery(seen, seen.nodes().keySet(), NodeQuery.Part.HOUR));

@@ -5,13 +5,13 @@ import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.PivmException;
 import pivm.engine.manifests.Workspace;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 
 /** Opens the manager for shutting down and starting the cluster. */
 public final class PowerManager {
 
   /** Opens a manager that uses the manifests from the cluster's git repository. */
-  public static ClusterManager open(CommandCall call) throws InterruptedException {
+  public static Manager open(CommandCall call) throws InterruptedException {
     Workspace workspace;
     try {
       workspace = FollowedRepository.lastKnown(call);
@@ -20,7 +20,7 @@ public final class PowerManager {
           "The manifests from git can't be read, so PIVM uses the manifests in this folder.");
       workspace = call.workspace();
     }
-    return ClusterManager.openForPower(workspace, call.caller());
+    return Manager.openForPower(workspace, call.caller());
   }
 
   private PowerManager() {}

@@ -13,7 +13,7 @@ import pivm.engine.answers.ReachQuery;
 import pivm.engine.model.reach.Reach;
 import pivm.engine.model.reach.ReachAnswer;
 import pivm.engine.model.reach.ReachQuestion;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.ReachJson;
 import pivm.engine.report.ReachText;
 
@@ -43,7 +43,7 @@ public final class ReachCommand implements Command {
   public ExitCode run(CommandCall call) throws InterruptedException {
     ReachQuestion question = question(call.parsed());
     Reach expected = expected(call.parsed());
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       ReachAnswer answer =
           manager.ask(new ReachQuery(manager.ask(InventoryQuery.OUTLINE), question));
       if (call.output().json()) {

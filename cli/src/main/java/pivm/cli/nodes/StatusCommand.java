@@ -23,7 +23,7 @@ import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Change;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.procedures.maintenance.OutOfService;
 import pivm.engine.report.BackupJson;
@@ -58,13 +58,12 @@ public final class StatusCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    if (!ClusterManager.isConfigured(
-        call.hasOwnManifests() ? call.workspace() : call.connected())) {
+    if (!Manager.isConfigured(call.hasOwnManifests() ? call.workspace() : call.connected())) {
       NodeAccess.requireMounted();
       return unconnected(call);
     }
     StatusReport status;
-    try (ClusterManager manager = followed.manager(call)) {
+    try (Manager manager = followed.manager(call)) {
       status =
           manager.ask(new StatusReport.Summarize(call.workspace(), new Prompt(call).present()));
     }

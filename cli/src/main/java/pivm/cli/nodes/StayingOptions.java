@@ -9,7 +9,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.answers.MaintenanceQueries;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.report.PrintableText;
@@ -30,7 +30,7 @@ public final class StayingOptions {
 
   /** Reads the options, and asks a person about the other guests that can't leave a node. */
   public static StayingGuests choose(
-      CommandCall call, ClusterManager manager, String node, boolean restarts)
+      CommandCall call, Manager manager, String node, boolean restarts)
       throws InterruptedException {
     return choose(
         call,
@@ -42,7 +42,7 @@ public final class StayingOptions {
   }
 
   static StayingGuests choose(
-      CommandCall call, ClusterManager manager, Function<StayingGuests, Request> request)
+      CommandCall call, Manager manager, Function<StayingGuests, Request> request)
       throws InterruptedException {
     StayingGuests given = read(call, manager);
     return new Prompt(call).present()
@@ -52,7 +52,7 @@ public final class StayingOptions {
         : given;
   }
 
-  static StayingGuests read(CommandCall call, ClusterManager manager) {
+  static StayingGuests read(CommandCall call, Manager manager) {
     try {
       return new StayingGuests(
           guests(call, manager, "--shutdown"), guests(call, manager, "--stay"));
@@ -62,8 +62,7 @@ public final class StayingOptions {
     }
   }
 
-  private static SortedSet<Integer> guests(
-      CommandCall call, ClusterManager manager, String option) {
+  private static SortedSet<Integer> guests(CommandCall call, Manager manager, String option) {
     List<String> words = call.parsed().texts(option);
     return words.isEmpty() ? new TreeSet<>() : manager.guests(words);
   }

@@ -14,7 +14,7 @@ import pivm.engine.answers.cluster.StorageQuery;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StoragePlace;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.StorageContent;
 import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
@@ -30,7 +30,7 @@ public final class StoragesCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     List<String> named = call.parsed().parameters();
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       Inventory seen = manager.ask(InventoryQuery.OUTLINE);
       if (named.isEmpty()) {
         places(call, manager.ask(new StorageQuery(seen)));

@@ -11,7 +11,7 @@ import pivm.engine.answers.cluster.TaskReport;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeTask;
 import pivm.engine.observe.TaskLists;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.DateText;
 import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
@@ -41,7 +41,7 @@ final class TaskListCommand implements Command {
     int limit = call.parsed().number("--limit", USUAL, 1, TaskLists.ALL);
     boolean failed = call.parsed().has("--failed");
 
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       Inventory seen = manager.ask(InventoryQuery.OUTLINE);
 
       int vmid =

@@ -10,7 +10,7 @@ import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.cluster.TaskReport;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeTask;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.PrintableText;
 import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
@@ -31,7 +31,7 @@ final class TaskShowCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       Inventory seen = manager.ask(InventoryQuery.OUTLINE);
       TaskReport found =
           manager.ask(new TaskReport.One(seen, call.parsed().parameters().getFirst()));

@@ -29,7 +29,7 @@ import pivm.engine.manifests.ManifestFile;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.operation.PatchOperation;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.procedures.guestupdate.ContainerPatching;
 import pivm.engine.procedures.hostupdate.HostUpdate;
@@ -96,8 +96,8 @@ record UpdateCommand(@Nullable Part part) implements Command {
     if (type() != null && call.parsed().has("--waiting")) {
       return waiting(call);
     }
-    try (ClusterManager manager =
-        ClusterManager.open(new FollowedRepository().working(call, this::asRoot), call.caller())) {
+    try (Manager manager =
+        Manager.open(new FollowedRepository().working(call, this::asRoot), call.caller())) {
       boolean resume = type() == null && call.parsed().has("--continue");
       if (resume || last) {
         Progress progress = manager.ask(Progress.QUERY);
@@ -140,7 +140,7 @@ record UpdateCommand(@Nullable Part part) implements Command {
     }
   }
 
-  private Request request(CommandCall call, ClusterManager manager, boolean resume)
+  private Request request(CommandCall call, Manager manager, boolean resume)
       throws InterruptedException {
     List<String> words = call.parsed().parameters();
     if (type() != null) {
@@ -232,7 +232,7 @@ record UpdateCommand(@Nullable Part part) implements Command {
   }
 
   private ExitCode waiting(CommandCall call) throws InterruptedException {
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       SortedSet<Integer> named = manager.guests(call.parsed().parameters());
       var table = TextTable.of("VMID", "Name", "Updates").right("VMID");
       manager

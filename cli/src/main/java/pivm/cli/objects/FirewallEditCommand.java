@@ -19,7 +19,7 @@ import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredFirewall;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.report.PrintableText;
 
@@ -55,8 +55,8 @@ public record FirewallEditCommand(String verb, FollowedCluster followed) impleme
     }
     var flow = new EditFlow(call, followed);
     var fields = new LinkedHashMap<FirewallScope, List<String>>();
-    try (ClusterManager manager = flow.manager()) {
-      var edits = new FirewallAdoption(manager);
+    try (Manager manager = flow.manager()) {
+      var edits = manager.ask(FirewallAdoption.OF_CLUSTER);
       var lists = edits.lists(words.getFirst());
       int vmid = lists.size() == 1 ? lists.getFirst().owner().vmid() : 0;
       if (vmid != 0 && manager.declared().guests().guest(vmid) == null) {

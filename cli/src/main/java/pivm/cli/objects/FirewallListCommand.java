@@ -9,7 +9,7 @@ import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.kind.FirewallAdoption;
 import pivm.engine.answers.kind.FirewallListing;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
@@ -28,7 +28,7 @@ record FirewallListCommand(FollowedCluster followed) implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     FirewallListing found;
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       found =
           manager.ask(
               FirewallListing.of(call.parsed().parameters().stream().findFirst().orElse(null)));

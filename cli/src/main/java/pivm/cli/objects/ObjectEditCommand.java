@@ -14,7 +14,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.GuestManifests;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.ObjectKind;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.edit.EditChanges;
 import pivm.engine.orders.edit.EditCompletion;
 import pivm.engine.orders.edit.EditNotes;
@@ -81,16 +81,17 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
     }
     var flow = new EditFlow(call, followed);
     List<ManifestChange> changes;
-    try (ClusterManager manager = flow.manager()) {
+    try (Manager manager = flow.manager()) {
       Edit edit =
-          new EditCompletion(manager, List.of())
-              .of(
+          manager.ask(
+              EditCompletion.of(
                   SecretEdits.without(asked),
-                  call.parsed().has("--vm") ? GuestType.QEMU : GuestType.LXC);
+                  call.parsed().has("--vm") ? GuestType.QEMU : GuestType.LXC,
+                  List.of()));
       EditNotes.of(edit, manager.declared())
           .forEach(note -> call.workspace().remark("note: " + note));
       flow.naming(edit);
-      changes = EditChanges.of(List.of(edit), manager);
+      changes = manager.ask(EditChanges.of(List.of(edit)));
     }
     return flow.save(
         Stream.concat(changes.stream(), secrets.stream()).toList(),

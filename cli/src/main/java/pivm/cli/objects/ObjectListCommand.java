@@ -12,7 +12,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.answers.kind.ObjectListing;
 import pivm.engine.answers.kind.ObjectStates;
 import pivm.engine.kinds.ResourceKind;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.TextTable;
 import pivm.engine.store.RecordCodec;
 
@@ -30,7 +30,7 @@ record ObjectListCommand(ResourceKind<?> kind, FollowedCluster followed) impleme
   public ExitCode run(CommandCall call) throws InterruptedException {
     ObjectListing listing;
     Map<String, String> states;
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       listing = manager.ask(ObjectListing.of(kind));
       states = manager.ask(new ObjectStates(kind, listing, call.output().dates()));
     }

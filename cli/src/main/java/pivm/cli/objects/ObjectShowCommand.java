@@ -18,7 +18,7 @@ import pivm.engine.kinds.collection.SecretForm;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.model.plan.ObjectKind;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 
 /** {@code pivm storage show}, and the same for other kinds. */
 record ObjectShowCommand(ResourceKind<?> kind, FollowedCluster followed) implements Command {
@@ -34,7 +34,7 @@ record ObjectShowCommand(ResourceKind<?> kind, FollowedCluster followed) impleme
   public ExitCode run(CommandCall call) throws InterruptedException {
     String id =
         ObjectCommands.isOnly(kind) ? ObjectKind.ONLY : call.parsed().parameters().getFirst();
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       ObjectListing listing = manager.ask(ObjectListing.of(kind));
       id = manager.ask(listing.listed(kind, id));
       listing.require(kind, id);

@@ -6,12 +6,12 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.model.action.Action;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.WaitingEdits;
 import pivm.engine.request.Request;
 
 /** Shows, schedules or runs an action's request. */
-public record ActionFlow(CommandCall call, ClusterManager manager, FollowedCluster followed) {
+public record ActionFlow(CommandCall call, Manager manager, FollowedCluster followed) {
   static final String AT = "--at";
 
   /** Declares the options that all actions share. */
@@ -29,7 +29,8 @@ public record ActionFlow(CommandCall call, ClusterManager manager, FollowedClust
     }
     Request request =
         asked instanceof Request.Act act
-            ? new WaitingEdits(manager)
+            ? manager
+                .ask(WaitingEdits.OF_CLUSTER)
                 .with(act, new Prompt(call).present() && !call.parsed().has("--yes"))
             : asked;
     return new ApplyFlow(call, manager, request).apply();

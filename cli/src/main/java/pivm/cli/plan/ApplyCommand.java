@@ -18,8 +18,8 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Keeping;
+import pivm.engine.orders.Manager;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.proxmox.json.Json;
@@ -47,7 +47,7 @@ public final class ApplyCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     SavedPlan plan = saved(call);
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       if (new Prompt(call).present()) {
         manager.ask(CatchUp.IF_CHEAP);
       }

@@ -18,9 +18,9 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.connect.OwnLogin;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Decision;
 import pivm.engine.orders.EditRun;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.RunObserver;
 import pivm.engine.orders.ScheduledPlans;
 import pivm.engine.orders.apply.ApplyClient;
@@ -46,7 +46,7 @@ import pivm.proxmox.ProxmoxException;
  */
 public final class ApplyFlow implements ApplyClient {
   private final CommandCall call;
-  private final ClusterManager manager;
+  private final Manager manager;
   private final Request request;
   private final ApplyManner manner = new ApplyManner();
   private final PrivilegeOffer privileges;
@@ -73,7 +73,7 @@ public final class ApplyFlow implements ApplyClient {
   private @Nullable ApplyOutcome ended;
   private Set<Integer> off = Set.of();
 
-  public ApplyFlow(CommandCall call, ClusterManager manager, Request request) {
+  public ApplyFlow(CommandCall call, Manager manager, Request request) {
     this.call = call;
     this.manager = manager;
     this.request = request;
@@ -106,7 +106,7 @@ public final class ApplyFlow implements ApplyClient {
 
   /** Plans a request and applies it. */
   public static ExitCode apply(CommandCall call, Request request) throws InterruptedException {
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       return new ApplyFlow(call, manager, request).apply();
     }
   }
@@ -162,7 +162,7 @@ public final class ApplyFlow implements ApplyClient {
    * @return false if it isn't to run; {@link #shown} then has the exit code
    */
   public boolean agreesTo(ManifestCopy draft) throws InterruptedException {
-    try (ClusterManager other = manager.with(draft.workspace())) {
+    try (Manager other = manager.with(draft.workspace())) {
       return agreesTo(other);
     }
   }
@@ -177,7 +177,7 @@ public final class ApplyFlow implements ApplyClient {
     }
   }
 
-  private boolean agreesTo(ClusterManager draft) throws InterruptedException {
+  private boolean agreesTo(Manager draft) throws InterruptedException {
     outdated = false;
     PreparedPlan prepared = draft.plan(request, call.parsed().confirmations());
     if (prepared.planned().report().isEmpty()) {

@@ -10,7 +10,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.settings.UnitKeys;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.procedures.install.InstalledTimers;
 import pivm.engine.report.TextTable;
@@ -29,8 +29,8 @@ record ApprovalsCommand(FollowedCluster followed) implements Command {
     TextTable.Builder table = TextTable.of("Waiting", "From", "Next").noWrap("Next");
     Workspace applied = followed.appliedWorkspace(call);
     List<UnreadPart> unread = List.of();
-    try (ClusterManager manager =
-        ClusterManager.open(applied == null ? call.workspace() : applied, call.caller())) {
+    try (Manager manager =
+        Manager.open(applied == null ? call.workspace() : applied, call.caller())) {
       manager
           .ask(PlanQueries.Pending.at(manager.time().now()))
           .asked()
@@ -38,7 +38,7 @@ record ApprovalsCommand(FollowedCluster followed) implements Command {
               table.row(plan.words(), plan.by(), call.workspace().command("approve " + plan.id())));
       PreparedPlan open =
           applied != null
-              ? CommitWork.open(manager, ResourceKinds.planned())
+              ? manager.ask(CommitWork.open(ResourceKinds.planned())).orElse(null)
               : manager.plan(asTimer(call, SelectedResources.toPlan(call, manager)));
       if (open != null) {
         String next = call.workspace().command(applied == null ? "plan" : "gitops status");

@@ -25,8 +25,8 @@ import pivm.engine.answers.records.RunQueries;
 import pivm.engine.connect.OwnLogin;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.plan.Step;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Decision;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.apply.LoginNeed;
 import pivm.engine.orders.edit.FileDiffs;
 import pivm.engine.orders.records.StoredPlans;
@@ -99,8 +99,8 @@ public final class ApproveCommand implements Command {
     }
     Workspace manifests = manifests(call, id);
     PlanRecord storedPlan;
-    try (ClusterManager manager =
-        manifests == null ? manager(call) : ClusterManager.open(manifests, call.caller())) {
+    try (Manager manager =
+        manifests == null ? manager(call) : Manager.open(manifests, call.caller())) {
       storedPlan = find(manager, id);
       call.stopIfDryRun(
           (declined == null ? "ask you to approve" : "decline")
@@ -123,21 +123,21 @@ public final class ApproveCommand implements Command {
       }
     }
     // Computes the plan again so that the user sees what would be done now.
-    try (ClusterManager manager =
-        ClusterManager.open(
+    try (Manager manager =
+        Manager.open(
             manifests == null ? storedPlan.workspace(call.connectedFromAnyFolder()) : manifests,
             call.caller())) {
       PreparedPlan prepared = manager.plan(Objects.requireNonNull(storedPlan.order().request()));
       // Access changes at once, so it must follow the current commit, under the agent's limits.
       Workspace commit =
-          LoginNeed.of(manager, List.of(prepared)).sendsChanges()
+          manager.ask(LoginNeed.of(List.of(prepared))).sendsChanges()
                   && (storedPlan.actor() instanceof Actor.Commit || manager.ask(FollowsGit.NOW))
               ? followed.applied(call)
               : null;
       if (commit == null) {
         return answer(call, manager, storedPlan, prepared);
       }
-      try (ClusterManager current = ClusterManager.open(commit, call.caller())) {
+      try (Manager current = Manager.open(commit, call.caller())) {
         return answer(call, current, storedPlan, current.plan(prepared.request()));
       }
     }
@@ -151,7 +151,7 @@ public final class ApproveCommand implements Command {
     if (!call.workspace().usesDatabase()) {
       return null;
     }
-    try (ClusterManager manager = manager(call)) {
+    try (Manager manager = manager(call)) {
       return find(manager, id).isOfOtherManager(call.workspace())
           ? followed.appliedWorkspace(call)
           : null;
@@ -159,12 +159,12 @@ public final class ApproveCommand implements Command {
   }
 
   /** A stored plan has its own manifests, so the current folder's don't matter. */
-  private static ClusterManager manager(CommandCall call) {
-    return ClusterManager.open(call.connectedFromAnyFolder(), call.caller());
+  private static Manager manager(CommandCall call) {
+    return Manager.open(call.connectedFromAnyFolder(), call.caller());
   }
 
   private ExitCode answer(
-      CommandCall call, ClusterManager manager, PlanRecord storedPlan, PreparedPlan prepared)
+      CommandCall call, Manager manager, PlanRecord storedPlan, PreparedPlan prepared)
       throws IOException, InterruptedException {
     if (!prepared.planned().plan().id().equals(storedPlan.id())) {
       call.printProgress("Plan " + storedPlan.id() + " is out of date. This is the current plan:");
@@ -187,7 +187,7 @@ public final class ApproveCommand implements Command {
                 .toList());
   }
 
-  private static ExitCode decline(CommandCall call, ClusterManager manager, PreparedPlan prepared) {
+  private static ExitCode decline(CommandCall call, Manager manager, PreparedPlan prepared) {
     List<Answer> declines = manager.carryOut(new Decision.DeclinePlan(prepared));
     if (declines.isEmpty()) {
       call.output().line("This plan has nothing to decline.");
@@ -208,7 +208,7 @@ public final class ApproveCommand implements Command {
   }
 
   private static ExitCode list(CommandCall call) throws InterruptedException {
-    try (ClusterManager manager = manager(call)) {
+    try (Manager manager = manager(call)) {
       List<Answer> approvals = manager.ask(PlanQueries.answers(Answer::isApproval));
       if (!call.output().json()) {
         manager
@@ -249,7 +249,7 @@ public final class ApproveCommand implements Command {
   }
 
   private ExitCode withdraw(CommandCall call, String id) throws IOException, InterruptedException {
-    try (ClusterManager manager = manager(call)) {
+    try (Manager manager = manager(call)) {
       PlanRecord plan = manager.ask(PlanQueries.reviewable(id)).orElse(null);
       if (plan != null && plan.state() == PlanRecord.State.OPEN && plan.approved()) {
         return AssistantApproval.decline(call, manager, plan);
@@ -285,7 +285,7 @@ public final class ApproveCommand implements Command {
   }
 
   /** A plan's id stands for its approvals or, if it has none, for its refusals. */
-  private static List<Answer> answers(ClusterManager manager, String id, Set<String> steps)
+  private static List<Answer> answers(Manager manager, String id, Set<String> steps)
       throws InterruptedException {
     Predicate<Answer> named =
         one ->
@@ -306,8 +306,8 @@ public final class ApproveCommand implements Command {
     if (plan == null || request == null) {
       return Set.of();
     }
-    try (ClusterManager manager =
-        ClusterManager.open(
+    try (Manager manager =
+        Manager.open(
             Objects.requireNonNullElse(
                 manifests(call, plan.id()), plan.workspace(call.connectedFromAnyFolder())),
             call.caller())) {
@@ -317,7 +317,7 @@ public final class ApproveCommand implements Command {
     }
   }
 
-  private static PlanRecord find(ClusterManager manager, String id) {
+  private static PlanRecord find(Manager manager, String id) {
     return manager
         .ask(PlanQueries.any(id))
         .orElseThrow(() ->
@@ -329,15 +329,14 @@ public final class ApproveCommand implements Command {
                 null));
   }
 
-  private ExitCode approve(CommandCall call, ClusterManager manager, PreparedPlan prepared)
+  private ExitCode approve(CommandCall call, Manager manager, PreparedPlan prepared)
       throws IOException, InterruptedException {
     PlanPrinter.show(call, prepared.planned());
     if (prepared.planned().plan().steps().isEmpty()) {
       return ExitCode.DONE;
     }
     if (call.parsed().has("--diff")) {
-      PlanPrinter.diff(
-          call, new FileDiffs(manager, prepared.planned(), call.caller().actor()).lines());
+      PlanPrinter.diff(call, manager.ask(FileDiffs.of(prepared.planned())));
     }
     List<Question> permissions = Rails.permissions(prepared.planned().request());
     if (!permissions.isEmpty() && !call.output().json()) {
@@ -347,7 +346,7 @@ public final class ApproveCommand implements Command {
       permissions.forEach(one ->
           call.output().line("  " + one.subject() + ": " + PrintableText.text(one.question())));
     }
-    LoginNeed need = LoginNeed.of(manager, List.of(prepared));
+    LoginNeed need = manager.ask(LoginNeed.of(List.of(prepared)));
     AssistantApproval.announce(call, need);
     var prompt = new Prompt(call);
     List<Answer> answers = prompt.approve(List.of(prepared.planned()), !permissions.isEmpty());
@@ -366,7 +365,7 @@ public final class ApproveCommand implements Command {
     OwnLogin login = need.checked(PersonalLogin.find(call, need));
     var caller =
         new ManagerCaller(login.person(), CommandCall.version(), call.caller().confirmation());
-    try (ClusterManager own = ClusterManager.open(manager.workspace(), caller)) {
+    try (Manager own = Manager.open(manager.workspace(), caller)) {
       own.carryOut(new Decision.Approve(prepared, answers));
     }
     return need.sendsChanges()
@@ -375,11 +374,7 @@ public final class ApproveCommand implements Command {
   }
 
   private ExitCode applyAccess(
-      CommandCall call,
-      ClusterManager manager,
-      PreparedPlan shown,
-      List<Answer> typed,
-      OwnLogin login)
+      CommandCall call, Manager manager, PreparedPlan shown, List<Answer> typed, OwnLogin login)
       throws IOException, InterruptedException {
     ApplyFlow flow =
         new ApplyFlow(call, manager, shown.request())

@@ -18,7 +18,7 @@ import pivm.engine.connect.OwnLogin;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.OrderDraft;
 import pivm.engine.orders.PlanDraft;
 import pivm.engine.orders.PlanNotes;
@@ -44,7 +44,7 @@ import pivm.engine.run.progress.RunEvent;
  */
 final class AssistantApproval {
   /** Declines a plan, or cancels it if it is scheduled. */
-  static ExitCode decline(CommandCall call, ClusterManager manager, PlanRecord storedPlan)
+  static ExitCode decline(CommandCall call, Manager manager, PlanRecord storedPlan)
       throws IOException, InterruptedException {
     String done =
         switch (manager.carryOut(new DeclinePlan(storedPlan))) {
@@ -62,7 +62,7 @@ final class AssistantApproval {
   }
 
   /** Approves a plan, including its manifest changes and their effects. */
-  static ExitCode approve(CommandCall call, ClusterManager manager, PlanRecord storedPlan)
+  static ExitCode approve(CommandCall call, Manager manager, PlanRecord storedPlan)
       throws IOException, InterruptedException {
     if (storedPlan.state() != State.OPEN) {
       throw new PivmException(
@@ -77,7 +77,7 @@ final class AssistantApproval {
       return schedule(call, prompt, workspace, storedPlan);
     }
     List<String> timers;
-    try (PlanDraft draft = PlanDraft.toApprove(manager, storedPlan)) {
+    try (PlanDraft draft = manager.ask(PlanDraft.toApprove(storedPlan))) {
       String why = draft.whyChanged(storedPlan);
       if (why != null) {
         manager.carryOut(StoredPlans.end(storedPlan, why));
@@ -112,7 +112,7 @@ final class AssistantApproval {
       }
       List<String> lasting = PlanNotes.permanent(draft);
       lasting.forEach(one -> call.output().line("Permanent settings: " + PrintableText.line(one)));
-      LoginNeed need = LoginNeed.of(manager, draft.prepared());
+      LoginNeed need = manager.ask(LoginNeed.of(draft.prepared()));
       if (draft.next().lacksSecrets()) {
         announceSecrets(call, draft);
       }
@@ -223,7 +223,7 @@ final class AssistantApproval {
 
   private static PlanRecord applyInPerson(
       CommandCall call,
-      ClusterManager manager,
+      Manager manager,
       PlanRecord plan,
       @Nullable OwnLogin login,
       Map<ObjectSecret, SecretReference> typed)
@@ -267,7 +267,7 @@ final class AssistantApproval {
 
   /** The manifests are changed first, so that no timer runs with settings that nobody approved. */
   private static ExitCode applyAndEnable(
-      CommandCall call, ClusterManager manager, String id, List<String> timers)
+      CommandCall call, Manager manager, String id, List<String> timers)
       throws InterruptedException {
     PlanRecord plan = manager.ask(PlanQueries.ofAssistant(id)).orElse(null);
     if (plan != null && plan.state() == State.OPEN && plan.approved()) {

@@ -21,7 +21,7 @@ import pivm.engine.answers.timeline.TimelineRow;
 import pivm.engine.answers.timeline.TimelineUndos;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
@@ -52,7 +52,7 @@ public final class ChangesCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     Instant since = call.parsed().moment(SINCE, "24h", call.output().dates());
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
 
       ChangesQuery.Changes changes =
           manager.ask(new ChangesQuery(since, guests(call.parsed().parameters(), manager), null));
@@ -80,7 +80,7 @@ public final class ChangesCommand implements Command {
 
   /** Takes the reading that later changes are compared with, if a cluster is configured. */
   public static void beginRecord(CommandCall call, Supplier<Workspace> workspace) {
-    try (ClusterManager manager = ClusterManager.open(workspace.get(), call.caller())) {
+    try (Manager manager = Manager.open(workspace.get(), call.caller())) {
       manager.ask(CatchUp.FIRST);
     } catch (PivmException unconnected) {
       // The first command that reaches the cluster begins the record.
@@ -90,7 +90,7 @@ public final class ChangesCommand implements Command {
   }
 
   /** Returns none unless all words name present guests. */
-  private static SortedSet<Integer> guests(List<String> words, ClusterManager manager) {
+  private static SortedSet<Integer> guests(List<String> words, Manager manager) {
     try {
       return words.isEmpty() || words.stream().anyMatch(word -> ObjectName.parse(word) != null)
           ? new TreeSet<>()
@@ -102,7 +102,7 @@ public final class ChangesCommand implements Command {
   }
 
   private static Predicate<TimelineRow> selected(
-      List<String> words, ClusterManager manager, Timeline all) {
+      List<String> words, Manager manager, Timeline all) {
     return words.stream()
         .map(word -> selected(word, manager, all))
         .reduce(Predicate::or)
@@ -110,8 +110,7 @@ public final class ChangesCommand implements Command {
   }
 
   /** A VMID stands for all guests that have had it, and a name only for its own. */
-  private static Predicate<TimelineRow> selected(
-      String word, ClusterManager manager, Timeline all) {
+  private static Predicate<TimelineRow> selected(String word, Manager manager, Timeline all) {
     ObjectName object = ObjectName.parse(word);
     if (object != null) {
       return row -> row.isAbout(object.kind(), object.id());

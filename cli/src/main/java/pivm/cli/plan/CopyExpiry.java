@@ -10,7 +10,7 @@ import pivm.engine.PivmException;
 import pivm.engine.answers.ExpiredCopies;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.OwnSnapshot;
@@ -21,7 +21,7 @@ import pivm.proxmox.ProxmoxException;
  * Lets safety copies expire in a folder without timers. Their deletion is a plan of its own, so
  * that an old copy never counts as a difference, and never holds up a change.
  */
-public record CopyExpiry(CommandCall call, ClusterManager manager) {
+public record CopyExpiry(CommandCall call, Manager manager) {
 
   /** Follows a person's successful apply, whose result it never changes. */
   void offer() throws InterruptedException {

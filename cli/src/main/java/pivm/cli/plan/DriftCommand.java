@@ -30,7 +30,7 @@ import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Side;
 import pivm.engine.model.settings.FolderKeys;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.rails.Actor;
@@ -77,7 +77,7 @@ public final class DriftCommand implements Command {
     List<String> ofUnits = units.stream().map(one -> one.sentence() + ".").toList();
     boolean outdated = units.stream().anyMatch(one -> !one.overridden());
     DeclaredIn source = followed.declaredIn(call);
-    try (ClusterManager manager = followed.manager(call)) {
+    try (Manager manager = followed.manager(call)) {
       watched = manager.ask(FollowsGit.AT_ALL);
       PreparedPlan prepared = manager.plan(SelectedResources.toPlan(call, manager).keeping(false));
       planned = prepared.planned();
@@ -89,7 +89,7 @@ public final class DriftCommand implements Command {
                   call.format() == CommandCall.Format.TABLE
                       ? DriftHistory.Authors.ALL
                       : DriftHistory.Authors.NONE));
-      promises = PromiseReport.read(manager, planned.inventory());
+      promises = manager.ask(new PromiseReport.Check(planned.inventory()));
       keeps = FolderKeys.keeps(manager.workspace().settings());
 
       if (manager.caller().actor() instanceof Actor.Timer && !isSettled(planned.plan())) {

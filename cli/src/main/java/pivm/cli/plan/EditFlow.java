@@ -17,8 +17,8 @@ import pivm.engine.manifests.AllManifests;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.EditRun;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.ManifestHome;
 import pivm.engine.orders.edit.ManifestCopy;
 import pivm.engine.plan.result.PlanningResult;
@@ -88,7 +88,7 @@ public final class EditFlow {
   }
 
   /** Opens the manager with the manifests that would be edited. */
-  public ClusterManager manager() throws InterruptedException {
+  public Manager manager() throws InterruptedException {
     return home.open();
   }
 
@@ -166,7 +166,7 @@ public final class EditFlow {
         call.stopIfDryRun("leave the cluster as it is");
         return ExitCode.DONE;
       }
-      try (ClusterManager manager = ClusterManager.open(draft.workspace(), call.caller())) {
+      try (Manager manager = Manager.open(draft.workspace(), call.caller())) {
         PlanningResult planned = manager.plan(request.in(RunOptionFlags.of(call))).planned();
         if (call.output().json()) {
           PlanPrinter.show(call, planned);
@@ -180,7 +180,7 @@ public final class EditFlow {
 
   private ExitCode apply(List<ManifestChange> changes) throws InterruptedException {
     Actors.needPerson(call, "edit and apply in one command");
-    try (ClusterManager manager = call.manager();
+    try (Manager manager = call.manager();
         ManifestCopy draft = home.draft(changes)) {
       var edit = new EditRun(draft);
       Request.Reconcile request = draft.request(named, SelectedResources.network(call));

@@ -16,7 +16,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.ManifestHome;
 import pivm.engine.orders.edit.ManifestCopy;
 import pivm.engine.plan.stored.Edit;
@@ -94,7 +94,7 @@ public record EditOffer(CommandCall call, ManifestHome home, String next) {
 
   private ExitCode make(ManifestCopy draft, Request request, Writer writer)
       throws IOException, InterruptedException {
-    ClusterManager manager;
+    Manager manager;
     try {
       manager = call.manager();
     } catch (PivmException | ProxmoxException | UncheckedIOException failed) {

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.manifests.Workspace;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.ManifestHome;
 import pivm.engine.report.DeclaredIn;
 
@@ -83,17 +83,16 @@ public interface FollowedCluster {
   }
 
   /** Opens the manager with the manifests for this call. */
-  default ClusterManager manager(CommandCall call) throws InterruptedException {
-    return ClusterManager.open(
-        usesRepository(call) ? workspace(call) : call.connected(), call.caller());
+  default Manager manager(CommandCall call) throws InterruptedException {
+    return Manager.open(usesRepository(call) ? workspace(call) : call.connected(), call.caller());
   }
 
   /**
    * Opens the manager for actions on individual guests, which don't have to be declared in a
    * manifest.
    */
-  default ClusterManager acting(CommandCall call) throws InterruptedException {
-    return ClusterManager.open(
+  default Manager acting(CommandCall call) throws InterruptedException {
+    return Manager.open(
         usesRepository(call) ? actingWorkspace(call) : call.connected(), call.caller());
   }
 

@@ -7,14 +7,14 @@ import pivm.cli.terminal.Prompt;
 import pivm.engine.model.identity.Fate;
 import pivm.engine.model.identity.GuestMatch;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.records.IdentifyGuest;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 
 /** Asks the person at the terminal about the guests that may have been replaced. */
-record IdentityQuestions(CommandCall call, ClusterManager manager) {
+record IdentityQuestions(CommandCall call, Manager manager) {
   /** Returns true if an answer was stored, so that the plan is out of date. */
   boolean ask(PlanningResult planned) {
     if (!(manager.caller().actor() instanceof Actor.Human) || call.parsed().has("--yes")) {

@@ -18,8 +18,8 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.orders.ChangeAdoption;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Keeping;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.apply.PlanDecision;
 import pivm.engine.orders.keep.KeptChanges;
 import pivm.engine.plan.result.ApplyOutcome;
@@ -38,7 +38,7 @@ public final class KeepFlow {
   private static final String REVERT = "--revert";
 
   private final CommandCall call;
-  private final ClusterManager manager;
+  private final Manager manager;
   private final boolean asks;
   private final Keeping keeping;
   private boolean askedSides;
@@ -48,7 +48,7 @@ public final class KeepFlow {
   private KeepScreen screen;
   private NamedChanges named;
 
-  KeepFlow(CommandCall call, ClusterManager manager, Request.Reconcile request) {
+  KeepFlow(CommandCall call, Manager manager, Request.Reconcile request) {
     this.call = call;
     this.manager = manager;
     this.keeping = new Keeping(manager, request);
@@ -129,8 +129,8 @@ public final class KeepFlow {
    * @param withNew false to leave out undeclared guests
    * @return null if there are none
    */
-  public static @Nullable ExitCode catchUp(
-      CommandCall call, ClusterManager manager, boolean withNew) throws InterruptedException {
+  public static @Nullable ExitCode catchUp(CommandCall call, Manager manager, boolean withNew)
+      throws InterruptedException {
     return new KeepFlow(
             call, manager, SelectedResources.of(call, ResourceKinds.planned()).keeping(true))
         .catchUp(withNew);

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.kinds.keep.ProxmoxChange;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.keep.KeptChanges;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.report.plan.KeptText;
@@ -17,7 +17,7 @@ record KeepScreen(CommandCall call, KeptChanges kept) {
 
   /** Returns what an apply at a terminal would show. It has no changes unless the folder keeps. */
   static KeepScreen ofPlan(
-      CommandCall call, ClusterManager manager, Request.Reconcile request, PlanningResult planned)
+      CommandCall call, Manager manager, Request.Reconcile request, PlanningResult planned)
       throws InterruptedException {
     return new KeepScreen(
         call,

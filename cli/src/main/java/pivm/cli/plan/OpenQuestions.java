@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.PivmException;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
@@ -24,8 +24,7 @@ import pivm.proxmox.ProxmoxException;
  *
  * @param shown the plan that was shown before the run
  */
-record OpenQuestions(
-    CommandCall call, ClusterManager manager, Request request, PlanningResult shown) {
+record OpenQuestions(CommandCall call, Manager manager, Request request, PlanningResult shown) {
 
   /** Prints ids that are valid now, and each question that the plan didn't show in this form. */
   void printHint(ApplyOutcome outcome) throws InterruptedException {

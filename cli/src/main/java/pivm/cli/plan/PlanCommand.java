@@ -16,8 +16,8 @@ import pivm.engine.ExitCode;
 import pivm.engine.answers.FollowsGit;
 import pivm.engine.manifests.SafeFile;
 import pivm.engine.orders.AcceptCluster;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Decision;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.edit.FileDiffs;
 import pivm.engine.orders.keep.KeptChanges;
 import pivm.engine.plan.result.PlanningResult;
@@ -66,7 +66,7 @@ public final class PlanCommand implements Command {
   }
 
   /** If the plan can't be saved, it is still shown, but its ids can't be used. */
-  public static void keep(CommandCall call, ClusterManager manager, PreparedPlan prepared) {
+  public static void keep(CommandCall call, Manager manager, PreparedPlan prepared) {
     try {
       manager.carryOut(new Decision.AskLater(prepared));
     } catch (UncheckedIOException unwritable) {
@@ -95,7 +95,7 @@ public final class PlanCommand implements Command {
     boolean follows;
     boolean isNew;
     KeepScreen screen;
-    try (ClusterManager manager = followed.manager(call)) {
+    try (Manager manager = followed.manager(call)) {
       Request.Reconcile request = KeepFlow.chosen(call, SelectedResources.toPlan(call, manager));
       guests = request.guests();
       prepared = manager.plan(request);
@@ -106,7 +106,7 @@ public final class PlanCommand implements Command {
       }
       screen = KeepScreen.ofPlan(call, manager, request, planned);
       keep(call, manager, prepared);
-      diff = withDiff ? new FileDiffs(manager, planned, call.caller().actor()).lines() : List.of();
+      diff = withDiff ? manager.ask(FileDiffs.of(planned)) : List.of();
       follows = manager.ask(FollowsGit.NOW);
     }
     SameReasons.ofLines(prepared.settled()).forEach(one -> call.printProgress(one + "."));

@@ -11,7 +11,7 @@ import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.outage.ReplicaStart;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.apply.PlanDecision;
 import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.plan.result.PlanningResult;
@@ -34,7 +34,7 @@ final class PlanDialog {
   private static final String QUESTION = "Apply this?";
 
   private final CommandCall call;
-  private final ClusterManager manager;
+  private final Manager manager;
   private final Request request;
   private final ApplyManner manner;
   private boolean asTyped;
@@ -43,7 +43,7 @@ final class PlanDialog {
   private @Nullable OpenQuestions unanswered;
   private ExitCode left = ExitCode.DONE;
 
-  PlanDialog(CommandCall call, ClusterManager manager, Request request, ApplyManner manner) {
+  PlanDialog(CommandCall call, Manager manager, Request request, ApplyManner manner) {
     this.call = call;
     this.manager = manager;
     this.request = request;

@@ -8,7 +8,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
 import pivm.engine.model.backup.RehearsalResult;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.apply.ApplyClient;
 import pivm.engine.orders.apply.PlanDecision;
 import pivm.engine.orders.apply.TrialReport;
@@ -31,7 +31,7 @@ record PlanTrial(CommandCall call) implements ApplyClient {
   static ExitCode run(CommandCall call, FollowedCluster followed, SortedSet<Integer> guests)
       throws IOException, InterruptedException {
     TrialReport report;
-    try (ClusterManager manager = followed.manager(call)) {
+    try (Manager manager = followed.manager(call)) {
       Instant began = manager.time().now();
       ApplyOutcome outcome =
           manager.apply(

@@ -24,7 +24,7 @@ import pivm.engine.model.operation.ReattachOperation;
 import pivm.engine.model.operation.ReplicationRun;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.RoleExtension;
 import pivm.engine.orders.apply.LoginNeed;
 import pivm.engine.plan.result.PlanningResult;
@@ -43,12 +43,12 @@ import pivm.engine.text.SpelledNumbers;
  */
 final class PrivilegeOffer {
   private final CommandCall call;
-  private final ClusterManager manager;
+  private final Manager manager;
   private final Set<String> asked = new HashSet<>();
   private boolean hinted;
   private @Nullable OwnLogin root;
 
-  PrivilegeOffer(CommandCall call, ClusterManager manager) {
+  PrivilegeOffer(CommandCall call, Manager manager) {
     this.call = call;
     this.manager = manager;
   }

@@ -90,7 +90,7 @@ public record ReadOnlyStore(ClusterRecords records, ExitCode end, boolean identi
 
   private static ClusterRecords only(CommandCall call, RuntimeException outOfReach) {
     if (isNamed(call)) {
-      return new ClusterRecords(new ManagedClusters(call.workspace()).one().store());
+      return new ManagedClusters(call.workspace()).one().records();
     }
     List<ClusterRecords> known = ClusterRecords.known(call.workspace());
     if (known.size() > 1) {

@@ -13,8 +13,8 @@ import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.Workspace;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.InterruptedPlans;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.ResumeClient;
 import pivm.engine.orders.Resumption;
 import pivm.engine.plan.result.ApplyOutcome;
@@ -49,7 +49,7 @@ public final class ResumeCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       if (call.isDryRun()) {
         manager.ask(InterruptedPlans.ALL_WORK).forEach(call::printProgress);
       }
@@ -62,18 +62,17 @@ public final class ResumeCommand implements Command {
 
   private final class Client implements ResumeClient {
     private final CommandCall call;
-    private final ClusterManager manager;
+    private final Manager manager;
     private @Nullable ApplyFlow settling;
     private boolean hasRun;
 
-    Client(CommandCall call, ClusterManager manager) {
+    Client(CommandCall call, Manager manager) {
       this.call = call;
       this.manager = manager;
     }
 
     @Override
-    public Applied apply(
-        ClusterManager own, Request request, Consumer<@Nullable PlanningResult> check)
+    public Applied apply(Manager own, Request request, Consumer<@Nullable PlanningResult> check)
         throws InterruptedException {
       var flow = new ApplyFlow(call, own, request).checking(check).resuming();
       ExitCode exit = (hasRun ? flow.withoutConfirmations() : flow).apply();
@@ -88,9 +87,9 @@ public final class ResumeCommand implements Command {
     }
 
     @Override
-    public void settle() throws InterruptedException {
+    public ApplyFlow settling() {
       settling = watcher();
-      manager.settle(settling);
+      return settling;
     }
 
     @Override
@@ -114,7 +113,7 @@ public final class ResumeCommand implements Command {
     }
 
     @Override
-    public ClusterManager withAppliedCommit() throws InterruptedException {
+    public Manager withAppliedCommit() throws InterruptedException {
       return followed.acting(call);
     }
 

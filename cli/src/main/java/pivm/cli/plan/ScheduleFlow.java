@@ -10,7 +10,7 @@ import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.records.PlanQueries;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.PlanDraft;
 import pivm.engine.orders.apply.LoginNeed;
 import pivm.engine.orders.assistant.ApprovalNeed;
@@ -31,7 +31,7 @@ import pivm.proxmox.json.Json;
  *
  * @param followsGit true if the manifests are those of whichever commit is applied by then
  */
-record ScheduleFlow(CommandCall call, ClusterManager manager, boolean followsGit) {
+record ScheduleFlow(CommandCall call, Manager manager, boolean followsGit) {
 
   ExitCode run(Request request, String time) throws InterruptedException {
     Instant now = manager.time().now();
@@ -103,7 +103,7 @@ record ScheduleFlow(CommandCall call, ClusterManager manager, boolean followsGit
       call.printReason("Nothing was scheduled.");
       return ExitCode.UNCONFIRMED;
     }
-    LoginNeed need = LoginNeed.of(manager, draft.prepared());
+    LoginNeed need = manager.ask(LoginNeed.of(draft.prepared()));
     Actor approver =
         need.exists() ? need.checked(PersonalLogin.find(call, need)).person() : plan.actor();
     PlanRecord kept = manager.carryOut(StoredPlans.keep(plan));

@@ -21,7 +21,7 @@ import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
 
 /** Selects the resources that a call compares or changes. */
@@ -36,7 +36,7 @@ public final class SelectedResources {
           + " for all manifests in that folder";
 
   /** Returns the selected resources; all of them if none are named. */
-  public static Request.Reconcile toPlan(CommandCall call, ClusterManager manager) {
+  public static Request.Reconcile toPlan(CommandCall call, Manager manager) {
     if (call.parsed().parameters().isEmpty()) {
       manager.declared().warnOfOthers();
     }
@@ -47,7 +47,7 @@ public final class SelectedResources {
    * Returns the selected resources. If the command line names no resources, returns everything
    * except networks, unless {@linkplain SkippedNetwork#takesPart they take part}.
    */
-  public static Request.Reconcile toApply(CommandCall call, ClusterManager manager) {
+  public static Request.Reconcile toApply(CommandCall call, Manager manager) {
     boolean all = call.parsed().parameters().isEmpty();
     if (all) {
       var _ = warnOfUnits(call);
@@ -72,7 +72,7 @@ public final class SelectedResources {
 
   /** Any word that doesn't name a resource kind is treated as a guest's name. */
   private static Request.Reconcile named(
-      CommandCall call, ClusterManager manager, Collection<ResourceKind<?>> otherwise) {
+      CommandCall call, Manager manager, Collection<ResourceKind<?>> otherwise) {
     manager.workspace().requireSetUp();
     var resources = new TreeSet<ResourceKind<?>>();
     var guests = new ArrayList<String>();
@@ -100,7 +100,7 @@ public final class SelectedResources {
   }
 
   /** Returns the kinds or the object that a word selects; none if it means guests. */
-  public static List<ObjectName> objects(ClusterManager manager, String word) {
+  public static List<ObjectName> objects(Manager manager, String word) {
     List<ObjectName> kinds = new ArrayList<>();
     ClusterCollections.selected(word, name -> isGuest(manager, name))
         .forEach(row -> kinds.add(new ObjectName(ResourceKinds.of(row), "")));
@@ -115,21 +115,21 @@ public final class SelectedResources {
    * Returns the one kind or object that a word names; null if there is none. A guest with a kind's
    * name goes first, unless a slash follows.
    */
-  public static @Nullable ObjectName object(ClusterManager manager, String word) {
+  public static @Nullable ObjectName object(Manager manager, String word) {
     ResourceKind<?> kind = ObjectName.kind(word);
     return kind == null || isGuest(manager, word)
         ? ObjectName.parse(word)
         : new ObjectName(kind, "");
   }
 
-  private static boolean isGuest(ClusterManager manager, String name) {
+  private static boolean isGuest(Manager manager, String name) {
     return Stream.concat(
             manager.declared().guests().guests().stream().map(DesiredGuest::asSubject),
             manager.ask(new InventoryQuery.Listed()).stream().map(ObservedGuest::asSubject))
         .anyMatch(guest -> guest.name().equalsIgnoreCase(name));
   }
 
-  private static SortedSet<Integer> declared(ClusterManager manager, List<String> words) {
+  private static SortedSet<Integer> declared(Manager manager, List<String> words) {
     if (words.isEmpty()) {
       return new TreeSet<>();
     }

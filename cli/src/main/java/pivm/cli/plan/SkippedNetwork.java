@@ -13,7 +13,7 @@ import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.rails.Actor;
 
 /**
@@ -30,7 +30,7 @@ final class SkippedNetwork {
    * True if an apply that names nothing includes the networks. A script may run in a terminal too,
    * but has {@code --yes}. An error in their manifest doesn't stop the rest.
    */
-  static boolean takesPart(CommandCall call, ClusterManager manager) {
+  static boolean takesPart(CommandCall call, Manager manager) {
     try {
       return new Prompt(call).present()
           && !call.parsed().has("--yes")
@@ -42,7 +42,7 @@ final class SkippedNetwork {
   }
 
   /** Returns what an apply of everything else leaves undone, and how to do it; empty if nothing. */
-  static String of(CommandCall call, ClusterManager manager) throws InterruptedException {
+  static String of(CommandCall call, Manager manager) throws InterruptedException {
     boolean alone = call.parsed().given("--manifest") == null;
     Plan plan;
     try {

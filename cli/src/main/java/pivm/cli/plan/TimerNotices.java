@@ -4,14 +4,13 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
-import pivm.engine.answers.CatchUp;
 import pivm.engine.answers.HealthNotices;
 import pivm.engine.answers.PromiseReport;
 import pivm.engine.connect.ClusterName;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Plan;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.run.display.RunSummary;
 import pivm.engine.run.notice.Notice;
@@ -84,14 +83,11 @@ final class TimerNotices {
   }
 
   /** Records the latest changes, and reports what is broken, and gaps in the backups. */
-  static void health(CommandCall call, ClusterManager manager, Inventory seen)
+  static void health(CommandCall call, Manager manager, Inventory seen)
       throws InterruptedException {
-    manager.ask(CatchUp.ifDue(seen));
-    HealthNotices.send(
-        manager,
-        seen,
-        ClusterName.notices(call.workspace()),
-        ManagedClusters.pages(call.workspace()));
+    manager.ask(
+        HealthNotices.sent(
+            seen, ClusterName.notices(call.workspace()), ManagedClusters.pages(call.workspace())));
   }
 
   static void promises(CommandCall call, PromiseReport promises) throws InterruptedException {

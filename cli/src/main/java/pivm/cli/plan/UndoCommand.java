@@ -6,7 +6,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.records.RunQueries;
 import pivm.engine.memory.observed.ObservedChange;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
 
@@ -30,7 +30,7 @@ public final class UndoCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       var found = manager.ask(RunQueries.ToUndo.of(call.parsed().parameters()));
       Request.Undo request = found.request();
       found.passedOver().map(PrintableText::line).ifPresent(call::printReason);

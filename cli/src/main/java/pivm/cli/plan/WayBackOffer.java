@@ -6,14 +6,15 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.answers.FollowsGit;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
+import pivm.engine.orders.Resumption;
 import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
 
 /** Offers a person at a terminal to go back at once, if a change keeps guests from starting. */
-record WayBackOffer(CommandCall call, ClusterManager manager) {
+record WayBackOffer(CommandCall call, Manager manager) {
   /**
    * @param off the guests that ran before, and are off
    */
@@ -33,7 +34,7 @@ record WayBackOffer(CommandCall call, ClusterManager manager) {
                 guests.size() == 1
                     ? "Go back to the settings that it last started with, and start it?"
                     : "Go back to the settings that they last started with, and start them?")) {
-      manager.resume(null);
+      manager.carryOut(Resumption.LEAVE);
       new ApplyFlow(call, manager, new Request.Undo(run.run(), guests))
           .withoutConfirmations()
           .unasked()

@@ -7,7 +7,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.kind.ObjectName;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.PrintableText;
 import pivm.gitops.reason.GuestReasons;
 import pivm.gitops.reason.ObjectReasons;
@@ -38,7 +38,7 @@ public final class WhyCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     List<String> words = call.parsed().parameters();
-    try (ClusterManager manager = followed.acting(call)) {
+    try (Manager manager = followed.acting(call)) {
       String field = words.size() > 1 ? words.get(1) : "";
       var text = new ReasonText(call.output().dates(), UnaryOperator.identity());
       ObjectName object = SelectedResources.object(manager, words.getFirst());

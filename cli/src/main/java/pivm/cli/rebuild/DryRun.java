@@ -9,7 +9,7 @@ import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.forecast.RebuildForecasts;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ObservationRequest;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.rails.rebuild.RebuildForecast;
 import pivm.engine.rails.rebuild.RebuildForecast.Remark;
 import pivm.engine.report.LineWrapper;
@@ -23,7 +23,7 @@ import pivm.engine.report.RebuildReport;
 record DryRun(CommandCall call) {
   private static final int WIDEST_SUBJECT = 24;
 
-  ExitCode show(ClusterManager manager) throws InterruptedException {
+  ExitCode show(Manager manager) throws InterruptedException {
     if (!manager.ask(new ConnectionQuery()).hasApi()) {
       throw call.parsed()
           .usage(

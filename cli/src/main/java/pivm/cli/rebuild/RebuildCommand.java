@@ -7,7 +7,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEntry;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 
 /** {@code pivm rebuild}: brings back a lost cluster, or predicts how that would go. */
 public final class RebuildCommand implements Command {
@@ -56,8 +56,8 @@ public final class RebuildCommand implements Command {
           .usage(
               "the dry run is for a working cluster; without it, the rebuild shows what it would do, and asks");
     }
-    try (ClusterManager manager =
-        ClusterManager.openForManyReads(followed.actingWorkspace(call), call.caller())) {
+    try (Manager manager =
+        Manager.openForManyReads(followed.actingWorkspace(call), call.caller())) {
       return new DryRun(call).show(manager);
     }
   }

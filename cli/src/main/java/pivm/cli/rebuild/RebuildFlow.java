@@ -16,7 +16,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.ConnectionQuery;
 import pivm.engine.manifests.Workspace;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.record.LostGuest;
 import pivm.engine.plan.record.RebuildChoices;
 import pivm.engine.plan.record.RebuildRecord;
@@ -57,13 +57,13 @@ public record RebuildFlow(CommandCall call) {
   public ExitCode run() throws IOException, InterruptedException {
     RebuildStart.needPerson(call.caller().actor());
     RebuildChoices choices = RebuildOptions.choices(call.parsed());
-    try (ClusterManager first = ClusterManager.open(places().connected(), call.caller());
+    try (Manager first = Manager.open(places().connected(), call.caller());
         var _ = RebuildStart.lock(first)) {
       return run(first, choices);
     }
   }
 
-  private ExitCode run(ClusterManager first, RebuildChoices choices)
+  private ExitCode run(Manager first, RebuildChoices choices)
       throws IOException, InterruptedException {
     RebuildRecord earlier = RebuildStart.earlier(first);
     Path file = kitFile(first, earlier);
@@ -101,7 +101,7 @@ public record RebuildFlow(CommandCall call) {
     Workspace workspace = places.reading(manifests);
     String fingerprint = first.ask(ConnectionQuery.FINGERPRINT);
     RebuildRecord record;
-    try (ClusterManager manager = ClusterManager.open(workspace, call.caller())) {
+    try (Manager manager = Manager.open(workspace, call.caller())) {
       if (!manager.ask(ConnectionQuery.FINGERPRINT).equals(fingerprint)) {
         throw new PivmException(
             ExitCode.BLOCKED,
@@ -135,7 +135,7 @@ public record RebuildFlow(CommandCall call) {
     return new RebuildText(call).result(result, fingerprint);
   }
 
-  private @Nullable Path kitFile(ClusterManager manager, @Nullable RebuildRecord earlier)
+  private @Nullable Path kitFile(Manager manager, @Nullable RebuildRecord earlier)
       throws InterruptedException {
     String named = call.parsed().given("--kit");
     if (named == null) {

@@ -13,7 +13,7 @@ import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.ConnectionQuery;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.apply.ApplyClient;
 import pivm.engine.plan.record.RebuildRecord;
 import pivm.engine.procedures.install.InstallLayout;
@@ -24,7 +24,7 @@ import pivm.engine.rebuild.RebuildStart;
 import pivm.engine.request.Request;
 
 /** Follows a rebuild in the terminal, and sets PIVM up at its end. */
-record RebuildTerminal(CommandCall call, ClusterManager cluster, @Nullable Kit kit)
+record RebuildTerminal(CommandCall call, Manager cluster, @Nullable Kit kit)
     implements RebuildClient {
   @Override
   public void stage(String title) {
@@ -32,7 +32,7 @@ record RebuildTerminal(CommandCall call, ClusterManager cluster, @Nullable Kit k
   }
 
   @Override
-  public ApplyClient following(ClusterManager manager, Request request) {
+  public ApplyClient following(Manager manager, Request request) {
     return new ApplyFlow(call, manager, request).silentOnSuccess();
   }
 

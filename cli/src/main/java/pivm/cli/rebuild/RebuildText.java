@@ -14,7 +14,7 @@ import pivm.engine.answers.ConnectionQuery;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.record.LostGuest;
 import pivm.engine.plan.record.RebuildRecord;
 import pivm.engine.plan.result.PlanningResult;
@@ -29,7 +29,7 @@ import pivm.proxmox.json.JsonText;
 
 /** What a rebuild prints before and after its run. */
 record RebuildText(CommandCall call) {
-  void overview(RebuildRecord record, @Nullable Kit kit, ClusterManager manager)
+  void overview(RebuildRecord record, @Nullable Kit kit, Manager manager)
       throws InterruptedException {
 
     List<String> lines = new ArrayList<>();

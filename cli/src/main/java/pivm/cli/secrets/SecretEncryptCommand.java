@@ -26,7 +26,7 @@ import pivm.engine.model.manifest.SecretVariables;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.ObjectKind;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.ManifestHome;
 import pivm.engine.store.secret.SealedSecret;
 import pivm.engine.store.secret.SecretSource;
@@ -198,7 +198,7 @@ public final class SecretEncryptCommand implements Command {
     if (GuestChoice.isPlain(words)) {
       return GuestChoice.plain(words);
     }
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       return manager.guests(words);
     }
   }

@@ -10,7 +10,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.SecretKeys;
 import pivm.engine.store.secret.AgeKey;
 
@@ -31,12 +31,12 @@ public final class SecretInitCommand implements Command {
     if (rotate) {
       Actors.needPerson(call, "do this");
     }
-    try (ClusterManager manager = call.manager()) {
+    try (Manager manager = call.manager()) {
       return run(call, manager, rotate);
     }
   }
 
-  private static ExitCode run(CommandCall call, ClusterManager manager, boolean rotate)
+  private static ExitCode run(CommandCall call, Manager manager, boolean rotate)
       throws IOException, InterruptedException {
     List<String> known = manager.ask(SecretKeys.RECIPIENTS);
     if (known.isEmpty() && rotate) {
@@ -89,8 +89,7 @@ public final class SecretInitCommand implements Command {
   }
 
   /** Creates the keys, prints the offline one, and lists both in a manifest folder. */
-  static List<String> create(
-      CommandCall call, Workspace manifests, ClusterManager manager, boolean rotate)
+  static List<String> create(CommandCall call, Workspace manifests, Manager manager, boolean rotate)
       throws IOException {
     AgeKey offline = AgeKey.fresh();
     List<String> recipients = manager.carryOut(new SecretKeys.Make(offline.recipient(), rotate));

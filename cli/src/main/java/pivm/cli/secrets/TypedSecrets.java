@@ -12,7 +12,7 @@ import pivm.engine.PivmException;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.SecretKeys;
 import pivm.engine.orders.edit.OpenSecret;
 import pivm.engine.report.PrintableText;
@@ -32,7 +32,7 @@ public final class TypedSecrets {
    * @throws PivmException unless the person gives all of them
    */
   public static Map<ObjectSecret, SecretReference> ask(
-      CommandCall call, Workspace manifests, ClusterManager manager, Map<OpenSecret, String> open)
+      CommandCall call, Workspace manifests, Manager manager, Map<OpenSecret, String> open)
       throws IOException, InterruptedException {
     var prompt = new Prompt(call);
     List<String> recipients = recipients(call, prompt, manifests, manager);
@@ -76,7 +76,7 @@ public final class TypedSecrets {
   }
 
   private static List<String> recipients(
-      CommandCall call, Prompt prompt, Workspace manifests, ClusterManager manager)
+      CommandCall call, Prompt prompt, Workspace manifests, Manager manager)
       throws IOException, InterruptedException {
     List<String> known = manager.ask(SecretKeys.RECIPIENTS);
     if (!known.isEmpty()) {

@@ -15,7 +15,7 @@ import pivm.engine.connect.ConfiguredEndpoints;
 import pivm.engine.manifests.SavedLogin;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.rails.Actor;
 import pivm.engine.run.workers.network.NetworkConfirmation;
@@ -84,9 +84,7 @@ record ServedClusters(CommandCall call, @Nullable Fleet fleet) {
     return place(
             basis(cluster),
             settings,
-            actor ->
-                ClusterManager.open(
-                    FollowedManifests.shown(settings, cluster.store()), caller(actor)),
+            actor -> Manager.open(FollowedManifests.shown(cluster), caller(actor)),
             () -> {
               if (fleet == null || fleet.has(cluster.name())) {
                 wakeAgent(settings);
@@ -136,10 +134,10 @@ record ServedClusters(CommandCall call, @Nullable Fleet fleet) {
   /** A page that only this machine can reach may do all that its person's commands may. */
   private ManagerFactory ofFolder() {
     if (!ServeCommand.isOnlyLocal(call)) {
-      return actor -> ClusterManager.open(call.workspace(), caller(actor));
+      return actor -> Manager.open(call.workspace(), caller(actor));
     }
     Workspace personal = call.personalWorkspace();
-    return actor -> ClusterManager.openForOwnPage(personal, caller(actor));
+    return actor -> Manager.openForOwnPage(personal, caller(actor));
   }
 
   private static ManagerCaller caller(Actor actor) {

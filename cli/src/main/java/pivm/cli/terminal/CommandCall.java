@@ -17,7 +17,7 @@ import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.settings.Settings;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.backup.WithoutBackup;
@@ -262,8 +262,8 @@ public final class CommandCall {
    *
    * @throws PivmException if the settings do not define how to reach a cluster
    */
-  public ClusterManager manager() {
-    return ClusterManager.open(connected(), caller());
+  public Manager manager() {
+    return Manager.open(connected(), caller());
   }
 
   /** Returns PIVM's version, which the build writes into the jar. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.operation.SystemChange;
 import pivm.engine.model.plan.Plan;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.apply.LoginNeed;
 import pivm.engine.orders.apply.PlanDecision;
 import pivm.engine.plan.result.PlanningResult;
@@ -378,13 +378,13 @@ public final class Prompt {
    *
    * @param rest true if something else is done meanwhile
    */
-  public void printApprovalHint(PlanningResult planned, ClusterManager manager, boolean rest) {
+  public void printApprovalHint(PlanningResult planned, Manager manager, boolean rest) {
     printApprovalHint(planned, planned.reviewed().openConfirmations(), manager, rest);
   }
 
   /** Does the same for some of the plan's questions. */
   public void printApprovalHint(
-      PlanningResult planned, List<Question> open, ClusterManager manager, boolean rest) {
+      PlanningResult planned, List<Question> open, Manager manager, boolean rest) {
     Actor actor = manager.caller().actor();
     String begin = rest ? "\n" : "\nNothing was changed: ";
     String id = planned.plan().id();
@@ -415,7 +415,7 @@ public final class Prompt {
         call.printProgress(question.name() + ": " + terms);
       }
     }
-    var need = new LoginNeed(manager, List.of(planned));
+    var need = manager.ask(LoginNeed.of(planned));
     if (need.isOfRoot() && need.connected() == null) {
       call.printReason("Only root@pam may do some of this. " + LoginNeed.AS_ROOT);
     }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.ConnectionQuery;
 import pivm.engine.answers.viewer.HiddenGuests;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 
 /** Warns about guests that the user may not be able to see. */
 public final class VisibilityNote {
@@ -18,7 +18,7 @@ public final class VisibilityNote {
     }
   }
 
-  public static void warn(CommandCall call, Inventory inventory, ClusterManager manager)
+  public static void warn(CommandCall call, Inventory inventory, Manager manager)
       throws InterruptedException {
     warn(call, inventory, manager.ask(new ConnectionQuery()).user());
   }

@@ -130,4 +130,13 @@ public final class HealthNotices {
       case CERTIFICATE_EXPIRING -> "A certificate needs renewing.";
     };
   }
+
+  /** Brings the record of changes up to date first. The answer is false if that has failed. */
+  public static Query<Boolean> sent(Inventory seen, NoticeSender sender, String pages) {
+    return (cluster, viewer) -> {
+      boolean current = CatchUp.ifDue(seen).answer(cluster, viewer);
+      send(cluster, seen, sender, pages);
+      return current;
+    };
+  }
 }

@@ -164,4 +164,7 @@ public record RemovedGuests(ClusterSession manager) {
         Stream.concat(Stream.of(reason + ". Nothing was changed."), advice).toList(),
         null);
   }
+
+  public static final Query.Brief<RemovedGuests> OF_CLUSTER =
+      (cluster, _) -> new RemovedGuests(cluster);
 }

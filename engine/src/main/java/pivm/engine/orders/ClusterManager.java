@@ -44,15 +44,14 @@ import pivm.engine.run.workers.health.HealthDiagnosis;
 import pivm.engine.store.Store;
 
 /**
- * The manager of one cluster, used by all interfaces. It plans a {@link Request}, reviews the plan,
- * asks for approval, runs the plan and verifies the result. Closing it closes the connection.
+ * A session that can also apply. Instructions get it whole; front ends only see a {@link Manager}.
  */
-public final class ClusterManager extends ClusterSession {
+public final class ClusterManager extends ClusterSession implements Manager {
   private final FolderCommits commits;
   private int outdatedEntries;
   private @Nullable Owed resumed;
 
-  private ClusterManager(
+  ClusterManager(
       Workspace workspace, ManagerCaller caller, ClusterConnection connection, boolean forPower) {
     super(workspace, caller, connection, forPower);
     this.commits =
@@ -72,41 +71,10 @@ public final class ClusterManager extends ClusterSession {
     return open(workspace, caller, caller.rebuilds(), false);
   }
 
-  /**
-   * Opens a manager of the web page that a person serves on their own machine. The page's readings
-   * get that person's token too, since they must foretell what its runs will do.
-   */
-  public static ClusterManager openForOwnPage(Workspace workspace, ManagerCaller caller) {
-    return new ClusterManager(workspace, caller, ClusterConnection.open(workspace), false);
-  }
-
-  private static ClusterManager open(
+  static ClusterManager open(
       Workspace given, ManagerCaller caller, boolean manyReads, boolean forPower) {
     Workspace workspace = usable(given, caller);
     return new ClusterManager(workspace, caller, connect(workspace, manyReads), forPower);
-  }
-
-  /** True if the settings name a cluster, or this machine is a node. */
-  public static boolean isConfigured(Workspace workspace) {
-    return ClusterConnection.isConfigured(workspace);
-  }
-
-  /** See {@link ClusterConnection#forManyReads}. */
-  public static ClusterManager openForManyReads(Workspace workspace, ManagerCaller caller) {
-    return open(workspace, caller, true, false);
-  }
-
-  /**
-   * Opens a manager that shuts down or starts the cluster even without the managers' database. An
-   * assistant still needs it, because its limits are stored there.
-   *
-   * <p>Root on a node uses Proxmox's commands, unless {@code --via} says otherwise. The timers'
-   * token then needs no right to power off nodes, and a UPS doesn't depend on it.
-   */
-  public static ClusterManager openForPower(Workspace given, ManagerCaller caller) {
-    Workspace workspace =
-        given.option("--via") == null ? ClusterConnection.asRootOnOwnNode(given) : given;
-    return open(workspace, caller, caller.rebuilds(), !(caller.actor() instanceof Actor.Assistant));
   }
 
   @Override
@@ -119,18 +87,13 @@ public final class ClusterManager extends ClusterSession {
     return commits;
   }
 
-  /**
-   * Applies part or all of a request. A change is made if the client permits it, and if it is
-   * approved or needs no approval. The manifests then follow an action or an undo.
-   *
-   * @param ids the ids of the questions that this call answers
-   */
+  @Override
   public ApplyOutcome apply(Request request, List<String> ids, ApplyClient client)
       throws InterruptedException {
     return apply(null, request, ids, client);
   }
 
-  /** Does the same with an edit of the manifests, which only stays if something comes of it. */
+  @Override
   public ApplyOutcome apply(
       @Nullable EditRun edit, Request request, List<String> ids, ApplyClient client)
       throws InterruptedException {
@@ -301,43 +264,47 @@ public final class ClusterManager extends ClusterSession {
                         + ". Don't apply manifests from those machines."));
   }
 
-  /** Answers a question with all that PIVM's own account may see. */
+  @Override
   public <R> R ask(Query<R> query) throws InterruptedException {
     return ask(query, new Visibility(AccessRights.all()));
   }
 
+  @Override
   public <R> R ask(Query.Brief<R> query) {
     return query.answer(this, new Visibility(AccessRights.all()));
   }
 
-  /** Answers a question with what a viewer may see. */
+  @Override
   public <R> R ask(Query<R> query, Visibility viewer) throws InterruptedException {
     return query.answer(this, viewer);
   }
 
+  @Override
   public <R> R ask(RecordQuery<R> query) {
     return records().ask(query);
   }
 
-  /** Returns the records, which can still be used once this manager is closed. */
+  @Override
   public ClusterRecords records() {
     return new ClusterRecords(context().store());
   }
 
+  @Override
   public <R> R carryOut(Instruction.Brief<R> instruction) {
     return instruction.carryOut(this);
   }
 
+  @Override
   public <R> R carryOut(RecordChange<R> change) {
     return change.write(context().store(), books());
   }
 
-  /** Returns the declines that it has stored. */
+  @Override
   public List<Answer> carryOut(Decision decision) {
     return decision.recordIn(approvals());
   }
 
-  /** Changes PIVM's own records or the manifests. */
+  @Override
   public <R> R carryOut(Instruction<R> instruction) throws IOException, InterruptedException {
     return instruction.carryOut(this);
   }
@@ -346,5 +313,10 @@ public final class ClusterManager extends ClusterSession {
   protected void beforeClosing() {
     Optional.ofNullable(commits.commit())
         .ifPresent(id -> workspace().remark("Committed as " + id + "."));
+  }
+
+  /** For the engine's own flows, to which a front end hands its manager. */
+  public static ClusterManager of(Manager manager) {
+    return (ClusterManager) manager;
   }
 }

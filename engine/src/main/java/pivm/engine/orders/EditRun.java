@@ -96,7 +96,8 @@ public final class EditRun {
   }
 
   /** Does the same once no run is in progress. What was imported is committed, as by a command. */
-  public void declare(ClusterManager manager, ApplyClient client) throws InterruptedException {
+  public void declare(Manager given, ApplyClient client) throws InterruptedException {
+    ClusterManager manager = ClusterManager.of(given);
     try (var _ =
         manager.awaitTurn("an edit by " + manager.caller().actor().displayName(), client)) {
       client.hasTurn();

@@ -31,7 +31,8 @@ public final class Keeping {
   private ChangeSurvey.@Nullable Result survey;
   private ChangeAdoption.@Nullable Result adopted;
 
-  public Keeping(ClusterManager manager, Request.Reconcile request) {
+  public Keeping(Manager given, Request.Reconcile request) {
+    ClusterManager manager = ClusterManager.of(given);
     this.manager = manager;
     this.request = request;
   }
@@ -142,4 +143,11 @@ public final class Keeping {
     }
     return refused;
   }
+
+  /** Notes which guests the folder declares, so that a forgotten one isn't offered as new. */
+  public static final Instruction.Brief<Boolean> NOTE_DECLARED =
+      manager -> {
+        OfferLog.noteDeclared(manager);
+        return true;
+      };
 }

@@ -51,7 +51,7 @@ public record ManifestHome(Workspace workspace, Kind kind, ManagerCaller caller)
   }
 
   /** Opens the cluster with those manifests. */
-  public ClusterManager open() throws InterruptedException {
+  public Manager open() throws InterruptedException {
     return ClusterManager.open(newest(), caller);
   }
 
@@ -62,7 +62,7 @@ public record ManifestHome(Workspace workspace, Kind kind, ManagerCaller caller)
 
   @Override
   public <T> T read(Reading<T> query) throws InterruptedException {
-    try (ClusterManager manager = open()) {
+    try (ClusterManager manager = ClusterManager.of(open())) {
       return query.apply(manager);
     }
   }

@@ -10,14 +10,14 @@ import pivm.engine.plan.stored.Edit;
 public interface NewestManifests {
   /** Reads something with a manager that has these manifests. */
   interface Reading<T> {
-    T apply(ClusterManager manager) throws InterruptedException;
+    T apply(Manager manager) throws InterruptedException;
   }
 
   <T> T read(Reading<T> query) throws InterruptedException;
 
   /** Passes an edit through {@link EditCompletion}. */
   default Edit complete(Edit asked) throws InterruptedException {
-    return read(manager -> new EditCompletion(manager, List.of()).of(asked));
+    return read(manager -> manager.ask(EditCompletion.of(asked, List.of())));
   }
 
   /**
@@ -26,6 +26,6 @@ public interface NewestManifests {
    * @throws pivm.engine.PivmException if one would revert a commit that isn't applied yet
    */
   default List<ManifestChange> changes(List<Edit> edits) throws InterruptedException {
-    return read(manager -> EditChanges.of(edits, manager));
+    return read(manager -> manager.ask(EditChanges.of(edits)));
   }
 }

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.Query;
 import pivm.engine.connect.OwnLogin;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.migration.FormerPlans;
@@ -118,8 +119,9 @@ public final class PlanDraft implements AutoCloseable {
    * @throws PivmException if the plan is no longer the one that this draft has shown
    */
   public PlanDraft withSecrets(
-      ClusterSession manager, PlanRecord plan, Map<ObjectSecret, SecretReference> typed)
+      Manager given, PlanRecord plan, Map<ObjectSecret, SecretReference> typed)
       throws InterruptedException {
+    ClusterManager manager = ClusterManager.of(given);
     PlanDraft filled = of(manager, plan, plan.orders().size(), List.of(), typed);
     boolean same = false;
     // The secrets change the fingerprints, so those are compared without them.
@@ -463,5 +465,13 @@ public final class PlanDraft implements AutoCloseable {
         .filter(why -> !why.isEmpty())
         .findFirst()
         .orElse("");
+  }
+
+  public static Query<PlanDraft> of(PlanRecord plan) {
+    return (cluster, _) -> of(cluster, plan);
+  }
+
+  public static Query<PlanDraft> toApprove(PlanRecord plan) {
+    return (cluster, _) -> toApprove(cluster, plan);
   }
 }

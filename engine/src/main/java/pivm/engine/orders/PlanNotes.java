@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.Query;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.collection.DeclaredContent;
 import pivm.engine.kinds.datacenter.system.SystemRows;
@@ -202,4 +203,8 @@ public final class PlanNotes {
   }
 
   private PlanNotes() {}
+
+  public static Query<List<String>> replacedTexts(Plan plan) {
+    return (cluster, _) -> replacedTexts(plan, cluster.declared(), cluster);
+  }
 }

@@ -55,7 +55,8 @@ public final class PlanRun {
   /**
    * @param manager only provides the workspace and the store
    */
-  public PlanRun(ClusterManager manager, RunObserver observer) {
+  public PlanRun(Manager given, RunObserver observer) {
+    ClusterManager manager = ClusterManager.of(given);
     this.manager = manager;
     this.records = new PlanRecords(manager.context().store());
     this.observer = observer;

@@ -41,16 +41,16 @@ public interface ResumeClient {
    *
    * @param check throws if the work is no longer wanted
    */
-  Applied apply(ClusterManager manager, Request request, Consumer<@Nullable PlanningResult> check)
+  Applied apply(Manager manager, Request request, Consumer<@Nullable PlanningResult> check)
       throws InterruptedException;
 
   /** Returns a client that shows the wait for another run. */
   ApplyClient watcher();
 
-  /** Calls {@link ClusterManager#settle}, and shows what it finds. */
-  void settle() throws InterruptedException;
+  /** Returns a client that shows what interrupted runs turn out to have done. */
+  ApplyClient settling();
 
-  /** Says that nothing is left, or that the last {@link #settle} couldn't tell. */
+  /** Says that nothing is left, or that the last {@link #settling} couldn't tell. */
   ExitCode nothingLeft();
 
   /** True if a plan that isn't confirmed has been declined by a person. */
@@ -61,7 +61,7 @@ public interface ResumeClient {
   void warn(String sentence);
 
   /** Opens a manager that has the entries of the applied commit. */
-  ClusterManager withAppliedCommit() throws InterruptedException;
+  Manager withAppliedCommit() throws InterruptedException;
 
   /** Returns the manifests with which a request goes on if the cluster follows git. */
   Workspace inGit(Request request) throws IOException, InterruptedException;

@@ -38,6 +38,13 @@ import pivm.engine.store.Store;
  * instance serves one {@code pivm resume}.
  */
 public final class Resumption {
+  /** Makes a manager's next runs new requests, instead of parts of the one that it resumes. */
+  public static final Instruction.Brief<Boolean> LEAVE =
+      manager -> {
+        manager.resume(null);
+        return true;
+      };
+
   private final Set<String> warned = new HashSet<>();
 
   /** The plans of the runs that this command has worked on, or made. */
@@ -54,8 +61,8 @@ public final class Resumption {
   /**
    * @param here the folder and options of the command
    */
-  public Resumption(
-      ClusterManager manager, Workspace here, ManagerCaller caller, ResumeClient client) {
+  public Resumption(Manager given, Workspace here, ManagerCaller caller, ResumeClient client) {
+    ClusterManager manager = ClusterManager.of(given);
     this.here = here;
     this.manager = manager;
     this.caller = caller;
@@ -106,7 +113,7 @@ public final class Resumption {
     if (manager.source() == null) {
       exit = finishRestores(manager, restores);
     } else {
-      try (ClusterManager withEntries = client.withAppliedCommit()) {
+      try (ClusterManager withEntries = ClusterManager.of(client.withAppliedCommit())) {
         exit = finishRestores(withEntries, restores);
       }
     }
@@ -181,7 +188,7 @@ public final class Resumption {
   }
 
   private ExitCode finish() throws IOException, InterruptedException {
-    client.settle();
+    manager.settle(client.settling());
     requests().check(manager.context().observer(), new RunIdentities(manager.context())::isAnother);
     OpenRequest recorded = latest();
     if (recorded != null) {

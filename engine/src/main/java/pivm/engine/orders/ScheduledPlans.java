@@ -44,7 +44,8 @@ public record ScheduledPlans(Store store) {
   private static final Duration REPORTED = Duration.ofDays(3);
 
   /** The result outlasts the manager, so a server can look for due plans without the cluster. */
-  public static ScheduledPlans of(ClusterManager manager) {
+  public static ScheduledPlans of(Manager given) {
+    ClusterManager manager = ClusterManager.of(given);
     return new ScheduledPlans(manager.context().store());
   }
 
@@ -99,7 +100,8 @@ public record ScheduledPlans(Store store) {
    * in sandboxes in which packages can't be upgraded. They then leave updates to the timer {@code
    * pivm-scheduled}, and only report those that were missed.
    */
-  public static boolean isForAnyProcess(ClusterManager manager, PlanRecord plan, Instant now) {
+  public static boolean isForAnyProcess(Manager given, PlanRecord plan, Instant now) {
+    ClusterManager manager = ClusterManager.of(given);
     return plan.orders().stream()
             .skip(plan.progress().done())
             .filter(order -> !order.startOr(now).isAfter(now))
@@ -186,8 +188,9 @@ public record ScheduledPlans(Store store) {
    * @return the plan's new state; it is still open if the run was stopped before it began, or if
    *     further orders wait for their time. Null if somebody else has ended it
    */
-  public @Nullable PlanRecord run(ClusterManager manager, PlanRecord plan, RunObserver observer)
+  public @Nullable PlanRecord run(Manager given, PlanRecord plan, RunObserver observer)
       throws InterruptedException {
+    ClusterManager manager = ClusterManager.of(given);
     var records = new PlanRecords(store);
     TimeSource time = manager.context().time();
     String missed = missed(manager, plan, time.now());
@@ -269,7 +272,8 @@ public record ScheduledPlans(Store store) {
    *
    * @return the plans that were ended
    */
-  public List<PlanRecord> settle(ClusterManager manager, Instant now) throws InterruptedException {
+  public List<PlanRecord> settle(Manager given, Instant now) throws InterruptedException {
+    ClusterManager manager = ClusterManager.of(given);
     List<PlanRecord> ended = new InterruptedPlans(manager).end(running(), now);
     for (PlanRecord plan : ended) {
       sendNotice(manager, plan, now);

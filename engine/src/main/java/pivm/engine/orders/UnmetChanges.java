@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.answers.Query;
 import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKinds;
@@ -308,5 +309,9 @@ public record UnmetChanges(Order order, PlanningResult compared) {
     return entry.ignored().contains(field) || entry.ignored().contains(key)
         ? "is in its entry's ignore, so no apply sets it"
         : null;
+  }
+
+  public static Query<List<String>> now(Order order) {
+    return (cluster, _) -> now(order, cluster);
   }
 }

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.Query;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.compare.GuestDiff;
@@ -216,4 +217,7 @@ public record WaitingEdits(ClusterSession manager) {
         .findFirst()
         .orElse(null);
   }
+
+  public static final Query.Brief<WaitingEdits> OF_CLUSTER =
+      (cluster, _) -> new WaitingEdits(cluster);
 }

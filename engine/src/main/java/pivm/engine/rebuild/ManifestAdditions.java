@@ -29,6 +29,7 @@ import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.edit.FirewallAssignment;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.edit.ManifestTexts;
 import pivm.engine.plan.record.RebuildChoices;
 import pivm.engine.procedures.kit.Kit;
@@ -50,8 +51,8 @@ public final class ManifestAdditions {
   private final Map<ManifestChange, String> changes = new LinkedHashMap<>();
   private final List<String> leftOut = new ArrayList<>();
 
-  public ManifestAdditions(ClusterManager manager, Kit kit, RebuildChoices choices) {
-    this.manager = manager;
+  public ManifestAdditions(Manager manager, Kit kit, RebuildChoices choices) {
+    this.manager = ClusterManager.of(manager);
     this.choices = choices;
     if (!choices.onlyDeclared()) {
       UndeclaredParts parts = UndeclaredParts.of(kit);

@@ -2,7 +2,7 @@ package pivm.engine.rebuild;
 
 import java.io.IOException;
 import java.util.List;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.apply.ApplyClient;
 import pivm.engine.plan.record.RebuildRecord;
 import pivm.engine.request.Request;
@@ -15,7 +15,7 @@ public interface RebuildClient {
    * Returns the client that follows one request's run, and provides the person's login. It isn't
    * asked to decide.
    */
-  ApplyClient following(ClusterManager manager, Request request);
+  ApplyClient following(Manager manager, Request request);
 
   /** Sets up PIVM's own timers and agent; returns what the person has to know or do about them. */
   List<String> startServices(RebuildRecord record) throws IOException, InterruptedException;

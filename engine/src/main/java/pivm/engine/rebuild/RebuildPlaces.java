@@ -19,6 +19,7 @@ import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingSource;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.record.RebuildRecord;
 import pivm.engine.procedures.kit.Kit;
@@ -62,9 +63,10 @@ public record RebuildPlaces(Workspace given, BooleanSupplier setUp) {
       @Nullable Kit kit,
       Path directory,
       @Nullable String named,
-      ClusterManager cluster,
+      Manager open,
       Consumer<String> remarks)
       throws IOException, InterruptedException {
+    ClusterManager cluster = ClusterManager.of(open);
     if (kit == null
         || (named == null
             && Files.exists(current())
@@ -91,7 +93,8 @@ public record RebuildPlaces(Workspace given, BooleanSupplier setUp) {
    * Removes the lost cluster's connection from a folder's settings. Until {@code pivm setup} writes
    * a new one, commands on this node then work as root.
    */
-  public void forgetConnection(Path manifests, ClusterManager cluster) throws IOException {
+  public void forgetConnection(Path manifests, Manager open) throws IOException {
+    ClusterManager cluster = ClusterManager.of(open);
     Path file = manifests.resolve("variables.json");
     boolean own = manifests.equals(current()) && setUp.getAsBoolean();
     if (cluster.connection().node() == null || own || !Files.isRegularFile(file)) {

@@ -22,6 +22,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.identity.IdentityCheck;
 import pivm.engine.plan.record.LostGuest;
 import pivm.engine.plan.record.RebuildChoices;
@@ -55,7 +56,8 @@ public record RebuildStart(ClusterManager manager, @Nullable Kit kit) {
   }
 
   /** Keeps a second rebuild on this machine from beginning. */
-  public static Store.Held lock(ClusterManager manager) {
+  public static Store.Held lock(Manager given) {
+    ClusterManager manager = ClusterManager.of(given);
     try {
       return new FileStore(downloads(manager)).lock("rebuild");
     } catch (Store.Busy busy) {
@@ -64,17 +66,20 @@ public record RebuildStart(ClusterManager manager, @Nullable Kit kit) {
   }
 
   /** Returns the folder for a kit from another machine. */
-  public static Path downloads(ClusterManager manager) {
+  public static Path downloads(Manager given) {
+    ClusterManager manager = ClusterManager.of(given);
     return manager.context().store().downloads().resolve("rebuild");
   }
 
   /** Gives the git agent its files and its state back. */
-  public static void restoreAgent(ClusterManager manager, Kit kit) throws IOException {
+  public static void restoreAgent(Manager given, Kit kit) throws IOException {
+    ClusterManager manager = ClusterManager.of(given);
     new KitRestore(kit).agent(manager.context().store(), StateFolder.of(manager.workspace()));
   }
 
   /** Returns the rebuild that has begun on this cluster; null if none has. */
-  public static @Nullable RebuildRecord earlier(ClusterManager manager) {
+  public static @Nullable RebuildRecord earlier(Manager given) {
+    ClusterManager manager = ClusterManager.of(given);
     return RebuildRecord.read(manager.context().store());
   }
 
@@ -284,5 +289,9 @@ public record RebuildStart(ClusterManager manager, @Nullable Kit kit) {
                 "Choose from " + SpelledNumbers.list(known) + ".");
           }
         });
+  }
+
+  public RebuildStart(Manager manager, @Nullable Kit kit) {
+    this(ClusterManager.of(manager), kit);
   }
 }

@@ -447,4 +447,14 @@ public record AgentState(
         && result.state() == SyncStatus.State.DIFFERS
         && outcome.state() != SyncStatus.State.DIFFERS;
   }
+
+  /** Asks for {@link #shown(Store)}. */
+  public RecordQuery<SyncStatus> shown() {
+    return (store, _) -> shown(store);
+  }
+
+  /** Asks for {@link #status(Store, Workspace)}. */
+  public RecordQuery<SyncStatus> status(Workspace settings) {
+    return (store, _) -> status(store, settings);
+  }
 }

@@ -1,10 +1,12 @@
 package pivm.gitops.agent;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.Query;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.compare.GuestValues;
@@ -117,5 +119,13 @@ public final class CommitWork {
       fields = fields.and(left.withoutGuests()).and(left.ofGuests(free));
     }
     return new RequestedFields.CommitPart(commit.id(), fields);
+  }
+
+  public static Query<Optional<PreparedPlan>> open() {
+    return (cluster, _) -> Optional.ofNullable(open(cluster));
+  }
+
+  public static Query<Optional<PreparedPlan>> open(List<ResourceKind<?>> kinds) {
+    return (cluster, _) -> Optional.ofNullable(open(cluster, kinds));
   }
 }

@@ -188,4 +188,20 @@ public final class FollowedManifests {
   public static Query<Workspace> shown(Workspace settings) {
     return (cluster, _) -> shown(settings, cluster.context().store());
   }
+
+  public static Workspace workspace(ManagedCluster cluster) throws InterruptedException {
+    return workspace(cluster.settings(), cluster.store());
+  }
+
+  public static CommitWorkspace applied(ManagedCluster cluster) throws InterruptedException {
+    return applied(cluster.settings(), cluster.store());
+  }
+
+  public static CommitWorkspace lastKnown(ManagedCluster cluster) throws InterruptedException {
+    return lastKnown(cluster.settings(), cluster.store());
+  }
+
+  public static Workspace shown(ManagedCluster cluster) throws InterruptedException {
+    return shown(cluster.settings(), cluster.store());
+  }
 }

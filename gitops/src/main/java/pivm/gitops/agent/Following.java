@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.Query;
+import pivm.engine.answers.RecordQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.compare.GuestValues;
@@ -196,4 +197,8 @@ public final class Following {
           .collect(Collectors.toCollection(TreeSet::new));
     }
   }
+
+  /** The same as {@link #SOURCE}, as this machine last knew it. */
+  public static final RecordQuery<Optional<GitSource>> KNOWN_SOURCE =
+      (store, _) -> Optional.ofNullable(GitSource.of(store));
 }

@@ -11,6 +11,7 @@ import pivm.engine.connect.ClusterConnection;
 import pivm.engine.manifests.Stores;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.orders.ClusterRecords;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.store.Store;
 
@@ -54,6 +55,11 @@ public record ManagedCluster(String name, boolean alone, Workspace settings) {
   public Store store() {
     String identity = identity();
     return identity.isEmpty() ? reach() : ClusterConnection.remembered(settings, identity);
+  }
+
+  /** Returns the records in its {@link #store}. */
+  public ClusterRecords records() {
+    return new ClusterRecords(store());
   }
 
   /**

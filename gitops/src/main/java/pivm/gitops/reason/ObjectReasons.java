@@ -25,6 +25,7 @@ import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.edit.KindEntries;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
@@ -73,8 +74,9 @@ public record ObjectReasons(
    * @param field empty for the fields that differ from the entry, or else the whole object
    * @throws PivmException if there is no such object or field
    */
-  public static ObjectReasons of(ClusterManager manager, ObjectName typed, String field)
+  public static ObjectReasons of(Manager given, ObjectName typed, String field)
       throws InterruptedException {
+    ClusterManager manager = ClusterManager.of(given);
     ObjectListing listing = ObjectListing.read(manager, typed.kind());
     ObjectName name = typed.one(listing).in(listing, manager);
     Map<String, String> values = listing.existing().getOrDefault(name.id(), new TreeMap<>());

@@ -27,6 +27,7 @@ import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.edit.NamedGuest;
 import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.rails.Actor;
@@ -78,8 +79,8 @@ public final class ReasonFinder {
    * @param field a field of an entry, or a config key; empty for the fields that were changed last
    * @throws PivmException if there is no such guest or field
    */
-  public static GuestReasons of(ClusterManager manager, int vmid, String field)
-      throws InterruptedException {
+  public static GuestReasons of(Manager given, int vmid, String field) throws InterruptedException {
+    ClusterManager manager = ClusterManager.of(given);
     String name = field.strip().toLowerCase(Locale.ROOT).replaceFirst("^ram$", "memory");
     return new ReasonFinder(manager, vmid).find(name.isEmpty() ? List.of() : List.of(name), true);
   }
@@ -87,8 +88,9 @@ public final class ReasonFinder {
   /**
    * Finds the reasons for several fields, in the order given. Proxmox's records are read only once.
    */
-  public static GuestReasons of(ClusterManager manager, int vmid, List<String> fields)
+  public static GuestReasons of(Manager given, int vmid, List<String> fields)
       throws InterruptedException {
+    ClusterManager manager = ClusterManager.of(given);
     return new ReasonFinder(manager, vmid).find(fields, false);
   }
 

@@ -10,7 +10,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.server.service.DatacenterView.ObjectState;
 import pivm.server.service.Overview.Fact;
 
@@ -32,7 +32,7 @@ record CollectionSummary(DatacenterApi datacenter, ClusterCollection row)
   }
 
   @Override
-  public String summary(ClusterManager manager, Inventory inventory, AccessRights rights)
+  public String summary(Manager manager, Inventory inventory, AccessRights rights)
       throws InterruptedException {
     DesiredObjects declared;
     try {

@@ -45,7 +45,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ObjectKind;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.NewestManifests;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.stored.Edit;
@@ -138,8 +138,7 @@ record DatacenterApi(ClusterCache cache) {
    *
    * @return null if the collection couldn't be read
    */
-  @Nullable List<ObjectState> managed(
-      ClusterCollection row, ClusterManager manager, AccessRights rights)
+  @Nullable List<ObjectState> managed(ClusterCollection row, Manager manager, AccessRights rights)
       throws InterruptedException {
     ClusterCache.View view = cache.view();
     PlanningResult planned = view.planned();
@@ -234,7 +233,7 @@ record DatacenterApi(ClusterCache cache) {
     return ids;
   }
 
-  private static Listing read(ClusterCollection row, ClusterManager manager, Inventory inventory)
+  private static Listing read(ClusterCollection row, Manager manager, Inventory inventory)
       throws InterruptedException {
     try {
       return new Listing(manager.ask(CollectionListing.of(inventory, row)), "");

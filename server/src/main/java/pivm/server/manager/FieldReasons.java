@@ -5,7 +5,7 @@ import java.util.List;
 import pivm.engine.PivmException;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.gitops.reason.GuestReasons;
 import pivm.gitops.reason.GuestReasons.Declared;
 import pivm.gitops.reason.GuestReasons.ManualEdit;
@@ -61,7 +61,7 @@ final class FieldReasons {
         false);
   }
 
-  private static GuestReasons find(ClusterManager manager, GuestLine guest, List<String> names)
+  private static GuestReasons find(Manager manager, GuestLine guest, List<String> names)
       throws InterruptedException {
     try {
       return ReasonFinder.of(manager, guest.vmid(), names);

@@ -23,7 +23,7 @@ import pivm.engine.model.reach.Host;
 import pivm.engine.model.reach.Party;
 import pivm.engine.model.reach.ReachFinder;
 import pivm.engine.model.reach.ReachQuestion;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.ConnectionPicture;
 import pivm.engine.report.FirewallSummary;
 import pivm.proxmox.ProxmoxException;
@@ -205,7 +205,7 @@ record FirewallApi(UserLookup visitors, ClusterCache cache, BackgroundReadings s
   }
 
   private static List<ReasonTable> permissions(
-      ClusterManager manager, ClusterCache.View view, Visibility reader, int vmid)
+      Manager manager, ClusterCache.View view, Visibility reader, int vmid)
       throws InterruptedException {
     return reader.seesPermissions()
         ? List.of(
@@ -219,7 +219,7 @@ record FirewallApi(UserLookup visitors, ClusterCache cache, BackgroundReadings s
 
   /** An error's own text may be about any guest. */
   private static Stream<ReasonTable> orUnknown(
-      String title, ClusterManager manager, ClusterCache.Reading<List<ReasonTable>> tables)
+      String title, Manager manager, ClusterCache.Reading<List<ReasonTable>> tables)
       throws InterruptedException {
     try {
       return tables.read(manager).stream();

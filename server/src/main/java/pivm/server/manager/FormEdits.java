@@ -114,8 +114,7 @@ record FormEdits(ClusterCache cache, NewestManifests manifests) {
         // The gateway comes from other guests.
         yield List.of(
             new Visibility(rights).seesAllGuests()
-                ? manifests.read(
-                    manager -> new NewGuestFields(manager.workspace(), added).from(manager))
+                ? manifests.read(manager -> manager.ask(NewGuestFields.of(added)))
                 : added);
       }
       case OBJECT, ADD_OBJECT, SET_OBJECT ->
@@ -264,7 +263,8 @@ record FormEdits(ClusterCache cache, NewestManifests manifests) {
           false, "This guest isn't in any manifest, and adding it needs VM.Allocate on /vms.");
     }
     List<String> fields =
-        manifests.read(manager -> new FirewallAdoption(manager).completed(owner, request.fields()));
+        manifests.read(
+            manager -> manager.ask(FirewallAdoption.OF_CLUSTER).completed(owner, request.fields()));
     var rules = new ManifestChange.SetFirewalls(Map.of(owner, fields));
     return declared
         ? List.of(rules)

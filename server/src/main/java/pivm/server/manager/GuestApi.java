@@ -36,7 +36,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.SlowGuestReader;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.records.HoldGuests;
 import pivm.engine.orders.records.ReleaseGuests;
 import pivm.engine.plan.books.GitSource;
@@ -338,7 +338,7 @@ final class GuestApi implements GuestService {
         : new HoldView(Actor.withUserNames(hold.reason()), hold.until(), hold.isManualChange());
   }
 
-  private static GuestDetails details(ClusterManager manager, Inventory seen, int vmid)
+  private static GuestDetails details(Manager manager, Inventory seen, int vmid)
       throws InterruptedException {
     try {
       return manager.ask(

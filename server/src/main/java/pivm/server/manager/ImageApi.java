@@ -17,7 +17,7 @@ import pivm.engine.kinds.image.ImagePlace;
 import pivm.engine.kinds.image.ImageState;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.proxmox.TimeSource;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.ImagesView;
@@ -64,7 +64,7 @@ final class ImageApi implements ManagedKinds.Source {
    * Returns the declared images. The guests that use each image are omitted, because finding them
    * would require reading every guest's configuration.
    */
-  static List<Image> declared(ClusterManager manager, Inventory inventory, AccessRights rights)
+  static List<Image> declared(Manager manager, Inventory inventory, AccessRights rights)
       throws InterruptedException {
     return manager.declared().of(ResourceKinds.IMAGES).images().isEmpty()
         ? List.of()
@@ -74,8 +74,7 @@ final class ImageApi implements ManagedKinds.Source {
                 .toList());
   }
 
-  private CachedStates seen(ClusterManager manager, Inventory inventory)
-      throws InterruptedException {
+  private CachedStates seen(Manager manager, Inventory inventory) throws InterruptedException {
     return new CachedStates(manager.ask(new ImageQuery(inventory, true)), time.now());
   }
 
@@ -165,7 +164,7 @@ final class ImageApi implements ManagedKinds.Source {
   }
 
   @Override
-  public String summary(ClusterManager manager, Inventory inventory, AccessRights rights)
+  public String summary(Manager manager, Inventory inventory, AccessRights rights)
       throws InterruptedException {
     return summary(declared(manager, inventory, rights));
   }

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.ScheduledPlans;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.run.follow.StopSignal;
@@ -97,7 +97,7 @@ final class MaintenanceTimer implements AutoCloseable {
     }
   }
 
-  private void run(ScheduledPlans plans, PlanRecord due, ClusterManager manager)
+  private void run(ScheduledPlans plans, PlanRecord due, Manager manager)
       throws InterruptedException {
     var stop = new StopSignal();
     closing.forwardTo(stop);

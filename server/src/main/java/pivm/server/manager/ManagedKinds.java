@@ -12,7 +12,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.NameList;
 import pivm.proxmox.ProxmoxException;
 import pivm.server.manager.cache.BackgroundReadings;
@@ -40,7 +40,7 @@ record ManagedKinds(List<Source> sources) {
     Fact fact(String summary);
 
     /** Returns an empty string if nothing is declared or the user can't see any of it. */
-    String summary(ClusterManager manager, Inventory inventory, AccessRights rights)
+    String summary(Manager manager, Inventory inventory, AccessRights rights)
         throws InterruptedException;
 
     /** True if a summary reports no fault. */
@@ -89,7 +89,7 @@ record ManagedKinds(List<Source> sources) {
     return read == null ? new Summaries(List.of(), false) : read;
   }
 
-  private Summaries read(ClusterManager manager, Inventory inventory, AccessRights rights)
+  private Summaries read(Manager manager, Inventory inventory, AccessRights rights)
       throws InterruptedException {
     List<Fact> facts = new ArrayList<>();
     boolean faultless = true;

@@ -2,23 +2,23 @@ package pivm.server.manager;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.rails.Actor;
 import pivm.server.service.LoggedInUser;
 
 /** Opens the cluster's manager for the acting user, with the current manifests. */
 @FunctionalInterface
 public interface ManagerFactory {
-  ClusterManager open(Actor actor) throws InterruptedException;
+  Manager open(Actor actor) throws InterruptedException;
 
   /** One use of a manager. */
   interface Use<R> {
-    R of(ClusterManager manager) throws IOException, InterruptedException;
+    R of(Manager manager) throws IOException, InterruptedException;
   }
 
   /** Uses a manager in a logged-in user's name. */
   default <R> R as(LoggedInUser visitor, Use<R> use) {
-    try (ClusterManager manager = open(new Actor.Human(visitor.user()))) {
+    try (Manager manager = open(new Actor.Human(visitor.user()))) {
       return use.of(manager);
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);

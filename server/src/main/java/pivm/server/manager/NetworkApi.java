@@ -23,10 +23,8 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.SettleNetwork;
-import pivm.engine.plan.NetworkParts;
-import pivm.engine.rails.Actor;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.plan.PlanReport.StepState;
@@ -70,7 +68,7 @@ final class NetworkApi implements ManagedKinds.Source {
         : cache.get("unconfirmed", ClusterCache.AT_ONCE, this::unconfirmed);
   }
 
-  private List<Unconfirmed> unconfirmed(ClusterManager manager) throws InterruptedException {
+  private List<Unconfirmed> unconfirmed(Manager manager) throws InterruptedException {
     return manager.ask(NodeQuery.UNCONFIRMED).entrySet().stream()
         .map(one -> new Unconfirmed(one.getKey(), time.now().plusSeconds(one.getValue())))
         .toList();
@@ -232,7 +230,7 @@ final class NetworkApi implements ManagedKinds.Source {
   }
 
   @Override
-  public String summary(ClusterManager manager, Inventory inventory, AccessRights rights) {
+  public String summary(Manager manager, Inventory inventory, AccessRights rights) {
     return manager.declared().of(ResourceKinds.NETWORK).isEmpty() ? "" : summary(networks(rights));
   }
 

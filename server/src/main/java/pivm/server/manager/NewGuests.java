@@ -23,8 +23,8 @@ import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.settings.RailPolicy.RamBasis;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.FreeVmid;
+import pivm.engine.orders.Manager;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.space.StorageSpace;
 import pivm.proxmox.GuestType;
@@ -89,7 +89,7 @@ final class NewGuests {
     return cache.get("new guests", FRESH, manager -> seen(manager, known));
   }
 
-  private static CachedInventory seen(ClusterManager manager, Inventory known)
+  private static CachedInventory seen(Manager manager, Inventory known)
       throws InterruptedException {
     SortedMap<String, SortedSet<String>> volumes = new TreeMap<>();
     var nodes = new TreeSet<String>();

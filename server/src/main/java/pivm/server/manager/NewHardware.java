@@ -11,7 +11,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.schema.GuestKeys;
@@ -38,8 +38,7 @@ record NewHardware(
    *
    * @throws AccessRefused if an answer is wrong, or the guest has no room
    */
-  static String field(ClusterManager manager, EntryEditRequest request)
-      throws InterruptedException {
+  static String field(Manager manager, EntryEditRequest request) throws InterruptedException {
     int vmid = request.vmid();
     DesiredGuest entry = manager.declared().guests().guest(vmid);
     if (entry == null) {

@@ -6,14 +6,14 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
-import pivm.engine.answers.kind.KindContract;
+import pivm.engine.answers.kind.Differences;
 import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.edit.KindEntries;
 import pivm.engine.plan.stored.Edit;
 import pivm.gitops.reason.ObjectReasons;
@@ -110,8 +110,7 @@ record ObjectApi(ClusterCache cache, AccessRights rights) {
         "differing networks",
         manager -> {
           try {
-            return facts(
-                KindContract.of(ResourceKinds.NETWORK).differences(manager).changes(), manager);
+            return facts(manager.ask(Differences.of(ResourceKinds.NETWORK)).changes(), manager);
           } catch (PivmException | ProxmoxException unread) {
             // The summary of the networks says so.
             return List.of();
@@ -126,7 +125,7 @@ record ObjectApi(ClusterCache cache, AccessRights rights) {
         : List.of();
   }
 
-  private static List<Overview.Fact> facts(List<Change> changes, ClusterManager manager) {
+  private static List<Overview.Fact> facts(List<Change> changes, Manager manager) {
     return changes.stream()
         .flatMap(change ->
             ResourceKinds.planned().stream()

@@ -9,7 +9,7 @@ import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.Plan;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.NewestManifests;
 import pivm.engine.orders.edit.ManifestCopy;
 import pivm.engine.plan.result.PlanningResult;
@@ -142,7 +142,7 @@ public record PendingEdits(
   private PendingEdit inFolder(
       LoggedInUser visitor, EntryEditRequest asked, GuestOverview overview, AccessRights rights)
       throws InterruptedException {
-    try (ClusterManager manager = managers.open(new Actor.Human(visitor.user()))) {
+    try (Manager manager = managers.open(new Actor.Human(visitor.user()))) {
       var folder =
           new NewestManifests() {
             @Override
@@ -157,10 +157,12 @@ public record PendingEdits(
               : "This cluster follows git from another machine. Edit its manifests in the repository.");
       try (var draft =
           ManifestCopy.of(
-              manager.workspace(), edit.changes(), new FirewallAdoption(manager)::observe)) {
+              manager.workspace(),
+              edit.changes(),
+              manager.ask(FirewallAdoption.OF_CLUSTER)::observe)) {
         Request.Reconcile request = draft.request(named(edit.request()), NetworkOptions.DEFAULT);
 
-        try (ClusterManager drafted = manager.with(draft.workspace())) {
+        try (Manager drafted = manager.with(draft.workspace())) {
           return new PendingEdit(
               edit.request(),
               edit.title(),

@@ -3,7 +3,7 @@ package pivm.server.manager;
 import java.util.List;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.run.workers.network.NetworkConfirmation;
 import pivm.gitops.agent.AgentState;
@@ -20,7 +20,7 @@ public record SharedCluster(Fleet fleet, ManagedCluster cluster) {
   /** Logins need no manifests, and so work without the database. */
   ManagerFactory connections(String version) {
     return actor ->
-        ClusterManager.open(
+        Manager.open(
             cluster.settings(), new ManagerCaller(actor, version, NetworkConfirmation.NOBODY));
   }
 
@@ -44,7 +44,7 @@ public record SharedCluster(Fleet fleet, ManagedCluster cluster) {
     if (fleet.awaySince() != null || !new Visibility(rights).seesEverything()) {
       return ClusterSummary.unseen(Group.NOT_KNOWN, "It hasn't been read here");
     }
-    AgentState state = AgentState.of(cluster.store());
+    AgentState state = cluster.records().ask(AgentState.stored());
     Group group =
         switch (state.status().state()) {
           case UNREACHABLE -> Group.UNREACHABLE;

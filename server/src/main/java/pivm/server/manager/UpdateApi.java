@@ -14,7 +14,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.report.UpdateStatus;
 import pivm.engine.report.UpdateStatus.NodeUpdates;
 import pivm.engine.report.UpdateStatus.WaitingUpdates;
@@ -127,7 +127,7 @@ final class UpdateApi implements ManagedKinds.Source {
   }
 
   @Override
-  public String summary(ClusterManager manager, Inventory inventory, AccessRights rights) {
+  public String summary(Manager manager, Inventory inventory, AccessRights rights) {
     return summary(view(rights, null));
   }
 

@@ -17,7 +17,7 @@ import pivm.engine.connect.OwnLogin;
 import pivm.engine.connect.UserLogins;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.TextDigest;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.rails.Actor;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
@@ -74,7 +74,7 @@ public final class UserLookup {
   }
 
   /** Returns the realms as they are listed on Proxmox's own login page. */
-  static List<Realm> realms(ClusterManager manager) throws InterruptedException {
+  static List<Realm> realms(Manager manager) throws InterruptedException {
     return manager.ask(AccountQueries.REALMS).stream()
         .sorted(Comparator.comparing(one -> !one.isDefault()))
         .map(one ->
@@ -267,7 +267,7 @@ public final class UserLookup {
   }
 
   private <R> R askAsPivm(Query<R> query) {
-    try (ClusterManager manager = managers.open(new Actor.Timer("page"))) {
+    try (Manager manager = managers.open(new Actor.Timer("page"))) {
       return manager.ask(query);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

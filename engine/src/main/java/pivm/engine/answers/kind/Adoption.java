@@ -3,6 +3,7 @@ package pivm.engine.answers.kind;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import pivm.engine.answers.Query;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -65,5 +66,9 @@ public record Adoption(
   /** {@code 3 interfaces}. */
   public String count() {
     return CountedNouns.of(ids.size(), noun);
+  }
+
+  public static Query.Brief<Adoption> of(ResourceKind<?> kind, Scope scope) {
+    return (cluster, _) -> KindContract.of(kind).adopt(cluster, scope);
   }
 }

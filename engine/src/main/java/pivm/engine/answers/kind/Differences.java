@@ -3,6 +3,7 @@ package pivm.engine.answers.kind;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import pivm.engine.answers.Query;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
@@ -87,5 +88,9 @@ public record Differences(List<Change> changes, List<UnreadPart> unread, Compari
         .map(field -> field.path().replaceFirst("^firewall\\.", ""))
         .distinct()
         .toList();
+  }
+
+  public static Query<Differences> of(ResourceKind<?> kind) {
+    return (cluster, _) -> KindContract.of(kind).differences(cluster);
   }
 }

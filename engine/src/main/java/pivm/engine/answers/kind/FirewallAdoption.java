@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.Query;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.firewall.FirewallFacts;
@@ -349,4 +350,7 @@ public record FirewallAdoption(ClusterSession manager) {
     }
     return edit.part() + ".remove=" + edit.value();
   }
+
+  public static final Query.Brief<FirewallAdoption> OF_CLUSTER =
+      (cluster, _) -> new FirewallAdoption(cluster);
 }

@@ -37,7 +37,7 @@ public record ObjectListing(
     return new ObjectListing(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
   }
 
-  public static Query<ObjectListing> of(ResourceKind<?> kind) {
+  public static Query.Brief<ObjectListing> of(ResourceKind<?> kind) {
     return (cluster, viewer) -> {
       viewer.requireEverything();
       return read(cluster, kind);

@@ -4,8 +4,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.Query;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.plan.ClusterSession;
@@ -104,5 +106,10 @@ public record ObjectName(ResourceKind<?> kind, String id) {
   @Override
   public String toString() {
     return kind.command() + "/" + id;
+  }
+
+  /** Asks for the name under which it is listed; see {@link #in}. */
+  public Query.Brief<ObjectName> listed(Inventory seen) {
+    return (cluster, _) -> in(contract().list(cluster, seen), cluster);
   }
 }

@@ -6,6 +6,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.Query;
 import pivm.engine.connect.OwnLogin;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.Step;
@@ -116,5 +117,13 @@ public record LoginNeed(ClusterSession manager, List<PlanningResult> plans) {
           null);
     }
     return login;
+  }
+
+  public static Query.Brief<LoginNeed> of(List<PreparedPlan> plans) {
+    return (cluster, _) -> of(cluster, plans);
+  }
+
+  public static Query.Brief<LoginNeed> of(PlanningResult planned) {
+    return (cluster, _) -> new LoginNeed(cluster, List.of(planned));
   }
 }

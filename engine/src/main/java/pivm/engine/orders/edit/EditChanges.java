@@ -6,6 +6,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.Query;
 import pivm.engine.answers.kind.Adoption;
 import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.kinds.ResourceKinds;
@@ -71,5 +72,9 @@ public final class EditChanges {
                 : List.<Integer>of())
         .rest()
         .limit(found.changes());
+  }
+
+  public static Query<List<ManifestChange>> of(List<Edit> edits) {
+    return (cluster, _) -> of(edits, cluster);
   }
 }

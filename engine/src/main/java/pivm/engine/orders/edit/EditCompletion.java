@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.Query;
 import pivm.engine.answers.kind.Differences;
 import pivm.engine.answers.kind.NetworkContract;
 import pivm.engine.answers.kind.ObjectListing;
@@ -312,5 +313,13 @@ public record EditCompletion(ClusterSession manager, List<Edit> earlier) {
         ExitCode.FAILED,
         "The " + kind.noun() + " " + id + " " + reason + ".",
         purpose + ": pivm " + kind.command() + " set " + NodeCommand.quoted(id) + " " + field);
+  }
+
+  public static Query<Edit> of(Edit asked, List<Edit> earlier) {
+    return (cluster, _) -> new EditCompletion(cluster, earlier).of(asked);
+  }
+
+  public static Query<Edit> of(Edit asked, GuestType type, List<Edit> earlier) {
+    return (cluster, _) -> new EditCompletion(cluster, earlier).of(asked, type);
   }
 }

@@ -1,11 +1,13 @@
 package pivm.engine.orders.edit;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import pivm.engine.answers.Query;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DeclaredContent;
 import pivm.engine.kinds.datacenter.system.SystemRows;
@@ -188,5 +190,15 @@ public record FileDiffs(ClusterSession manager, PlanningResult planned, Actor re
     return reader instanceof Actor.Human
         && List.of("", "false", "0")
             .contains(manager.workspace().environment().getOrDefault("CI", ""));
+  }
+
+  public static Query<List<String>> of(PlanningResult planned) {
+    return (cluster, _) -> {
+      try {
+        return new FileDiffs(cluster, planned, cluster.caller().actor()).lines();
+      } catch (IOException unreadable) {
+        throw new UncheckedIOException(unreadable.getMessage(), unreadable);
+      }
+    };
   }
 }

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import pivm.engine.answers.Query;
 import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -208,5 +209,9 @@ public final class FileTexts {
   private static String plain(String name) {
     String plain = name.replaceAll("[^\\w.-]+", "-").replaceFirst("^[.-]+", "");
     return plain.isEmpty() ? "file" : plain.substring(0, Math.min(plain.length(), 64));
+  }
+
+  public static Query.Brief<FileTexts> after(List<Order> earlier) {
+    return (cluster, _) -> new FileTexts(cluster, earlier);
   }
 }

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.answers.Query;
 import pivm.engine.kinds.guest.compare.NewGuestSettings;
 import pivm.engine.kinds.guest.create.TemplateNames;
 import pivm.engine.kinds.guest.create.WizardFields;
@@ -228,5 +229,13 @@ public final class NewGuestFields {
       }
     }
     return List.of();
+  }
+
+  public static Query<List<Edit>> inEdits(List<Edit> edits) {
+    return (cluster, _) -> inEdits(cluster, FreeAddresses.inEdits(cluster, edits));
+  }
+
+  public static Query<ManifestChange.AddGuest> of(ManifestChange.AddGuest added) {
+    return (cluster, _) -> new NewGuestFields(cluster.workspace(), added).from(cluster);
   }
 }

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.answers.Query;
 import pivm.engine.answers.kind.KindContract;
 import pivm.engine.answers.kind.ObjectListing;
 import pivm.engine.answers.kind.ObjectName;
@@ -527,4 +528,6 @@ public final class ChangeSurvey {
                     ? "PIVM, outside this folder"
                     : author.certain() ? author.user() : null));
   }
+
+  public static final Query.Brief<Boolean> POSSIBLE = (cluster, _) -> isPossible(cluster);
 }

@@ -13,6 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.Query;
 import pivm.engine.answers.kind.Adoption;
 import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.kinds.ResourceKind;
@@ -268,5 +269,14 @@ public record UnappliedEdits(ClusterSession manager, List<Difference> difference
     return kind == null
         ? null
         : new ObjectName(kind, KindEntries.of(kind).id(address, manager.declared()));
+  }
+
+  public static Query<UnappliedEdits> of(
+      Collection<? extends ResourceKind<?>> kinds, Collection<Integer> guests) {
+    return (cluster, _) -> of(cluster, kinds, guests);
+  }
+
+  public static Query.Brief<UnappliedEdits> none() {
+    return (cluster, _) -> new UnappliedEdits(cluster, List.of());
   }
 }

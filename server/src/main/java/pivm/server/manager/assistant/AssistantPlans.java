@@ -17,7 +17,7 @@ import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.OwnLogin;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.TextDigest;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.OrderDraft;
 import pivm.engine.orders.PlanDraft;
 import pivm.engine.orders.PlanNotes;
@@ -70,7 +70,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
   }
 
   private interface PlanAction<T> {
-    T of(ClusterManager manager, PlanRecord stored) throws IOException, InterruptedException;
+    T of(Manager manager, PlanRecord stored) throws IOException, InterruptedException;
   }
 
   private <T> T use(Person person, String id, PlanAction<T> use) {
@@ -109,7 +109,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
             }
             return view(stored, ended ? CUT_OFF : state(stored), null);
           }
-          try (PlanDraft draft = PlanDraft.toApprove(manager, stored)) {
+          try (PlanDraft draft = manager.ask(PlanDraft.toApprove(stored))) {
             String why = draft.whyChanged(stored);
             if (why != null) {
               boolean waited = manager.carryOut(StoredPlans.end(stored, why));
@@ -160,8 +160,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
     };
   }
 
-  private static Effect effect(
-      ClusterManager manager, PlanDraft draft, PlanRecord stored, Person person) {
+  private static Effect effect(Manager manager, PlanDraft draft, PlanRecord stored, Person person) {
     List<PlanGroup> groups = new ArrayList<>();
     List<ConsequenceLine> consequences = new ArrayList<>();
     List<RootEffect> asRoot = new ArrayList<>();
@@ -206,7 +205,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
             .toList(),
         PlanNotes.permanent(draft),
         notes,
-        LoginNeed.of(manager, prepared).sendsChanges()
+        manager.ask(LoginNeed.of(prepared)).sendsChanges()
             ? PlanNotes.AT_ONCE
             : PlanNotes.onceApproved(stored.workspace(manager.workspace()), stored),
         questions,
@@ -328,7 +327,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
           if (stored.state() != State.OPEN || stored.approved()) {
             return new RequestResult(false, "It can no longer be approved. " + state(stored));
           }
-          try (PlanDraft draft = PlanDraft.toApprove(manager, stored)) {
+          try (PlanDraft draft = manager.ask(PlanDraft.toApprove(stored))) {
             if (!seen(draft, stored).equals(seen)) {
               return new RequestResult(
                   false,
@@ -354,13 +353,9 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
   }
 
   private RequestResult approve(
-      ClusterManager manager,
-      PlanDraft draft,
-      PlanRecord stored,
-      Person person,
-      List<Answer> answers) {
+      Manager manager, PlanDraft draft, PlanRecord stored, Person person, List<Answer> answers) {
     OwnLogin login =
-        LoginNeed.of(manager, draft.prepared()).sendsChanges()
+        manager.ask(LoginNeed.of(draft.prepared())).sendsChanges()
             ? visitors.ownLogin(person.visitor())
             : null;
     if (!draft.approve(stored, person.actor(), answers)) {
@@ -388,7 +383,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
         (manager, stored) -> {
           // A user with all permissions can also cancel a plan that can no longer be computed.
           if (stored.state() == State.OPEN && stored.approved() && !rights.everything()) {
-            try (PlanDraft draft = PlanDraft.toApprove(manager, stored)) {
+            try (PlanDraft draft = manager.ask(PlanDraft.toApprove(stored))) {
               String against = against(draft, stored, person);
               if (!against.isEmpty()) {
                 return new RequestResult(false, against + " Nothing was cancelled.");

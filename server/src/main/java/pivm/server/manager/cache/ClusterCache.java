@@ -19,8 +19,8 @@ import pivm.engine.model.inventory.HealthLimits;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.EarlierObservation;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.ClusterRecords;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.rails.Actor;
@@ -156,7 +156,7 @@ public final class ClusterCache {
 
   /** Reads some data from the cluster. */
   public interface Reading<T> {
-    T read(ClusterManager manager) throws InterruptedException;
+    T read(Manager manager) throws InterruptedException;
   }
 
   /** The key of a reading that takes thousands of calls. It outlasts changes, so show its age. */
@@ -298,7 +298,7 @@ public final class ClusterCache {
   public <T> T read(Reading<T> reading) throws InterruptedException {
     requireDatabase();
     long stamp = inProgress.readLockInterruptibly();
-    try (ClusterManager manager = managers.open(new Actor.Timer("page"))) {
+    try (Manager manager = managers.open(new Actor.Timer("page"))) {
       simulatorPassword = manager.ask(ConnectionQuery.SIMULATORS_PASSWORD);
       return reading.read(manager);
     } finally {
@@ -423,7 +423,7 @@ public final class ClusterCache {
     // old manifests could pass for one of a commit that the agent has just applied.
     View last = all().value();
     String commit = commit(last == null ? read(manager -> manager.records()) : last.records());
-    try (ClusterManager manager = managers.open(actor)) {
+    try (Manager manager = managers.open(actor)) {
       DeclaredResources known = declared;
       if (known != null) {
         manager.declared().startFrom(known);

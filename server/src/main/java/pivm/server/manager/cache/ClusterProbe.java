@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.answers.InventoryQuery;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.DateText;
 import pivm.proxmox.ProxmoxException;
@@ -114,7 +114,7 @@ final class ClusterProbe {
 
   /** The nodes that are online. */
   private SortedSet<String> nodes() throws InterruptedException {
-    try (ClusterManager manager = managers.open(new Actor.Timer("page"))) {
+    try (Manager manager = managers.open(new Actor.Timer("page"))) {
       return manager.ask(InventoryQuery.ONLINE_NODES);
     } catch (PivmException settings) {
       // Invalid settings don't mean that the cluster is down.

@@ -16,7 +16,7 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.rails.Answer;
@@ -53,8 +53,7 @@ public record NextChanges(
     return new NextChanges(all, all.report(), new TreeSet<>(), declines, null);
   }
 
-  public static NextChanges of(PlanningResult all, ClusterManager manager)
-      throws InterruptedException {
+  public static NextChanges of(PlanningResult all, Manager manager) throws InterruptedException {
     List<Answer> declines = manager.ask(PlanQueries.answers(Answer::isDecline));
     if (manager.ask(AgentState.stored()).applied() == null) {
       return whole(all, declines);
@@ -62,7 +61,7 @@ public record NextChanges(
     Plan whole = all.request().plan();
     SortedSet<Integer> manual = guests(whole);
     PlanningResult still = all.without(whole.steps().stream().map(Step::id).toList(), manual);
-    PreparedPlan open = CommitWork.open(manager);
+    PreparedPlan open = manager.ask(CommitWork.open()).orElse(null);
     if (open == null) {
       return new NextChanges(still, still.report(), manual, declines, null);
     }

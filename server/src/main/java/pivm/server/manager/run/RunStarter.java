@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.connect.OwnLogin;
-import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Decision;
 import pivm.engine.orders.EditRun;
+import pivm.engine.orders.Manager;
 import pivm.engine.orders.PlanRun;
 import pivm.engine.orders.RunObserver;
 import pivm.engine.plan.result.Finished;
@@ -159,7 +159,7 @@ public final class RunStarter {
 
   /** Keeps other runs from making the changes of one that was cancelled. */
   void cancel(WaitingRun run, Actor.Human person) {
-    try (ClusterManager manager = managers.open(person)) {
+    try (Manager manager = managers.open(person)) {
       manager.carryOut(new Decision.LeaveOut(run.questions()));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
@@ -268,7 +268,7 @@ public final class RunStarter {
 
   /** The work of a run. */
   public interface Job {
-    void run(ClusterManager manager) throws InterruptedException;
+    void run(Manager manager) throws InterruptedException;
   }
 
   /** Queues a job on behalf of a user, unless one with the same key is waiting or running. */
@@ -306,8 +306,7 @@ public final class RunStarter {
     return by.equals(visitor.user());
   }
 
-  private void run(
-      RunOrder runOrder, @Nullable EditRun edit, WaitingRun own, ClusterManager manager)
+  private void run(RunOrder runOrder, @Nullable EditRun edit, WaitingRun own, Manager manager)
       throws InterruptedException {
     manager.apply(edit, runOrder.request(), List.of(), client(runOrder, own)).finished().stream()
         .filter(one -> !(one instanceof Finished.Written))
@@ -316,7 +315,7 @@ public final class RunStarter {
 
   private void run(String user, Job job) {
     by = user;
-    try (ClusterManager manager = managers.open(new Actor.Human(user))) {
+    try (Manager manager = managers.open(new Actor.Human(user))) {
       job.run(manager);
     } catch (PivmException | ProxmoxException failed) {
       tracker.refused(String.valueOf(failed.getMessage()));
