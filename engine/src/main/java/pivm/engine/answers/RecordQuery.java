@@ -5,7 +5,7 @@ import pivm.engine.plan.ClusterSession;
 import pivm.engine.store.Store;
 
 /** A question that PIVM's records answer alone, so it can be asked while the cluster is away. */
-public interface RecordQuery<R> extends Query<R> {
+public interface RecordQuery<R> extends Query.Brief<R> {
   R read(Store store, Visibility viewer);
 
   @Override

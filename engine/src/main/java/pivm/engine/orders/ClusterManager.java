@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.Query;
-import pivm.engine.answers.RecordQuery;
 import pivm.engine.answers.UpdateQueries;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.ClusterConnection;
@@ -277,11 +276,6 @@ public final class ClusterManager extends ClusterSession implements Manager {
   @Override
   public <R> R ask(Query<R> query, Visibility viewer) throws InterruptedException {
     return query.answer(this, viewer);
-  }
-
-  @Override
-  public <R> R ask(RecordQuery<R> query) {
-    return records().ask(query);
   }
 
   @Override

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.Query;
-import pivm.engine.answers.RecordQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.connect.DeclaredResources;
@@ -124,8 +123,6 @@ public sealed interface Manager extends AutoCloseable permits ClusterManager {
   <R> R ask(Query<R> query) throws InterruptedException;
 
   <R> R ask(Query.Brief<R> query);
-
-  <R> R ask(RecordQuery<R> query);
 
   /** Returns the records, which can still be used once this manager is closed. */
   ClusterRecords records();

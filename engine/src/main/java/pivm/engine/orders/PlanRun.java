@@ -53,7 +53,7 @@ public final class PlanRun {
   private Map<ObjectSecret, SecretReference> typed = Map.of();
 
   /**
-   * @param manager only provides the workspace and the store
+   * @param given only provides the workspace and the store
    */
   public PlanRun(Manager given, RunObserver observer) {
     ClusterManager manager = ClusterManager.of(given);
