@@ -2,12 +2,10 @@ package pivm.cli.guests;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.FollowedCluster;
@@ -32,6 +30,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.edit.ImportedFields;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.Importing;
@@ -91,7 +90,9 @@ public final class ImportCommand implements Command {
                 "This cluster follows git. Run this command in a clone of the repository, then commit and push the changed files."),
             null);
       }
-      return propose(call, git);
+      try (Manager manager = git.open()) {
+        return write(call, manager, null, git);
+      }
     }
     // Check the manifests first: guests in an invalid manifest would otherwise be imported again.
     call.declared();
@@ -104,7 +105,7 @@ public final class ImportCommand implements Command {
           || !(new Prompt(call).present() || call.parsed().has("--yes"))
           || declaresNothing(manager)
           || !manager.ask(Keeping.POSSIBLE)) {
-        return write(call, manager, terraform);
+        return write(call, manager, terraform, null);
       }
       boolean keeps = FolderKeys.keeps(call.settings());
       // Other folders get their new guests without a question.
@@ -112,7 +113,7 @@ public final class ImportCommand implements Command {
           !keeps
               && manager.ask(new InventoryQuery.Listed()).stream()
                   .anyMatch(one -> manager.declared().guests().guest(one.vmid()) == null);
-      ExitCode exit = hasNew ? write(call, manager, null) : ExitCode.DONE;
+      ExitCode exit = hasNew ? write(call, manager, null, null) : ExitCode.DONE;
       ExitCode rest = KeepFlow.catchUp(call, manager, keeps);
       if (rest == null && !hasNew) {
         call.output().line("Nothing to import: no change in Proxmox is waiting for the manifests.");
@@ -133,8 +134,14 @@ public final class ImportCommand implements Command {
             .allMatch(kind -> manager.declared().ifValid(kind).isEmpty());
   }
 
+  /**
+   * @param git set if the import is proposed
+   */
   private static ExitCode write(
-      CommandCall call, Manager manager, @Nullable TerraformHandover terraform)
+      CommandCall call,
+      Manager manager,
+      @Nullable TerraformHandover terraform,
+      @Nullable ManifestHome git)
       throws IOException, InterruptedException {
     var report = new ImportReport();
     var guests = new GuestsImport(call, manager, report);
@@ -142,9 +149,11 @@ public final class ImportCommand implements Command {
     SortedSet<Integer> words = guests.named(objects.guestWords());
     ObservationRequest wanted = objects.needs(words);
     Inventory inventory =
-        manager
-            .ask(FirewallAdoption.OF_CLUSTER)
-            .observe(terraform == null ? wanted : wanted.andOthers());
+        git != null
+            ? manager.ask(new InventoryQuery(wanted))
+            : manager
+                .ask(FirewallAdoption.OF_CLUSTER)
+                .observe(terraform == null ? wanted : wanted.andOthers());
     VisibilityNote.warn(call, inventory, manager);
     SortedSet<Integer> named = terraform == null ? words : terraform.guests(inventory);
     boolean byName = !named.isEmpty() || !objects.guestWords().isEmpty();
@@ -159,10 +168,13 @@ public final class ImportCommand implements Command {
         call.parsed().has(DISCARD) || terraform != null ? found.discarded() : found;
     boolean prints = call.parsed().has("--print");
 
-    if (!prints) {
+    if (!prints && git == null) {
       found.requireOwnCluster(vmids);
     }
     List<Adoption> kinds = objects.read(manager, inventory, newcomers(manager, ready), edits);
+    if (git != null) {
+      return propose(call, git, objects.withGuests() ? vmids : null, kinds);
+    }
     kinds.forEach(one -> report.objects(one.kind().word(), one.ids()));
     if (exit(kinds) == ExitCode.DONE && !objects.withGuests() && !report.hasObjects()) {
       call.printProgress("Nothing to import.");
@@ -211,42 +223,14 @@ public final class ImportCommand implements Command {
         .toList();
   }
 
-  /** If the cluster follows git, changes are possible only through the repository. */
-  private static ExitCode propose(CommandCall call, ManifestHome git)
-      throws IOException, InterruptedException {
-
-    var guests = new TreeSet<Integer>();
-    boolean withGuests;
-    List<Adoption> kinds;
-    try (Manager manager = git.open()) {
-      ObjectsImport objects = ObjectsImport.of(call, manager);
-
-      withGuests = objects.withGuests();
-      var selection = new GuestsImport(call, manager, new ImportReport());
-      SortedSet<Integer> named = selection.named(objects.guestWords());
-      Inventory inventory = manager.ask(new InventoryQuery(objects.needs(named)));
-      VisibilityNote.warn(call, inventory, manager);
-      List<ObservedGuest> ready =
-          withGuests
-              ? selection.ready(inventory, objects.guestWords().isEmpty() ? null : named)
-              : List.of();
-      ready.forEach(one -> guests.add(one.vmid()));
-      kinds =
-          objects.read(
-              manager, inventory, newcomers(manager, ready), manager.ask(UnappliedEdits.none()));
-      Adoption ofGuests =
-          manager.ask(
-              Adoption.of(
-                  ResourceKinds.GUESTS,
-                  new Adoption.Scope(
-                      inventory,
-                      guests.stream().map(String::valueOf).collect(Collectors.joining(",")),
-                      Adoption.Depth.VALUES,
-                      true,
-                      List.of(),
-                      false)));
-      kinds = Stream.concat(Stream.of(ofGuests), kinds.stream()).toList();
-    }
+  /**
+   * If the cluster follows git, changes are possible only through the repository.
+   *
+   * @param guests null if the command concerns none
+   */
+  private static ExitCode propose(
+      CommandCall call, ManifestHome git, @Nullable SortedSet<Integer> guests, List<Adoption> kinds)
+      throws InterruptedException {
     Predicate<Adoption> copies =
         one -> one.changes().stream().anyMatch(ManifestChange.AddFile.class::isInstance);
     if (kinds.stream().anyMatch(copies)) {
@@ -257,11 +241,21 @@ public final class ImportCommand implements Command {
     }
     List<Adoption> found =
         kinds.stream().filter(copies.negate().and(one -> !one.ids().isEmpty())).toList();
-    if (found.isEmpty()) {
+    List<String> counts = new ArrayList<>(found.stream().map(Adoption::count).toList());
+    List<ManifestChange> changes = new ArrayList<>();
+    found.stream().filter(Importing::precedesGuests).forEach(one -> changes.addAll(one.changes()));
+    if (guests != null && !guests.isEmpty()) {
+      counts.addFirst(CountedNouns.of(guests.size(), "guest"));
+      changes.add(new ManifestChange.AsItRuns(guests));
+    }
+    found.stream()
+        .filter(one -> !Importing.precedesGuests(one))
+        .forEach(one -> changes.addAll(one.changes()));
+    if (counts.isEmpty()) {
       if (exit(kinds) == ExitCode.DONE) {
         call.output()
             .line(
-                withGuests
+                guests != null
                     ? "Nothing to import: every visible guest is in git."
                     : "Nothing to import.");
       }
@@ -269,12 +263,7 @@ public final class ImportCommand implements Command {
     }
     call.printProgress(
         "This cluster follows a git repository, so the import is proposed as a change to that repository:");
-    List<ManifestChange> changes = new ArrayList<>();
-    found.stream()
-        .sorted(Comparator.comparing(one -> !Importing.precedesGuests(one)))
-        .forEach(one -> changes.addAll(one.changes()));
-    String title =
-        "Import " + found.stream().map(Adoption::count).collect(Collectors.joining(", "));
+    String title = "Import " + String.join(", ", counts);
     return ExitCode.of(List.of(exit(kinds), new ProposalPrinter(call).send(git, changes, title)));
   }
 

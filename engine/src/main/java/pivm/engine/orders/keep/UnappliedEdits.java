@@ -275,8 +275,4 @@ public record UnappliedEdits(ClusterSession manager, List<Difference> difference
       Collection<? extends ResourceKind<?>> kinds, Collection<Integer> guests) {
     return (cluster, _) -> of(cluster, kinds, guests);
   }
-
-  public static Query.Brief<UnappliedEdits> none() {
-    return (cluster, _) -> new UnappliedEdits(cluster, List.of());
-  }
 }
