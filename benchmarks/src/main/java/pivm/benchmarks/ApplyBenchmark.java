@@ -13,6 +13,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
@@ -78,8 +79,13 @@ final class ApplyBenchmark {
             new RunServices(reference -> "", GuestUnlocker.none(), OperationWorkers.none()),
             proxmox,
             new FileStore(state),
-            new PreflightReader(proxmox, ContainerShell.none(), proxmox)::read,
-            ClusterLock.none(),
+            new PreflightReader(
+                    proxmox,
+                    ContainerShell.none(),
+                    proxmox,
+                    new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+                ::read,
+            (_, _) -> ClusterLock.NONE,
             NodeShell.none());
   }
 

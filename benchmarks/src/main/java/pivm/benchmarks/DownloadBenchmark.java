@@ -20,7 +20,6 @@ import pivm.engine.kinds.image.Compression;
 import pivm.engine.run.workers.image.FetchedFile;
 import pivm.engine.run.workers.image.ImageCache;
 import pivm.engine.run.workers.image.ImageFetcher;
-import pivm.engine.run.workers.image.TransferProgress;
 import pivm.engine.run.workers.image.WebClient;
 import pivm.engine.run.workers.image.WebException;
 import pivm.proxmox.TimeSource;
@@ -117,11 +116,14 @@ final class DownloadBenchmark {
         new ImageFetcher.FetchRequest(address, "image.iso", Compression.NONE, null, null, null);
     var fetcher =
         new ImageFetcher(
-            new WebClient(Map.of(), "benchmark"), new ImageCache(folder), TimeSource.system());
+            new WebClient(Map.of(), "benchmark"),
+            new ImageCache(folder),
+            TimeSource.system(),
+            null);
     long began = System.nanoTime();
     FetchedFile fetched;
     try {
-      fetched = fetcher.fetch(request, TransferProgress.silent(), _ -> {});
+      fetched = fetcher.fetch(request, (_, _) -> {}, _ -> {});
     } catch (WebException failed) {
       throw new IOException(failed);
     }

@@ -23,6 +23,7 @@ import pivm.engine.model.manifest.read.UpdateReader;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.observe.preflight.ContainerShell;
@@ -116,8 +117,13 @@ final class Patching {
         new RunServices(reference -> "", GuestUnlocker.none(), OperationWorkers.none()),
         time,
         new FileStore(state),
-        new PreflightReader(proxmox, ContainerShell.over(nodes), time)::read,
-        ClusterLock.none(),
+        new PreflightReader(
+                proxmox,
+                ContainerShell.over(nodes),
+                time,
+                new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+            ::read,
+        (_, _) -> ClusterLock.NONE,
         NodeShell.none());
   }
 
@@ -256,7 +262,8 @@ final class Patching {
                 }
               });
       if (result.count(StepStatus.DONE) != planned.plan().steps().size()
-          || patching.last(null, context.time().now()).elements().size() != containers) {
+          || patching.last(GuestType.LXC, null, context.time().now()).elements().size()
+              != containers) {
         throw new IllegalStateException("not all was done: " + result.steps());
       }
     }

@@ -54,7 +54,7 @@ record Side(Proxmox proxmox, TimeSource time) {
       if (task == null) {
         return "ok";
       }
-      return new ProxmoxTasks(proxmox, time).await(task) instanceof ProxmoxTasks.Outcome.Ok
+      return new ProxmoxTasks(proxmox, time).await(task, _ -> {}) instanceof ProxmoxTasks.Outcome.Ok
           ? "task OK"
           : "task with warnings";
     } catch (ProxmoxException failed) {

@@ -30,7 +30,6 @@ import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.config.ProxmoxWrittenParts;
 import pivm.proxmox.config.ValueComparison;
 import pivm.proxmox.json.Json;
-import pivm.proxmox.schema.ApiTable;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
@@ -41,19 +40,35 @@ import pivm.proxmox.schema.GuestKeys;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ProxmoxContract {
   private Stage stage;
+  private Proxmox checked;
   private ProxmoxTasks tasks;
 
   /** Connects to the cluster, or skips the tests with a reason. */
   abstract Stage open() throws Exception;
 
+  private void run(ApiCall call) throws InterruptedException {
+    run(call, _ -> {});
+  }
+
+  /** Sends a call, and waits for its task if it starts one. */
+  private void run(ApiCall call, Consumer<String> log) throws InterruptedException {
+    Proxmox.Response response = checked.answer(call);
+    Upid upid = Upid.parse(response.data().asText());
+    if (upid == null) {
+      response.log().forEach(log);
+    } else {
+      tasks.await(upid, log);
+    }
+  }
+
   @BeforeAll
   void enter() throws Exception {
     stage = open();
-    Proxmox checked =
+    checked =
         new Proxmox() {
           @Override
           public Response answer(ApiCall call) {
-            assertThat(ApiTable.problems(call)).as(call.toString()).isEmpty();
+            assertThat(CallCheck.problems(call)).as(call.toString()).isEmpty();
             return stage.proxmox().answer(call);
           }
 
@@ -85,9 +100,9 @@ abstract class ProxmoxContract {
       String power =
           call(ApiCall.get(path(type, vmid) + "/status/current")).asObject().text("status");
       if ("running".equals(power)) {
-        tasks.run(ApiCall.post(path(type, vmid) + "/status/stop"), _ -> {});
+        run(ApiCall.post(path(type, vmid) + "/status/stop"));
       }
-      tasks.run(ApiCall.delete(path(type, vmid)), _ -> {});
+      run(ApiCall.delete(path(type, vmid)));
     } catch (ProxmoxException.NotFound gone) {
       return;
     }
@@ -102,15 +117,14 @@ abstract class ProxmoxContract {
   }
 
   private String createVm(int vmid) throws InterruptedException {
-    tasks.run(
+    run(
         ApiCall.post("/nodes/" + stage.node() + "/qemu")
             .with("vmid", vmid)
             .with("name", "contract-vm")
             .with("memory", 128)
             .with("scsihw", "virtio-scsi-pci")
             .with("scsi0", stage.vmStorage() + ":1,format=qcow2")
-            .with("net0", "virtio,bridge=vmbr0"),
-        _ -> {});
+            .with("net0", "virtio,bridge=vmbr0"));
     return path(GuestType.QEMU, vmid);
   }
 
@@ -119,7 +133,7 @@ abstract class ProxmoxContract {
   }
 
   private String createContainer(int vmid, Consumer<String> log) throws InterruptedException {
-    tasks.run(
+    run(
         ApiCall.post("/nodes/" + stage.node() + "/lxc")
             .with("vmid", vmid)
             .with("ostemplate", stage.template())
@@ -153,12 +167,12 @@ abstract class ProxmoxContract {
             Objects.requireNonNull(GuestKeys.of(GuestType.QEMU).find("scsi0")),
             Objects.requireNonNull(config.value("scsi0")));
     assertThat(disk.volume().storage()).isEqualTo(stage.vmStorage());
-    assertThat(disk.size()).isEqualTo(ByteSize.ofGib(1));
+    assertThat(ByteSize.parse(disk.string().get("size"))).isEqualTo(new ByteSize(1L << 30));
     call(ApiCall.put(vm + "/config").with("tags", "Zeta;alpha").with("onboot", true));
     assertThat(pending(GuestType.QEMU, vm).tags()).containsExactly("alpha", "zeta");
-    tasks.run(ApiCall.put(vm + "/resize").with("disk", "scsi0").with("size", "+1G"), _ -> {});
+    run(ApiCall.put(vm + "/resize").with("disk", "scsi0").with("size", "+1G"));
     assertThat(pending(GuestType.QEMU, vm).value("scsi0")).contains("size=2G");
-    tasks.run(ApiCall.delete(vm).with("purge", true), _ -> {});
+    run(ApiCall.delete(vm).with("purge", true));
     assertThatThrownBy(() -> call(ApiCall.get(vm + "/config")))
         .isInstanceOf(ProxmoxException.NotFound.class);
   }
@@ -167,13 +181,12 @@ abstract class ProxmoxContract {
   @Test
   void aPasswordIsHashedByAChangeAlone() throws InterruptedException {
     int vmid = stage.firstVmid();
-    tasks.run(
+    run(
         ApiCall.post("/nodes/" + stage.node() + "/qemu")
             .with("vmid", vmid)
             .with("name", "contract-vm")
             .with("memory", 128)
-            .with("cipassword", "Canary-1"),
-        _ -> {});
+            .with("cipassword", "Canary-1"));
     String vm = path(GuestType.QEMU, vmid);
     ApiCall user = ApiCall.get(vm + "/cloudinit/dump").with("type", "user");
     assertThat(call(user).asText()).contains("password: Canary-1");
@@ -187,7 +200,7 @@ abstract class ProxmoxContract {
     List<String> log = new ArrayList<>();
     String container = createContainer(stage.firstVmid() + 1, log::add);
     assertThat(log).isNotEmpty();
-    tasks.run(ApiCall.post(container + "/status/start"), _ -> {});
+    run(ApiCall.post(container + "/status/start"));
     assertThat(call(ApiCall.get(container + "/status/current")).asObject().text("status"))
         .isEqualTo("running");
     call(ApiCall.put(container + "/config").with("tty", 1));
@@ -197,7 +210,7 @@ abstract class ProxmoxContract {
     assertThatThrownBy(() -> call(ApiCall.post(container + "/status/start")))
         .isInstanceOf(ProxmoxException.Refused.class)
         .hasMessageContaining("already running");
-    tasks.run(ApiCall.post(container + "/status/stop"), _ -> {});
+    run(ApiCall.post(container + "/status/stop"));
     assertThat(pending(GuestType.LXC, container).value("tty")).isEqualTo("1");
   }
 
@@ -206,7 +219,7 @@ abstract class ProxmoxContract {
     String vm = createVm(stage.firstVmid());
     String disk = stage.vmStorage() + ":1";
     for (String key : List.of("sata1", "virtio1", "ide1", "tpmstate0")) {
-      tasks.run(ApiCall.post(vm + "/config").with(key, disk), _ -> {});
+      run(ApiCall.post(vm + "/config").with(key, disk));
     }
     GuestConfig config = pending(GuestType.QEMU, vm);
     assertThat(written(config, "net0", "virtio,bridge=vmbr0")).containsExactly("macaddr");
@@ -243,15 +256,14 @@ abstract class ProxmoxContract {
   @Test
   void aSnapshotIsTakenAndRemoved() throws InterruptedException {
     String container = createContainer(stage.firstVmid() + 3);
-    tasks.run(ApiCall.post(container + "/snapshot").with("snapname", "before"), _ -> {});
+    run(ApiCall.post(container + "/snapshot").with("snapname", "before"));
     assertThat(call(ApiCall.get(container + "/snapshot")).objects())
         .extracting(snapshot -> snapshot.text("name"))
         .containsExactlyInAnyOrder("before", "current");
-    assertThatThrownBy(() ->
-            tasks.run(ApiCall.post(container + "/snapshot").with("snapname", "before"), _ -> {}))
+    assertThatThrownBy(() -> run(ApiCall.post(container + "/snapshot").with("snapname", "before")))
         .isInstanceOfAny(ProxmoxException.TaskFailed.class, ProxmoxException.AlreadyExists.class)
         .hasMessageContaining("before");
-    tasks.run(ApiCall.delete(container + "/snapshot/before"), _ -> {});
+    run(ApiCall.delete(container + "/snapshot/before"));
   }
 
   @Test
@@ -301,7 +313,7 @@ abstract class ProxmoxContract {
     Instant before = Instant.now().minusSeconds(5);
     String vm = createVm(vmid);
     Upid upid = Objects.requireNonNull(Upid.parse(call(ApiCall.post(vm + "/template")).asText()));
-    tasks.await(upid);
+    tasks.await(upid, _ -> {});
     TaskEntry found =
         TaskQuery.all(stage.node())
             .type("qmtemplate")
@@ -368,7 +380,7 @@ abstract class ProxmoxContract {
     String disk = String.valueOf(pending(GuestType.LXC, owner).value("mp0")).split(",", 2)[0];
     call(ApiCall.put(user + "/config").with("mp0", disk + ",mp=/shared"));
 
-    tasks.run(ApiCall.delete(owner), _ -> {});
+    run(ApiCall.delete(owner));
 
     String storage = disk.substring(0, disk.indexOf(':'));
     assertThat(
@@ -384,12 +396,11 @@ abstract class ProxmoxContract {
     String to = createContainer(stage.firstVmid() + 7);
     call(ApiCall.put(from + "/config").with("mp0", stage.containerStorage() + ":1,mp=/data"));
 
-    tasks.run(
+    run(
         ApiCall.post(from + "/move_volume")
             .with("volume", "mp0")
             .with("target-vmid", stage.firstVmid() + 7)
-            .with("target-volume", "mp0"),
-        _ -> {});
+            .with("target-volume", "mp0"));
 
     assertThat(pending(GuestType.LXC, from).value("mp0")).isNull();
     assertThat(pending(GuestType.LXC, to).value("mp0")).contains("mp=/data");

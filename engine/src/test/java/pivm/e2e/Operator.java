@@ -24,6 +24,7 @@ import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.plan.Sides;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
@@ -71,7 +72,12 @@ final class Operator {
                         new FirewallWorker(NodeShell.none(), (_, _) -> List.of())))),
             TimeSource.system(),
             new FileStore(state),
-            new PreflightReader(site.proxmox(), ContainerShell.none(), TimeSource.system())::read,
+            new PreflightReader(
+                    site.proxmox(),
+                    ContainerShell.none(),
+                    TimeSource.system(),
+                    new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+                ::read,
             PoolLock.over(site.proxmox(), TimeSource.system(), "e2e", new FileStore(state)),
             NodeShell.none());
     this.pipeline = new Pipeline(context);

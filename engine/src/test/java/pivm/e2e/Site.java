@@ -118,7 +118,7 @@ record Site(Proxmox proxmox, Observer observer, String user, Place place) implem
     Upid task = Upid.parse(proxmox.call(call).asText());
     if (task != null) {
       try {
-        new ProxmoxTasks(proxmox, TimeSource.system()).await(task);
+        new ProxmoxTasks(proxmox, TimeSource.system()).await(task, _ -> {});
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
         throw new IllegalStateException("interrupted", interrupted);

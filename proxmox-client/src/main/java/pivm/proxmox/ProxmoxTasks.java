@@ -35,34 +35,13 @@ public final class ProxmoxTasks {
   }
 
   /**
-   * Sends a call that starts a task and waits for the task to end.
+   * Waits for a task to end.
    *
    * @param log receives the task's log lines while it runs
-   * @throws ProxmoxException if Proxmox refuses the call, or the task fails
+   * @throws ProxmoxException if the task fails
    * @throws InterruptedException if the thread is interrupted; the task continues
    */
-  public Outcome run(ApiCall call, Consumer<String> log) throws InterruptedException {
-    Proxmox.Response response = proxmox.answer(call);
-    Upid upid = Upid.parse(response.data().asText());
-    if (upid == null) {
-      response.log().forEach(log);
-      return new Outcome.Ok();
-    }
-    return await(call, upid, log);
-  }
-
-  /** Waits for a task to end, without reading its log. */
-  public Outcome await(Upid upid) throws InterruptedException {
-    return await(null, upid, null);
-  }
-
-  /** Waits for a task to end. */
   public Outcome await(Upid upid, Consumer<String> log) throws InterruptedException {
-    return await(null, upid, log);
-  }
-
-  private Outcome await(@Nullable ApiCall call, Upid upid, @Nullable Consumer<String> log)
-      throws InterruptedException {
     Duration wait = FIRST_WAIT;
     Instant lostSince = null;
     int seen = 0;
@@ -70,9 +49,9 @@ public final class ProxmoxTasks {
       try {
         Json.Obj status = proxmox.call(ApiCall.get(path(upid) + "/status")).asObject();
         boolean ended = "stopped".equals(status.text("status"));
-        seen = log == null ? seen : passOn(upid, seen, log);
+        seen = passOn(upid, seen, log);
         if (ended) {
-          return outcome(call, upid, status.text("exitstatus", "no exit status"));
+          return outcome(upid, status.text("exitstatus", "no exit status"));
         }
         lostSince = null;
       } catch (ProxmoxException.Unreachable | ProxmoxException.NodeUnreachable lost) {
@@ -95,7 +74,7 @@ public final class ProxmoxTasks {
     return longer.compareTo(LONGEST_WAIT) > 0 ? LONGEST_WAIT : longer;
   }
 
-  private static Outcome outcome(@Nullable ApiCall call, Upid upid, String exitStatus) {
+  private static Outcome outcome(Upid upid, String exitStatus) {
     if (exitStatus.equals("OK")) {
       return new Outcome.Ok();
     }
@@ -103,7 +82,7 @@ public final class ProxmoxTasks {
       return new Outcome.Warnings(
           Integer.parseInt(exitStatus.substring("WARNINGS: ".length()).strip()));
     }
-    throw ProxmoxErrors.taskFailed(call, upid, exitStatus);
+    throw ProxmoxErrors.taskFailed(null, upid, exitStatus);
   }
 
   /**
@@ -142,14 +121,6 @@ public final class ProxmoxTasks {
     List<String> lines = new ArrayList<>();
     passOn(upid, 0, lines::add);
     return lines;
-  }
-
-  /**
-   * Asks a task to stop. The task may still finish normally before the request takes effect, so the
-   * outcome is only known once the task has ended.
-   */
-  public void abort(Upid upid) {
-    proxmox.call(ApiCall.delete(path(upid)));
   }
 
   /** Returns the status of a task, or null if its node no longer has a record of it. */

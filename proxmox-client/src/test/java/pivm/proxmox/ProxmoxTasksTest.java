@@ -56,6 +56,9 @@ class ProxmoxTasksTest {
     Deque<String> left = new ArrayDeque<>(statuses);
     return new ProxmoxTasks(
         new Answering(call -> {
+          if (call.path().endsWith("/log")) {
+            return "[]";
+          }
           String status = left.size() > 1 ? left.poll() : left.peek();
           return "lost".equals(status) ? null : status;
         }),
@@ -75,7 +78,7 @@ class ProxmoxTasksTest {
       statuses.add(RUNNING);
     }
     statuses.add(ended("OK"));
-    assertThat(tasks(statuses).await(UPID)).isEqualTo(new ProxmoxTasks.Outcome.Ok());
+    assertThat(tasks(statuses).await(UPID, _ -> {})).isEqualTo(new ProxmoxTasks.Outcome.Ok());
     assertThat(clock.waits).hasSize(20).isSorted();
     assertThat(clock.waits.getFirst()).isEqualTo(Duration.ofMillis(100));
     assertThat(clock.waits.getLast()).isEqualTo(Duration.ofMillis(1500));
@@ -83,13 +86,13 @@ class ProxmoxTasksTest {
 
   @Test
   void warningsAreNoFailure() throws InterruptedException {
-    assertThat(tasks(List.of(ended("WARNINGS: 2"))).await(UPID))
+    assertThat(tasks(List.of(ended("WARNINGS: 2"))).await(UPID, _ -> {}))
         .isEqualTo(new ProxmoxTasks.Outcome.Warnings(2));
   }
 
   @Test
   void aFailureKeepsTheTasksWords() {
-    assertThatThrownBy(() -> tasks(List.of(ended("VM is locked (backup)"))).await(UPID))
+    assertThatThrownBy(() -> tasks(List.of(ended("VM is locked (backup)"))).await(UPID, _ -> {}))
         .isInstanceOfSatisfying(
             ProxmoxException.TaskFailed.class,
             failed -> {
@@ -101,13 +104,13 @@ class ProxmoxTasksTest {
 
   @Test
   void aLostConnectionIsOutlived() throws InterruptedException {
-    assertThat(tasks(List.of(RUNNING, "lost", "lost", RUNNING, ended("OK"))).await(UPID))
+    assertThat(tasks(List.of(RUNNING, "lost", "lost", RUNNING, ended("OK"))).await(UPID, _ -> {}))
         .isEqualTo(new ProxmoxTasks.Outcome.Ok());
   }
 
   @Test
   void aConnectionThatStaysLostIsGivenUp() {
-    assertThatThrownBy(() -> tasks(List.of("lost")).await(UPID))
+    assertThatThrownBy(() -> tasks(List.of("lost")).await(UPID, _ -> {}))
         .isInstanceOf(ProxmoxException.Unreachable.class);
     assertThat(clock.now())
         .isBetween(Instant.EPOCH.plusSeconds(300), Instant.EPOCH.plusSeconds(303));

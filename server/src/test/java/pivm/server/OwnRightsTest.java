@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -111,7 +112,7 @@ class OwnRightsTest {
       root.post("/apply", root.answers());
       site.await(() -> root.get("/run").body().contains(">Run <code>"));
       String id = root.get("/run").body().replaceFirst("(?s).*>Run <code>([^<]+)</code>.*", "$1");
-      site.hears(new RunEvent.RunStarted(Instant.now(), "another", "plan", 1));
+      site.hears(new RunEvent.RunStarted(Instant.now(), "another", "plan", 1, List.of()));
       assertThat(root.get("/run/" + id).body()).contains("ct104");
       Visitor mara = mara(site, "/vms/100", "PVEAuditor");
       assertThat(mara.get("/run/" + id).body())
@@ -124,7 +125,7 @@ class OwnRightsTest {
   void aRunIsStoppedByWhoBeganItOrMayModifyNodes() throws Exception {
     try (var site = new Site(folder, "", Simulation.Options.standard().withSpeed(100), false)) {
       Visitor mara = mara(site, "/vms/100", "PVEVMAdmin");
-      site.hears(new RunEvent.RunStarted(Instant.now(), "20261223-0001", "plan", 2));
+      site.hears(new RunEvent.RunStarted(Instant.now(), "20261223-0001", "plan", 2, List.of()));
       site.hears(new RunEvent.StepStarted(Instant.now(), "100/start", "pve-1", ""));
       assertThat(mara.get("/history").body()).contains("Running now");
       assertThat(site.user("eva", "/vms/101", "PVEAuditor").get("/history").body())

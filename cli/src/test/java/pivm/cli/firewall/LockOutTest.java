@@ -280,7 +280,8 @@ class LockOutTest extends CollectionsFixture {
             Address.guest(201),
             List.of(new ConnectionUses.Route("10.213.8.201", "10.213.8.11", 8006)),
             List.of(),
-            false);
+            false,
+            List.of());
     put(WEB, "OUT DROP");
     blockedUntilPasted(
         "OUT ACCEPT -dest 10.213.8.11,10.213.8.12 -p tcp -dport 22,8006\" first in the rules of guest 201");
@@ -299,7 +300,8 @@ class LockOutTest extends CollectionsFixture {
             null,
             List.of(new ConnectionUses.Route("172.17.0.2", endpoint, 8006)),
             List.of(),
-            contained);
+            contained,
+            List.of());
     assertThat(blocks()).contains(advice);
   }
 

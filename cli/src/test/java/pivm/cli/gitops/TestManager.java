@@ -20,7 +20,6 @@ import pivm.engine.orders.ClusterManager;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.run.workers.network.NetworkConfirmation;
-import pivm.gitops.agent.AgentLoop;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.agent.GitAgents;
 import pivm.gitops.agent.SyncStatus;
@@ -69,7 +68,7 @@ final class TestManager implements AutoCloseable {
                 return RunEventListener.none();
               }
             },
-            AgentLoop.AfterCheck.NOTHING,
+            () -> {},
             "test",
             false);
   }

@@ -123,7 +123,7 @@ final class Belongings {
   private void send(ApiCall call) throws InterruptedException {
     Upid task = Upid.parse(api.call(call).asText());
     if (task != null) {
-      new ProxmoxTasks(api, TimeSource.system()).await(task);
+      new ProxmoxTasks(api, TimeSource.system()).await(task, _ -> {});
     }
   }
 }

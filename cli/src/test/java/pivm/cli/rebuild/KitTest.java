@@ -146,7 +146,8 @@ class KitTest extends CollectionsFixture {
       Store store = fresh.context().store();
       for (boolean first : List.of(true, false)) {
         restore.store(store);
-        assertThat(restore.storage(fresh.connection().proxmox(), "pbs")).isEqualTo(first);
+        assertThat(restore.storage(fresh.connection().proxmox(), "pbs", names -> names))
+            .isEqualTo(first);
         assertThat(restore.serviceSecrets(fresh.connection().shell(), "pve-1"))
             .hasSize(first ? 1 : 0);
         assertThat(

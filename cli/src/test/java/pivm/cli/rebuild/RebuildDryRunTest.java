@@ -355,6 +355,7 @@ class RebuildDryRunTest extends CollectionsFixture {
                     Duration.ofMinutes(1),
                     "",
                     List.of(),
+                    null,
                     null)));
   }
 

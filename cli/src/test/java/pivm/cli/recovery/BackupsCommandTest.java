@@ -125,6 +125,7 @@ class BackupsCommandTest {
         Duration.ofMinutes(1),
         "",
         List.of(),
+        null,
         null);
   }
 

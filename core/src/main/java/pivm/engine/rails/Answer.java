@@ -91,11 +91,6 @@ public record Answer(
     return inThisRun(question, When.NOW_BY_ID);
   }
 
-  /** Postpones a restart; everything else is done in the current run. */
-  public static Answer later(Question question) {
-    return inThisRun(question, When.LATER);
-  }
-
   /**
    * Answers a question for the current run.
    *

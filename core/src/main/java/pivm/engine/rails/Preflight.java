@@ -95,11 +95,7 @@ public record Preflight(
    * @param problem why this user couldn't restore it as it is; null if they could, or if that
    *     wasn't checked
    */
-  public record Backup(String volume, Instant taken, boolean certain, @Nullable String problem) {
-    public Backup(String volume, Instant taken, boolean certain) {
-      this(volume, taken, certain, null);
-    }
-  }
+  public record Backup(String volume, Instant taken, boolean certain, @Nullable String problem) {}
 
   public Preflight {
     disks = List.copyOf(disks);

@@ -212,15 +212,6 @@ public sealed interface Request {
       this(resources, guests, NetworkOptions.DEFAULT);
     }
 
-    /** Reverts manual changes to guests. */
-    public static Reconcile reset(SortedSet<Integer> guests) {
-      return new Reconcile(
-          new TreeSet<ResourceKind<?>>(List.of(ResourceKinds.GUESTS)),
-          guests,
-          NetworkOptions.DEFAULT,
-          true);
-    }
-
     public static Reconcile of(ResourceKind<?>... resources) {
       return new Reconcile(new TreeSet<ResourceKind<?>>(List.of(resources)), new TreeSet<>());
     }
@@ -491,16 +482,7 @@ public sealed interface Request {
   }
 
   /** Restores a node's network configuration to its state before the last confirmed change. */
-  record RevertNetwork(String node, NetworkOptions network) implements Request {
-    public RevertNetwork(String node) {
-      this(node, NetworkOptions.DEFAULT);
-    }
-
-    /** This variant is for callers that can't confirm a network change. */
-    public static RevertNetwork unattended(String node, Settings settings) {
-      return new RevertNetwork(node, NetworkOptions.unattended(settings));
-    }
-  }
+  record RevertNetwork(String node, NetworkOptions network) implements Request {}
 
   /**
    * Empties a node, reboots it and brings its guests back. A node that is already out of service

@@ -11,6 +11,4 @@ import org.jspecify.annotations.Nullable;
  *     configuration of a UPS. The shutdown then goes ahead even without quorum, and stops any other
  *     runs
  */
-public record ShutdownOptions(@Nullable Integer timeoutSeconds, boolean unattended) {
-  public static final ShutdownOptions USUAL = new ShutdownOptions(null, false);
-}
+public record ShutdownOptions(@Nullable Integer timeoutSeconds, boolean unattended) {}

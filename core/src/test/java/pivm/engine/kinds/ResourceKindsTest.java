@@ -45,7 +45,9 @@ class ResourceKindsTest {
                 ? "{}"
                 : Files.readString(ROOT.resolve(kind.path()))
             : CollectionImport.empty(row);
-    assertThat(read(kind, text).all()).isEmpty();
+    var read = read(kind, text);
+    assertThat(read.findings()).isEmpty();
+    assertThat(read.doubts()).isEmpty();
     assertThat(ResourceKinds.recognize(kind.location().stem(), text)).isEqualTo(kind);
   }
 

@@ -145,7 +145,7 @@ public final class Guests {
         one.uptime(),
         one.pool(),
         one.tags(),
-        new HaResource("started", null, null, null),
+        new HaResource("started", null, null, null, null),
         one.config(),
         one.snapshots());
   }

@@ -310,7 +310,7 @@ class OtherRailsTest {
       world.actor = new Actor.Assistant("gemini-cli");
       var clone =
           new Operation.Clone(
-              GuestType.LXC, 211, 210, true, "auto-web-211", null, null, null, null);
+              GuestType.LXC, 211, 210, true, "auto-web-211", null, null, null, null, null, null);
       world.on("pve-01", "clone", clone, ChangeEffect.NONE, 0);
       world.on("pve-01", "tag", configure(211, "tags=" + tags), ChangeEffect.NONE, 0, "clone");
       world.on("pve-01", "more", configure(211, "cores=2"), ChangeEffect.NONE, 0, "tag");
@@ -351,7 +351,8 @@ class OtherRailsTest {
     World world = world().offline("pve-09");
     world.step("move", new Operation.Migrate(GuestType.LXC, 210, "pve-09", true));
     var clone =
-        new Operation.Clone(GuestType.LXC, 211, 210, true, "copy", "pve-09", null, null, null);
+        new Operation.Clone(
+            GuestType.LXC, 211, 210, true, "copy", "pve-09", null, null, null, null, null);
     world.on("pve-01", "clone", clone, ChangeEffect.NONE, 0);
     ReviewedPlan reviewed = world.review();
     assertThat(said(reviewed, Rail.QUORUM, "210/move")).contains("the node pve-09 is offline");

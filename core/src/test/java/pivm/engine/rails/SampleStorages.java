@@ -15,7 +15,8 @@ final class SampleStorages {
         one.enabled(),
         World.set(on),
         one.use(),
-        one.volumes());
+        one.volumes(),
+        new TreeMap<>());
   }
 
   static Storage served(Storage one, String server) {

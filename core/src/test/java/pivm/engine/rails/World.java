@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.ClusterObjects;
+import pivm.engine.model.inventory.Clusters;
 import pivm.engine.model.inventory.HostingFacts;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
@@ -97,7 +97,9 @@ public final class World {
           volumes.put(node, new TreeMap<>());
         });
     storages.put(
-        id, new Storage(id, type, set(content), shared, true, new TreeSet<>(), use, volumes));
+        id,
+        new Storage(
+            id, type, set(content), shared, true, new TreeSet<>(), use, volumes, new TreeMap<>()));
     return this;
   }
 
@@ -321,7 +323,7 @@ public final class World {
 
   public Inventory inventory() {
     return new Inventory(
-        new Cluster(
+        Clusters.plain(
             cluster, "9.2.11", quorate, claims, new TreeMap<>(), new TreeSet<>(), forbiddenTags),
         nodes,
         guests,

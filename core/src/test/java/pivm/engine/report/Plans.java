@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -109,7 +110,7 @@ public final class Plans {
             Reading.of(List.of("jenkins", "ssh")),
             Reading.of(List.of("tcp/22", "tcp/8080")),
             Reading.of(List.of("before-upgrade")),
-            Reading.of(List.of(new Preflight.Backup("pbs-1:backup/vm/147", backup, true)))));
+            Reading.of(List.of(new Preflight.Backup("pbs-1:backup/vm/147", backup, true, null)))));
   }
 
   private void restarted() {
@@ -201,7 +202,7 @@ public final class Plans {
     String id = subject.replaceAll("^\\D+(\\d+).*", "$1") + "/" + steps.size();
     Step step =
         new Step(id, new TreeSet<>(), operation, node, ChangeEffect.NONE, 0, new TreeSet<>());
-    steps.add(new StepLine(step, standing));
+    steps.add(new StepLine(step, standing, false, Map.of(), List.of()));
     return this;
   }
 
@@ -258,7 +259,7 @@ public final class Plans {
         preflights,
         List.of(),
         List.of(),
-        Coverage.of(declared, unseen),
+        new Coverage(true, Map.of(ObjectKind.GUESTS, declared), unseen),
         new PlanReport.Observed(5, 195, null),
         "",
         List.of(),

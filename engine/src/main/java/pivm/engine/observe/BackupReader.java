@@ -42,11 +42,6 @@ public final class BackupReader {
     this.proxmox = proxmox;
   }
 
-  /** Reads the backups of all guests. */
-  public BackupStatus read(Inventory seen, Instant now) {
-    return read(seen, now, (_, listing) -> listing.get());
-  }
-
   /** Provides the backups on a storage, either by listing them or from an earlier listing. */
   public interface Listings {
     /** Returns null if the storage can't be listed. */

@@ -7,8 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -77,13 +75,6 @@ public final class IdentityReader {
   /** For times that a node has recorded, such as that of a backup. */
   public static IdentityReader byNodesClocks(Proxmox proxmox, Inventory seen) {
     return new IdentityReader(proxmox, seen, null);
-  }
-
-  /** Says what has become of guests, by VMID. */
-  public SortedMap<Integer, Judgement> judge(Map<Integer, GuestIdentity> earlier) {
-    var found = new TreeMap<Integer, Judgement>();
-    earlier.forEach((vmid, identity) -> found.put(vmid, judge(vmid, identity)));
-    return found;
   }
 
   public Judgement judge(int vmid, GuestIdentity earlier) {

@@ -63,12 +63,7 @@ final class RecentTasks {
   /**
    * Reads the rows of {@code /cluster/tasks}, which contains all tasks if the user has Sys.Audit on
    * {@code /}.
-   */
-  static RecentTasks listed(List<Json.Obj> rows) {
-    return listed(rows, 0);
-  }
-
-  /**
+   *
    * @param earlier extra seconds, before the last minute, during which tasks also count as recent
    */
   static RecentTasks listed(List<Json.Obj> rows, long earlier) {

@@ -16,6 +16,7 @@ import pivm.engine.connect.NodeAccess;
 import pivm.engine.connect.SshNodes;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.network.NetworkOptions;
+import pivm.engine.kinds.network.RollbackScript;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.settings.SettingKeys;
@@ -83,7 +84,7 @@ public record NetworkParts(
         new NodeNetworks(connection.proxmox(), shell, commands)
             .telling(Readings.of(connection)::network),
         new StagedStore(store),
-        new NodeRollback(shell),
+        new NodeRollback(shell, RollbackScript.NETWORK),
         reach,
         new HostReader(connection.proxmox(), shell));
   }

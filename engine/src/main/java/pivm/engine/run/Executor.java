@@ -45,10 +45,6 @@ public final class Executor {
   private final RunCause cause;
   private final @Nullable History history;
 
-  public Executor() {
-    this(RunCause.NONE, null);
-  }
-
   /**
    * @param history null if earlier runs are unknown
    */

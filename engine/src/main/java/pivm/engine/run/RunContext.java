@@ -1,9 +1,6 @@
 package pivm.engine.run;
 
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.settings.RailPolicy;
-import pivm.engine.observe.Observer;
-import pivm.engine.rails.Actor;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.follow.WaitLimits;
 import pivm.engine.run.history.Journal;
@@ -28,21 +25,6 @@ public record RunContext(
     StopSignal stop,
     ClusterLock.Held lock) {
 
-  /** Creates a context with default values for all other components. */
-  public static RunContext of(
-      String run, Actor actor, @Nullable String user, Proxmox proxmox, Journal journal) {
-    return new RunContext(
-        run,
-        new RunConnection(proxmox, Observer.over(proxmox), user, null),
-        new RunSettings(actor, "1.0.0", RailPolicy.defaults(), WaitLimits.defaults()),
-        RunServices.none(),
-        TimeSource.system(),
-        journal,
-        StepGuard.admitting(),
-        new StopSignal(),
-        ClusterLock.NONE);
-  }
-
   public RailPolicy policy() {
     return settings.policy();
   }
@@ -56,20 +38,8 @@ public record RunContext(
         run, connection, settings.withLimits(other), services, time, journal, guard, stop, lock);
   }
 
-  public RunContext withServices(RunServices other) {
-    return new RunContext(run, connection, settings, other, time, journal, guard, stop, lock);
-  }
-
-  public RunContext withTime(TimeSource other) {
-    return new RunContext(run, connection, settings, services, other, journal, guard, stop, lock);
-  }
-
   public RunContext withGuard(StepGuard other) {
     return new RunContext(run, connection, settings, services, time, journal, other, stop, lock);
-  }
-
-  public RunContext withStop(StopSignal other) {
-    return new RunContext(run, connection, settings, services, time, journal, guard, other, lock);
   }
 
   public RunContext withLock(ClusterLock.Held other) {

@@ -112,11 +112,6 @@ public final class RunResumer {
     }
   }
 
-  /** Settles an unfinished run, assuming that no guest is on hold. */
-  public Report settle(Run run, Journal journal) {
-    return settle(run, journal, Map.of());
-  }
-
   /**
    * Settles an unfinished run.
    *

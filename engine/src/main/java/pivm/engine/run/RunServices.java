@@ -22,10 +22,6 @@ public record RunServices(SecretReader secrets, GuestUnlocker unlocker, Operatio
         OperationWorkers.none());
   }
 
-  public RunServices withSecrets(SecretReader other) {
-    return new RunServices(other, unlocker, workers);
-  }
-
   public RunServices withUnlocker(GuestUnlocker other) {
     return new RunServices(secrets, other, workers);
   }

@@ -271,7 +271,7 @@ final class ApiObserverTest extends ApiObserverFixture {
     assertThat(local.content()).containsExactly("images", "iso", "rootdir");
     assertThat(local.use()).containsEntry("pve-a", new Storage.Use(true, 1000L, 600L));
     Storage nfs = requireNonNull(inventory.storage("nfs1"));
-    assertThat(nfs.server()).isEqualTo("10.0.0.8");
+    assertThat(nfs.fields().get("server")).isEqualTo("10.0.0.8");
     assertThat(nfs.enabled()).isFalse();
     assertThat(nfs.nodes()).containsExactly("pve-b");
   }

@@ -54,7 +54,8 @@ final class BackupReaderTest {
   }
 
   private static BackupStatus read(FakeProxmox proxmox) {
-    return new BackupReader(proxmox).read(ApiObserverTest.observe(proxmox), NOON);
+    return new BackupReader(proxmox)
+        .read(ApiObserverTest.observe(proxmox), NOON, (_, listing) -> listing.get());
   }
 
   private static State state(FakeProxmox proxmox, int vmid) {

@@ -217,7 +217,7 @@ final class FilesystemObserverTest {
     Storage share = requireNonNull(inventory.storage("share"));
     assertThat(share.enabled()).isFalse();
     assertThat(share.shared()).isTrue();
-    assertThat(share.server()).isEqualTo("10.0.0.9");
+    assertThat(share.fields().get("server")).isEqualTo("10.0.0.9");
   }
 
   @Test

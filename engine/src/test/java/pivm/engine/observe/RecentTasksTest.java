@@ -35,7 +35,8 @@ final class RecentTasksTest {
             List.of(
                 task("pve-a", 101, NIGHT - 5, NIGHT),
                 task("pve-a", 102, NIGHT - 400, NIGHT - 30),
-                task("pve-a", 103, NIGHT - 400, NIGHT - 200)));
+                task("pve-a", 103, NIGHT - 400, NIGHT - 200)),
+            0);
 
     assertThat(recent.concern(guest(101, "pve-a"))).isTrue();
     assertThat(recent.concern(guest(102, "pve-a"))).isTrue();
@@ -47,7 +48,7 @@ final class RecentTasksTest {
   void aTaskThatRunsIsRecentHoweverLongAgoItBegan() {
     var recent =
         RecentTasks.listed(
-            List.of(task("pve-a", 101, NIGHT, NIGHT), task("pve-a", 102, NIGHT - 7200, 0)));
+            List.of(task("pve-a", 101, NIGHT, NIGHT), task("pve-a", 102, NIGHT - 7200, 0)), 0);
 
     assertThat(recent.concern(guest(102, "pve-a"))).isTrue();
   }
@@ -57,7 +58,8 @@ final class RecentTasksTest {
     var recent =
         RecentTasks.listed(
             List.of(
-                task("pve-a", 101, NIGHT, NIGHT), task("pve-b", 201, NIGHT - 9000, NIGHT - 9000)));
+                task("pve-a", 101, NIGHT, NIGHT), task("pve-b", 201, NIGHT - 9000, NIGHT - 9000)),
+            0);
 
     assertThat(recent.concern(guest(201, "pve-b"))).isTrue();
   }
@@ -68,9 +70,9 @@ final class RecentTasksTest {
     for (int i = 0; i < 25; i++) {
       rows.add(task("pve-a", 300 + i, NIGHT + i, NIGHT + i));
     }
-    assertThat(RecentTasks.listed(rows).concern(guest(101, "pve-a"))).isTrue();
-    assertThat(RecentTasks.listed(rows).concern(guest(101, "pve-b"))).isFalse();
-    assertThat(RecentTasks.listed(rows.subList(0, 24)).concern(guest(101, "pve-a"))).isFalse();
+    assertThat(RecentTasks.listed(rows, 0).concern(guest(101, "pve-a"))).isTrue();
+    assertThat(RecentTasks.listed(rows, 0).concern(guest(101, "pve-b"))).isFalse();
+    assertThat(RecentTasks.listed(rows.subList(0, 24), 0).concern(guest(101, "pve-a"))).isFalse();
   }
 
   @Test

@@ -22,6 +22,7 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunResult;
+import pivm.engine.run.work.OperationWorkers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 
@@ -197,7 +198,8 @@ class ExecutorTest extends ExecutorFixture {
     var trial = new Trial(cluster);
     ToyFaults faults = afterCall("/1/status/start", _ -> trial.stop.ask());
     trial.with(context ->
-        Trial.context(cluster, faults, Trial.USER, trial.records::add).withStop(trial.stop));
+        RunContexts.with(
+            Trial.context(cluster, faults, Trial.USER, trial.records::add), trial.stop));
 
     RunResult run = trial.run(start(1), start(2));
 
@@ -218,7 +220,8 @@ class ExecutorTest extends ExecutorFixture {
               trial.stop.ask();
             });
     trial.with(context ->
-        Trial.context(cluster, faults, Trial.USER, trial.records::add).withStop(trial.stop));
+        RunContexts.with(
+            Trial.context(cluster, faults, Trial.USER, trial.records::add), trial.stop));
 
     RunResult run = trial.run(start(1));
 
@@ -245,7 +248,10 @@ class ExecutorTest extends ExecutorFixture {
     var trial =
         new Trial(cluster)
             .with(context ->
-                context.withServices(context.services().withSecrets(_ -> "canary-4711")));
+                RunContexts.with(
+                    context,
+                    new RunServices(
+                        _ -> "canary-4711", cluster.unlocker(), OperationWorkers.none())));
 
     assertThat(trial.run(step).succeeded()).isTrue();
     assertThat(guest.values).containsEntry("description", "canary-4711");

@@ -27,7 +27,7 @@ class FaultSimulationTest {
     var context = Trial.context(scenario.cluster, faults, Trial.USER, journal).withLimits(limits);
     var plan = ToyPlanner.plan(scenario.wanted, scenario.cluster.as("root@pam", ToyFaults.NONE));
     try {
-      new Executor().run(plan, context, RunEventListener.none());
+      new Executor(RunCause.NONE, null).run(plan, context, RunEventListener.none());
     } catch (Killed killed) {
       // The next run completes the interrupted steps.
     }
@@ -36,7 +36,7 @@ class FaultSimulationTest {
   private static void resume(Scenario scenario, ToyFaults faults, MortalJournal journal) {
     Run run = new Run("run-1", journal.records, 0);
     while (run.ended() == null) {
-      Trial.resumer(scenario.cluster, faults).settle(run, journal.records::add);
+      Trial.resumer(scenario.cluster, faults).settle(run, journal.records::add, Map.of());
       run = new Run("run-1", journal.records, 0);
     }
   }

@@ -125,20 +125,24 @@ class ImageEdgesTest {
           new ImageFetcher(
               new WebClient(Map.of(), "test"),
               new ImageCache(new FileStore(state).downloads()),
-              proxmox);
+              proxmox,
+              null);
       var transfers = new ImageTransfer(fetcher, new RealAddresses(), NodeShell.none());
       var step =
           new Step(
               "images/a", new TreeSet<>(), operation, node, ChangeEffect.NONE, 0, new TreeSet<>());
       RunContext context =
-          RunContext.of("run-1", new Actor.Human("root"), TOKEN, way, MortalJournal.immortal())
-              .withTime(proxmox)
-              .withServices(
-                  RunServices.none()
-                      .withWorkers(
-                          new OperationWorkers(
-                              Map.of(ImageOperation.KIND, new ImageWorker(records, transfers)))));
-      return new Executor()
+          RunContexts.of(
+              new Actor.Human("root"),
+              TOKEN,
+              way,
+              MortalJournal.immortal(),
+              proxmox,
+              RunServices.none()
+                  .withWorkers(
+                      new OperationWorkers(
+                          Map.of(ImageOperation.KIND, new ImageWorker(records, transfers)))));
+      return new Executor(RunCause.NONE, null)
           .run(
               Reviews.allowed(ToyPlanner.of(List.of(step), new TreeMap<>())),
               context,

@@ -129,7 +129,8 @@ class ImageKillTest {
           new ImageFetcher(
               new WebClient(Map.of(), "test"),
               new ImageCache(new FileStore(state).downloads()),
-              proxmox);
+              proxmox,
+              null);
       var transfers =
           new ImageTransfer(
               fetcher,
@@ -158,11 +159,15 @@ class ImageKillTest {
               0,
               new TreeSet<>());
       RunContext context =
-          RunContext.of("run-1", new Actor.Human("root"), TOKEN, way, journal)
-              .withTime(proxmox)
-              .withServices(RunServices.none().withWorkers(workers));
+          RunContexts.of(
+              new Actor.Human("root"),
+              TOKEN,
+              way,
+              journal,
+              proxmox,
+              RunServices.none().withWorkers(workers));
       try {
-        new Executor()
+        new Executor(RunCause.NONE, null)
             .run(
                 Reviews.allowed(ToyPlanner.of(List.of(step), new TreeMap<>())),
                 context,
@@ -186,7 +191,7 @@ class ImageKillTest {
               new StopSignal(),
               GuestUnlocker.none(),
               workers);
-      RunResumer.Report report = resumer.settle(run, journal.records::add);
+      RunResumer.Report report = resumer.settle(run, journal.records::add, Map.of());
       assertThat(report.settled()).isTrue();
       return report.toString();
     }

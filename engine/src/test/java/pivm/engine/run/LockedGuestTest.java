@@ -146,7 +146,7 @@ class LockedGuestTest {
     var trial =
         new Trial(cluster, ToyFaults.fates(_ -> ToyFaults.Fate.CUT_OFF))
             .with(context ->
-                context.withServices(context.services().withUnlocker(GuestUnlocker.none())));
+                RunContexts.with(context, context.services().withUnlocker(GuestUnlocker.none())));
 
     RunResult run = trial.run(List.of(Wanted.lxc(5, "a", Wanted.Power.STOPPED)));
 
@@ -154,7 +154,7 @@ class LockedGuestTest {
   }
 
   private static Step backup() {
-    var backup = new Operation.Backup(GuestType.LXC, 1, "store", "stop", "PIVM");
+    var backup = new Operation.Backup(GuestType.LXC, 1, "store", "stop", "PIVM", null);
     return ToyPlanner.step(backup, "backup", "a");
   }
 

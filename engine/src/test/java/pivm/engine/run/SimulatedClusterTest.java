@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
@@ -145,7 +146,7 @@ class SimulatedClusterTest {
               (guest, _) -> {
                 throw new IllegalStateException("nothing is destroyed here: " + guest.subject());
               },
-              ClusterLock.none(),
+              (_, _) -> ClusterLock.NONE,
               NodeShell.none());
       var read = ManifestReader.read("guests.json", MANIFEST);
       assertThat(read.findings()).isEmpty();
@@ -163,11 +164,11 @@ class SimulatedClusterTest {
       assertThat(plan.verdicts()).noneMatch(Verdict::isBlocked);
       assertThat(plan.openConfirmations()).isEmpty();
       var context =
-          RunContext.of("run-1", pipelineContext.actor(), TOKEN, proxmox, journal)
-              .withTime(proxmox)
+          RunContexts.of(
+                  pipelineContext.actor(), TOKEN, proxmox, journal, proxmox, RunServices.none())
               .withLimits(pipelineContext.settings().limits());
       try {
-        new Executor().run(plan, context, RunEventListener.none());
+        new Executor(RunCause.NONE, null).run(plan, context, RunEventListener.none());
       } catch (Killed killed) {
         // The next run completes the interrupted steps.
       }
@@ -185,7 +186,7 @@ class SimulatedClusterTest {
                 new StopSignal(),
                 GuestUnlocker.none(),
                 OperationWorkers.none());
-        assertThat(resumer.settle(run, journal.records::add).settled()).isTrue();
+        assertThat(resumer.settle(run, journal.records::add, Map.of()).settled()).isTrue();
       }
     }
 

@@ -140,6 +140,8 @@ final class ToyPlanner {
                 null,
                 "store",
                 null,
+                null,
+                null,
                 null),
             "clone",
             node,

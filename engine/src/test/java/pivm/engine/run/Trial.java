@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.plan.Step;
@@ -35,7 +36,7 @@ final class Trial {
 
   Trial(ToyCluster cluster, ToyFaults faults) {
     this.cluster = cluster;
-    this.context = context(cluster, faults, USER, records::add).withStop(stop);
+    this.context = RunContexts.with(context(cluster, faults, USER, records::add), stop);
   }
 
   Trial(ToyCluster cluster) {
@@ -43,9 +44,13 @@ final class Trial {
   }
 
   static RunContext context(ToyCluster cluster, ToyFaults faults, String user, Journal journal) {
-    return RunContext.of("run-1", new Actor.Human("root"), user, cluster.as(user, faults), journal)
-        .withTime(cluster)
-        .withServices(RunServices.none().withUnlocker(cluster.unlocker()))
+    return RunContexts.of(
+            new Actor.Human("root"),
+            user,
+            cluster.as(user, faults),
+            journal,
+            cluster,
+            RunServices.none().withUnlocker(cluster.unlocker()))
         .withLimits(WaitLimits.defaults().withParallelism(1, 1));
   }
 
@@ -55,7 +60,7 @@ final class Trial {
   }
 
   RunResult run(ReviewedPlan plan) {
-    return new Executor().run(plan, context, events::add);
+    return new Executor(RunCause.NONE, null).run(plan, context, events::add);
   }
 
   RunResult run(List<Wanted> wanted) {
@@ -68,7 +73,7 @@ final class Trial {
 
   RunResumer.Report resume() {
     RunResumer resumer = resumer(cluster, ToyFaults.NONE);
-    return resumer.settle(new Run("run-1", records, 0), records::add);
+    return resumer.settle(new Run("run-1", records, 0), records::add, Map.of());
   }
 
   static RunResumer resumer(ToyCluster cluster, ToyFaults faults) {

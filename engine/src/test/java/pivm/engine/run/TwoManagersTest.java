@@ -99,7 +99,7 @@ class TwoManagersTest {
         var context = Trial.context(scenario.cluster, faults, user, records::add);
         var plan =
             ToyPlanner.plan(scenario.wanted, scenario.cluster.as("root@pam", ToyFaults.NONE));
-        new Executor().run(plan, context, RunEventListener.none());
+        new Executor(RunCause.NONE, null).run(plan, context, RunEventListener.none());
         scenario.cluster.sleep(java.time.Duration.ofSeconds(5));
       }
     } finally {

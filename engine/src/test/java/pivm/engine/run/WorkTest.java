@@ -74,7 +74,8 @@ class WorkTest {
   private RunResult run(OperationWorker worker) {
     return trial
         .with(context ->
-            context.withServices(
+            RunContexts.with(
+                context,
                 context
                     .services()
                     .withWorkers(new OperationWorkers(Map.of(ImageOperation.KIND, worker)))))
@@ -127,7 +128,7 @@ class WorkTest {
             cluster.unlocker(),
             new OperationWorkers(Map.of(ImageOperation.KIND, worker)));
     RunResumer.Report report =
-        resumer.settle(new Run("run-1", trial.records, 0), trial.records::add);
+        resumer.settle(new Run("run-1", trial.records, 0), trial.records::add, Map.of());
     assertThat(report.settled()).isTrue();
     assertThat(report.findings().getFirst().evidence()).isEqualTo("only [first part done]");
     assertThat(settled.getFirst().work()).isEqualTo(DELETE.operation());

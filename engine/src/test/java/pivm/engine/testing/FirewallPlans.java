@@ -48,7 +48,9 @@ public final class FirewallPlans {
                   one.getValue(),
                   guest == null ? GuestType.LXC : guest.type(),
                   guest == null ? inventory.nodes().firstKey() : guest.node(),
-                  false);
+                  false,
+                  List.of(),
+                  null);
             })
             .toList(),
         root);

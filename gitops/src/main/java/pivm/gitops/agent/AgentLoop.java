@@ -43,8 +43,6 @@ public final class AgentLoop {
   /** An additional task that runs after each check, such as posting comments on a forge. */
   @FunctionalInterface
   public interface AfterCheck {
-    /** Does nothing. */
-    AfterCheck NOTHING = () -> {};
 
     void execute() throws GitException, InterruptedException;
   }
@@ -54,19 +52,6 @@ public final class AgentLoop {
    * @param repository the followed repository
    * @param statusListener receives each changed status
    * @param afterCheck a task whose failure doesn't delay commits
-   */
-  public AgentLoop(
-      Supplier<GitAgent> agents,
-      RepositorySettings repository,
-      TimeSource time,
-      Consumer<SyncStatus> statusListener,
-      AfterCheck afterCheck) {
-    this(agents, repository, time, statusListener, afterCheck, new AgentLimiter());
-  }
-
-  /**
-   * Creates the loop for an agent that runs alongside other agents.
-   *
    * @param limiter shared by all agents
    */
   AgentLoop(

@@ -26,12 +26,7 @@ public interface Forge {
       String head,
       String ref,
       boolean own,
-      String changed) {
-    public PullRequest(
-        long number, String page, String title, String head, String ref, boolean own) {
-      this(number, page, title, head, ref, own, "");
-    }
-  }
+      String changed) {}
 
   /**
    * A comment on a pull request.

@@ -126,7 +126,8 @@ final class GitLab implements Forge {
         request.text("title", ""),
         request.text("sha", ""),
         "refs/merge-requests/" + number + "/head",
-        request.integer("source_project_id", -1) == request.integer("target_project_id", -2));
+        request.integer("source_project_id", -1) == request.integer("target_project_id", -2),
+        "");
   }
 
   @Override

@@ -5,16 +5,10 @@ import java.util.Locale;
 
 /** Interprets the error output of git. */
 final class GitErrors {
+
   /**
    * Selects the most useful line of git's messages, and uses it to decide whether a retry makes
    * sense.
-   */
-  static GitException refused(String errors, String branch) {
-    return refused(errors, branch, "read it");
-  }
-
-  /**
-   * This variant lets the caller name the kind of access that failed.
    *
    * @param access what PIVM tried to do with the repository, as the end of a sentence
    */

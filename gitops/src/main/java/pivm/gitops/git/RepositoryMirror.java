@@ -173,7 +173,7 @@ public final class RepositoryMirror {
       result = git.bounded(folder.resolve("objects"), most).run(AWAY, NOTHING, words);
     } while (!result.done() && OVERTAKEN.matcher(result.errors()).find() && ++tries < FETCHES);
     if (!result.done()) {
-      GitException refused = GitErrors.refused(result.errors(), name);
+      GitException refused = GitErrors.refused(result.errors(), name, "read it");
       throw refused.kind() == GitException.Kind.MISSING ? missing(refused.reason()) : refused;
     }
   }

@@ -42,7 +42,8 @@ class AgentLoopTest {
             () -> {
               looks.release();
               throw new IllegalArgumentException("nor of that");
-            });
+            },
+            new AgentLimiter());
     var ending = new ShutdownSignal();
     Thread agent =
         Thread.ofVirtual()

@@ -93,8 +93,8 @@ class ForgeDetectorTest {
         .with(list + "&page=2", request.formatted(2, 9));
     assertThat(lab.pulls("main"))
         .containsExactly(
-            new Forge.PullRequest(1, "u", "T", "abc", "refs/merge-requests/1/head", true),
-            new Forge.PullRequest(2, "u", "T", "abc", "refs/merge-requests/2/head", false));
+            new Forge.PullRequest(1, "u", "T", "abc", "refs/merge-requests/1/head", true, ""),
+            new Forge.PullRequest(2, "u", "T", "abc", "refs/merge-requests/2/head", false, ""));
 
     String notes = LAB + "/merge_requests/1/notes";
     server

@@ -144,7 +144,8 @@ class RepositoryMirrorTest {
   @Test
   void whatGitDoesNotServeIsNotAway() {
     String said = "fatal: detected dubious ownership in repository at '/srv/git/x'";
-    assertThat(GitErrors.refused(said, "main").kind()).isEqualTo(GitException.Kind.REFUSED);
+    assertThat(GitErrors.refused(said, "main", "read it").kind())
+        .isEqualTo(GitException.Kind.REFUSED);
   }
 
   @Test

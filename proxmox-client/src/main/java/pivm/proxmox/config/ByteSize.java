@@ -68,10 +68,6 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
         : new ByteSize(bytes.longValue());
   }
 
-  public static ByteSize ofGib(long gib) {
-    return new ByteSize(Math.multiplyExact(gib, 1L << 30));
-  }
-
   /** The exact size in GiB. */
   public BigDecimal gib() {
     return BigDecimal.valueOf(bytes).divide(BigDecimal.valueOf(1L << 30)).stripTrailingZeros();

@@ -32,31 +32,9 @@ public record ConfigSection(
   /** The raw LXC settings as text. */
   public String rawText() {
     var text = new StringBuilder();
-    writeRaw(text);
-    return text.toString();
-  }
-
-  /**
-   * Writes the section without its header.
-   *
-   * @param keepEmpty whether to write an empty description, which removes the current one
-   */
-  void write(StringBuilder text, boolean keepEmpty) {
-    if (description != null && (!description.isEmpty() || keepEmpty)) {
-      for (String line : description.split("\n", -1)) {
-        text.append('#').append(PercentEscapes.line(line)).append('\n');
-      }
-    }
-    values.forEach((key, value) -> text.append(key).append(": ").append(value).append('\n'));
-    for (String variable : environment) {
-      text.append(ConfigFileReader.ENVIRONMENT).append(": ").append(variable).append('\n');
-    }
-    writeRaw(text);
-  }
-
-  private void writeRaw(StringBuilder text) {
     for (RawLine line : raw) {
       text.append(line.key()).append(": ").append(line.value()).append('\n');
     }
+    return text.toString();
   }
 }

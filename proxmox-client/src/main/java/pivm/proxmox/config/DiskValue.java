@@ -1,9 +1,6 @@
 package pivm.proxmox.config;
 
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.SubKey;
 
@@ -42,24 +39,5 @@ public record DiskValue(String volumePart, VolumeRef volume, PropertyString stri
 
   public boolean cloudInit() {
     return volume instanceof VolumeRef.CloudInit || CLOUD_INIT.matcher(volume.toString()).matches();
-  }
-
-  /**
-   * Returns the size given in the config, or the requested size if the volume is new; null if no
-   * size is set.
-   */
-  public @Nullable ByteSize size() {
-    if (volume instanceof VolumeRef.Allocation allocation) {
-      return ByteSize.parse(allocation.gib().toPlainString() + "G");
-    }
-    return ByteSize.parse(string.get("size"));
-  }
-
-  /** Returns all parts of the property string except the volume and its size. */
-  public SequencedMap<String, String> options() {
-    var options = new LinkedHashMap<>(string.values());
-    options.remove(volumePart);
-    options.remove("size");
-    return options;
   }
 }

@@ -13,8 +13,6 @@ import pivm.proxmox.json.ReadValues;
  * src/PVE/QemuServer.pm, {@code parse_vm_config} and {@code write_vm_config}; pve-container
  * src/PVE/LXC/Config.pm, {@code parse_pct_config} and {@code write_pct_config}).
  *
- * <p>If a file written by Proxmox is parsed and written back, its bytes are unchanged.
- *
  * @param current the current settings
  * @param pending changes that wait for the guest to stop; null if the file has no such section
  * @param special Proxmox's internal sections by name, such as {@code cloudinit}; VMs only
@@ -40,25 +38,6 @@ public record GuestConfigFile(
     var reader = new ConfigFileReader(type);
     new String(content, StandardCharsets.UTF_8).lines().forEach(reader::line);
     return reader.file(ConfigDigest.ofFile(content));
-  }
-
-  /** Returns the file content in Proxmox's format. */
-  public byte[] write() {
-    var text = new StringBuilder();
-    current.write(text, false);
-    if (pending != null) {
-      text.append(type == GuestType.QEMU ? "\n[PENDING]\n" : "\n[pve:pending]\n");
-      pending.write(text, type == GuestType.QEMU);
-    }
-    special.forEach((name, section) -> {
-      text.append("\n[special:").append(name).append("]\n");
-      section.write(text, false);
-    });
-    snapshots.forEach((name, section) -> {
-      text.append("\n[").append(name).append("]\n");
-      section.write(text, false);
-    });
-    return text.toString().getBytes(StandardCharsets.UTF_8);
   }
 
   /**

@@ -22,14 +22,6 @@ public final class PercentEscapes {
     return PercentCodec.encode(text, StandardCharsets.UTF_8);
   }
 
-  /**
-   * Encodes a description line for a config file by escaping control characters, non-ASCII, ':' and
-   * '%'.
-   */
-  public static String line(String text) {
-    return encode(text, one -> one >= 0x20 && one < 0x7f && one != '%' && one != ':');
-  }
-
   /** Encodes all but the ASCII characters that may stay plain. */
   public static String encode(String text, IntPredicate plain) {
     var encoded = new StringBuilder(text.length() + 16);

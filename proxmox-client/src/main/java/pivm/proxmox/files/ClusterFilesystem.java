@@ -15,7 +15,6 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -168,27 +167,9 @@ public record ClusterFilesystem(Path root) {
     return object(".members");
   }
 
-  /** The node of each guest ({@code .vmlist}); empty if unknown. */
-  public Json.Obj vmlist() {
-    return object(".vmlist").get("ids").asObject();
-  }
-
-  /**
-   * The version counter of each config file, which increases whenever that file changes ({@code
-   * .version}).
-   */
-  public Json.Obj versions() {
-    return object(".version");
-  }
-
   /** Users, tokens, pools and access control lists ({@code user.cfg}). */
   public UserFile users() {
     return UserFile.read(text("user.cfg"));
-  }
-
-  /** The datacenter options by name ({@code datacenter.cfg}). */
-  public SortedMap<String, String> datacenter() {
-    return SectionFile.options(text("datacenter.cfg"));
   }
 
   private Json.Obj object(String name) {

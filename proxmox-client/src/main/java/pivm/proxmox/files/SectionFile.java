@@ -42,21 +42,8 @@ public record SectionFile(String type, String id, SortedMap<String, String> valu
     }
   }
 
-  /** Parses the lines {@code KEY: VALUE} of a file without sections. */
-  static SortedMap<String, String> options(@Nullable String text) {
-    var options = new TreeMap<String, String>();
-    for (SectionFile line : read(text)) {
-      options.put(line.type(), line.id());
-    }
-    return options;
-  }
-
   /** Returns a value; null if not set. */
   public @Nullable String value(String key) {
     return values.get(key);
-  }
-
-  public boolean flag(String key) {
-    return "1".equals(values.get(key));
   }
 }

@@ -70,8 +70,37 @@ class GuestConfigFileTest {
     return GuestConfigFile.read(type, text.getBytes(StandardCharsets.UTF_8));
   }
 
+  /** Writes a file as Proxmox does, to show that reading loses nothing. */
   private static String written(GuestConfigFile file) {
-    return new String(file.write(), StandardCharsets.UTF_8);
+    boolean vm = file.type() == GuestType.QEMU;
+    var text = new StringBuilder();
+    write(text, file.current(), false);
+    if (file.pending() != null) {
+      write(text.append(vm ? "\n[PENDING]\n" : "\n[pve:pending]\n"), file.pending(), vm);
+    }
+    file.special()
+        .forEach(
+            (name, section) -> write(text.append("\n[special:" + name + "]\n"), section, false));
+    file.snapshots()
+        .forEach((name, section) -> write(text.append("\n[" + name + "]\n"), section, false));
+    return text.toString();
+  }
+
+  private static void write(StringBuilder text, ConfigSection section, boolean keepEmpty) {
+    String description = section.description();
+    if (description != null && (!description.isEmpty() || keepEmpty)) {
+      for (String line : description.split("\n", -1)) {
+        String escaped =
+            PercentEscapes.encode(
+                line, one -> one >= 0x20 && one < 0x7f && one != '%' && one != ':');
+        text.append("#" + escaped + "\n");
+      }
+    }
+    section.values().forEach((key, value) -> text.append(key + ": " + value + "\n"));
+    section
+        .environment()
+        .forEach(one -> text.append(ConfigFileReader.ENVIRONMENT + ": " + one + "\n"));
+    text.append(section.rawText());
   }
 
   @Test

@@ -96,10 +96,9 @@ class ClusterFilesystemTest {
         """);
     var files = new ClusterFilesystem(root);
     assertThat(files.sections("storage.cfg")).hasSize(2);
-    assertThat(files.sections("storage.cfg").getFirst().flag("disable")).isTrue();
+    assertThat(files.sections("storage.cfg").getFirst().value("disable")).isEqualTo("1");
     assertThat(files.sections("storage.cfg").get(1).value("server")).isEqualTo("10.0.0.1");
-    assertThat(files.datacenter()).containsEntry("ha", "shutdown_policy=migrate");
-    assertThat(files.vmlist().has("100")).isTrue();
+
     assertThat(files.members().text("nodename")).isEqualTo("a");
     assertThat(files.users().pools().get("prod"))
         .isNotNull()

@@ -8,7 +8,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 
 class TablesTest {
@@ -54,41 +53,5 @@ class TablesTest {
   void everyKeyOfBothKindsIsRead() {
     assertThat(GuestKeys.of(GuestType.QEMU).all()).hasSize(88);
     assertThat(GuestKeys.of(GuestType.LXC).all()).hasSize(32);
-  }
-
-  @Test
-  void aLegalCallHasNoProblems() {
-    ApiCall create =
-        ApiCall.post("/nodes/pve-01/lxc")
-            .with("vmid", 210)
-            .with("ostemplate", "local:vztmpl/debian.tar.zst")
-            .with("net0", "name=eth0,bridge=vmbr0")
-            .with("unprivileged", true);
-    assertThat(ApiTable.problems(create)).isEmpty();
-    assertThat(ApiTable.problems(ApiCall.get("/nodes/pve-01/qemu/100/pending"))).isEmpty();
-    assertThat(
-            ApiTable.problems(
-                ApiCall.delete("/nodes/pve-01/storage/local/content/local:iso/a.iso")))
-        .isEmpty();
-  }
-
-  @Test
-  void anIllegalCallIsToldInSentences() {
-    assertThat(ApiTable.problems(ApiCall.get("/nosuch")))
-        .containsExactly("there is no GET /nosuch");
-    assertThat(
-            ApiTable.problems(
-                ApiCall.put("/nodes/pve-01/qemu/100/config")
-                    .with("onboot", "yes")
-                    .with("nosuch", "1")
-                    .with("force", "1")))
-        .containsExactlyInAnyOrder(
-            "onboot: expected 0 or 1, got 'yes'",
-            "nosuch: is not a parameter of PUT /nodes/{node}/qemu/{vmid}/config",
-            "force: needs delete as well");
-    assertThat(ApiTable.problems(ApiCall.post("/nodes/pve-01/qemu/100/clone").with("newid", 7)))
-        .containsExactly("newid: 7 is less than the minimum 100");
-    assertThat(ApiTable.problems(ApiCall.post("/nodes/pve-01/qemu/100/clone")))
-        .containsExactly("newid: is required");
   }
 }

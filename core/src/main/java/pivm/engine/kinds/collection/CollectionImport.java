@@ -161,12 +161,6 @@ public final class CollectionImport {
    * @throws IllegalArgumentException if the manifest has an error
    */
   public static String into(
-      ClusterCollection row, String text, List<Json.Obj> entries, boolean update) {
-    return into(row, text, entries, update, ImportedFields.ALL);
-  }
-
-  /** Variant that only takes some objects and fields. */
-  public static String into(
       ClusterCollection row,
       String text,
       List<Json.Obj> found,

@@ -94,17 +94,6 @@ public final class CollectionPlanner implements KindPlanner {
       DesiredState guests,
       ObjectReader reader,
       RequestedFields fields,
-      DueSecrets secrets) {
-    this(row, declared, guests, reader, fields, secrets, Sides.NONE);
-  }
-
-  /** Variant that also compares the objects with the base. */
-  public CollectionPlanner(
-      ClusterCollection row,
-      DesiredObjects declared,
-      DesiredState guests,
-      ObjectReader reader,
-      RequestedFields fields,
       DueSecrets secrets,
       Sides sides) {
     this.secrets = secrets;

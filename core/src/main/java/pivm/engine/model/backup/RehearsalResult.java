@@ -45,20 +45,6 @@ public record RehearsalResult(
     output = List.copyOf(output);
   }
 
-  /** Creates a result without details of the restored copy. */
-  public RehearsalResult(
-      int vmid,
-      Instant at,
-      String backup,
-      Outcome outcome,
-      Duration restoring,
-      Duration starting,
-      String reason,
-      List<String> output,
-      @Nullable Instant proven) {
-    this(vmid, at, backup, outcome, restoring, starting, reason, output, proven, null);
-  }
-
   /**
    * Returns the part of the result that belongs to this guest, rather than to an earlier guest with
    * the same VMID.

@@ -1,7 +1,5 @@
 package pivm.engine.model.identity;
 
-import java.util.Locale;
-
 /** What has become of a guest. */
 public enum Fate {
   /** It may have been renamed, edited, rolled back or migrated. */
@@ -23,9 +21,5 @@ public enum Fate {
   /** True if the guest with its VMID must be left alone. */
   public boolean mayBeAnother() {
     return this == REPLACED || this == IN_DOUBT;
-  }
-
-  public String word() {
-    return name().toLowerCase(Locale.ROOT);
   }
 }

@@ -70,29 +70,6 @@ public record Cluster(
     replication = replication.map(List::copyOf);
   }
 
-  public Cluster(
-      @Nullable String name,
-      String version,
-      @Nullable Boolean quorate,
-      SortedMap<Integer, String> claims,
-      SortedMap<String, HaRule> haRules,
-      SortedSet<String> pools,
-      boolean forbiddenTags) {
-    this(
-        name,
-        version,
-        quorate,
-        claims,
-        Reading.of(haRules),
-        pools,
-        forbiddenTags,
-        Reading.of(List.of()),
-        BackupSetup.of(List.of()),
-        Map.of(),
-        Reading.of(List.of()),
-        StartValues.NONE);
-  }
-
   /** Variant for a reading, which lacks the start values. */
   public Cluster(
       @Nullable String name,

@@ -22,14 +22,6 @@ public record HaResource(
     state = state.equals("enabled") ? STARTED : state;
   }
 
-  public HaResource(
-      String state,
-      @Nullable Boolean failback,
-      @Nullable Integer maxRestart,
-      @Nullable Integer maxRelocate) {
-    this(state, failback, maxRestart, maxRelocate, null);
-  }
-
   public HaResource withState(String other) {
     return new HaResource(other, failback, maxRestart, maxRelocate, autoRebalance);
   }

@@ -22,11 +22,6 @@ public record HealthLimits(
     Duration task,
     RailPolicy rails) {
 
-  /** The limit for committed memory is the same one that the memory rail uses. */
-  public static HealthLimits defaults() {
-    return new HealthLimits(0.80, 0.90, 0.80, 0.90, Duration.ofHours(12), RailPolicy.defaults());
-  }
-
   /** Never true for a VM: its cache counts as used, so a healthy one may look full. */
   public boolean isMemoryFull(ObservedGuest guest) {
     return guest.type() == GuestType.LXC

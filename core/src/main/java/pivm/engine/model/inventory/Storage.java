@@ -49,19 +49,6 @@ public record Storage(
     this(id, type, content, shared, enabled, nodes, use, volumes, fields, null);
   }
 
-  /** Creates a storage whose definition is unknown. */
-  public Storage(
-      String id,
-      String type,
-      SortedSet<String> content,
-      boolean shared,
-      boolean enabled,
-      SortedSet<String> nodes,
-      SortedMap<String, Use> use,
-      SortedMap<String, SortedMap<String, Volume>> volumes) {
-    this(id, type, content, shared, enabled, nodes, use, volumes, new TreeMap<>());
-  }
-
   /**
    * The state of a storage on a node.
    *
@@ -148,21 +135,8 @@ public record Storage(
         String format,
         long created,
         @Nullable String parent,
-        @Nullable String notes,
-        boolean guarded) {
-      this(id, content, owner, size, format, created, parent, notes, guarded, false, null, false);
-    }
-
-    public Volume(
-        String id,
-        String content,
-        @Nullable Integer owner,
-        long size,
-        String format,
-        long created,
-        @Nullable String parent,
         @Nullable String notes) {
-      this(id, content, owner, size, format, created, parent, notes, false);
+      this(id, content, owner, size, format, created, parent, notes, false, false, null, false);
     }
 
     public Volume(
@@ -216,11 +190,6 @@ public record Storage(
     use = Collections.unmodifiableSortedMap(new TreeMap<>(use));
     volumes = Collections.unmodifiableSortedMap(new TreeMap<>(volumes));
     fields = Collections.unmodifiableSortedMap(new TreeMap<>(fields));
-  }
-
-  /** Returns the host name or address of its server; null if it has none or it is unknown. */
-  public @Nullable String server() {
-    return fields.get("server");
   }
 
   /**

@@ -34,13 +34,7 @@ public record ConnectionUses(
       List<Route> routes,
       List<String> declared,
       boolean contained,
-      List<Route> ssh) {
-    /** A manager without ssh. */
-    public Manager(
-        @Nullable Address host, List<Route> routes, List<String> declared, boolean contained) {
-      this(host, routes, declared, contained, List.of());
-    }
-  }
+      List<Route> ssh) {}
 
   /** This machine's address towards the address of an endpoint. */
   public record Route(String local, String remote, int port) {}

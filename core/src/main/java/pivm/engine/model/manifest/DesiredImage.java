@@ -51,11 +51,6 @@ public record DesiredImage(
     return filename == null ? name : filename;
   }
 
-  /** The name in messages. */
-  public String subject() {
-    return asSubject().text();
-  }
-
   public Subject asSubject() {
     return Subject.of("image", os + (version == null ? "" : " " + version));
   }

@@ -191,16 +191,6 @@ public sealed interface HostOperation extends Work {
       shutDown = shutDown == null || shutDown.isEmpty() ? null : List.copyOf(shutDown);
     }
 
-    public Drain(
-        String node,
-        String mode,
-        boolean always,
-        @Nullable String agreed,
-        int timeout,
-        boolean windowed) {
-      this(node, mode, always, agreed, timeout, windowed, null, null);
-    }
-
     /** Returns this operation with further snapshots to delete. */
     public Drain losing(List<LostSnapshot> more) {
       List<LostSnapshot> all =

@@ -143,23 +143,6 @@ public sealed interface MaintenanceOperation extends Work {
       stay = List.copyOf(stay);
     }
 
-    public Empty(
-        String node,
-        String reason,
-        SortedMap<String, String> targets,
-        List<Integer> restarts,
-        List<Integer> shutDown,
-        List<Integer> stay,
-        boolean ha,
-        boolean ceph,
-        int parallel,
-        boolean windowed,
-        @Nullable List<LostSnapshot> loses) {
-      this(
-          node, reason, targets, restarts, shutDown, stay, ha, ceph, parallel, windowed, loses,
-          null);
-    }
-
     @Override
     public WorkDescription description() {
       String words =
@@ -246,19 +229,6 @@ public sealed interface MaintenanceOperation extends Work {
       sources = Collections.unmodifiableSortedMap(new TreeMap<>(sources));
       restarts = List.copyOf(restarts);
       start = List.copyOf(start);
-    }
-
-    public BringBack(
-        String node,
-        SortedMap<String, String> sources,
-        List<Integer> restarts,
-        List<Integer> start,
-        boolean ha,
-        boolean ceph,
-        int parallel,
-        boolean windowed,
-        @Nullable List<LostSnapshot> loses) {
-      this(node, sources, restarts, start, ha, ceph, parallel, windowed, loses, null);
     }
 
     @Override

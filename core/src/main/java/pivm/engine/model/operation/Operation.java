@@ -174,20 +174,7 @@ public sealed interface Operation permits Operation.Call, Work {
       @Nullable String pool,
       @Nullable String snapshot,
       @Nullable String description)
-      implements Call {
-    public Clone(
-        GuestType type,
-        int vmid,
-        int source,
-        boolean full,
-        String name,
-        @Nullable String target,
-        @Nullable String storage,
-        @Nullable String format,
-        @Nullable String pool) {
-      this(type, vmid, source, full, name, target, storage, format, pool, null, null);
-    }
-  }
+      implements Call {}
 
   /**
    * Changes config keys. The call includes the config's digest.
@@ -335,10 +322,6 @@ public sealed interface Operation permits Operation.Call, Work {
           options == null || options.isEmpty()
               ? null
               : Collections.unmodifiableSortedMap(new TreeMap<>(options));
-    }
-
-    public Backup(GuestType type, int vmid, String storage, String mode, String notes) {
-      this(type, vmid, storage, mode, notes, null);
     }
   }
 

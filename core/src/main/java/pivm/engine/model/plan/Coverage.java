@@ -39,11 +39,6 @@ public record Coverage(
     this(compares, new TreeMap<>(byKind), unseen, Map.of(), Comparison.NONE);
   }
 
-  /** Constructor for manifests that only declare guests. */
-  public static Coverage of(int guests, List<UnreadPart> unseen) {
-    return new Coverage(true, Map.of(ObjectKind.GUESTS, guests), unseen);
-  }
-
   /** Returns the number of declared objects of the compared kinds. */
   public int declared() {
     return byKind.values().stream().mapToInt(Integer::intValue).sum();

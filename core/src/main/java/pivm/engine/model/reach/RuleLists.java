@@ -34,13 +34,6 @@ public final class RuleLists {
 
   private record Use(FirewallRule rule, int number, FirewallRule.Type type) {}
 
-  /**
-   * @param subnet the node's own network
-   */
-  public RuleLists(FirewallState state, NumberSet subnet) {
-    this(state, subnet, FirewallBackend.IPTABLES);
-  }
-
   RuleLists(FirewallState state, NumberSet subnet, FirewallBackend backend) {
     this.state = state;
     nftables = backend != FirewallBackend.IPTABLES;

@@ -496,7 +496,8 @@ public final class PredictedState {
   }
 
   private static void haSet(GuestDraft guest, Operation.SetHa set) {
-    HaResource old = guest.ha == null ? new HaResource("started", null, null, null) : guest.ha;
+    HaResource old =
+        guest.ha == null ? new HaResource("started", null, null, null, null) : guest.ha;
     HighAvailability ha = set.ha();
     guest.ha =
         new HaResource(

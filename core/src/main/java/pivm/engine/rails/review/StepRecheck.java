@@ -326,7 +326,7 @@ final class StepRecheck {
     String refusal =
         ledger.reserve(
             new MemoryLedger.Claim(
-                start.id(), start.vmid(), start.node(), start.memory(), start.memory()),
+                start.id(), start.vmid(), start.node(), start.memory(), start.memory(), null),
             NodeMemory.of(facts.inventory(), start.node()),
             facts.begun(),
             reviewed.request().policy(),

@@ -33,9 +33,6 @@ public final class MemoryLedger {
    */
   public record Claim(
       String step, int vmid, String node, long bytes, long total, @Nullable FormerMemory former) {
-    public Claim(String step, int vmid, String node, long bytes, long total) {
-      this(step, vmid, node, bytes, total, null);
-    }
 
     private boolean repeats(Claim earlier) {
       return vmid == earlier.vmid && total > 0 && bytes == total && earlier.bytes >= bytes;

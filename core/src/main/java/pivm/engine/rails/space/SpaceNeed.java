@@ -16,11 +16,6 @@ public record SpaceNeed(long required, long most) {
     return new SpaceNeed(bytes, bytes);
   }
 
-  /** An unknown amount below a limit. Only a full storage is sure to be too small for it. */
-  public static SpaceNeed upTo(long bytes) {
-    return new SpaceNeed(1, bytes);
-  }
-
   public SpaceNeed plus(SpaceNeed other) {
     return new SpaceNeed(required + other.required, most + other.most);
   }

@@ -107,9 +107,6 @@ public record PlanReport(
       boolean byHa,
       Map<String, ProxmoxVersion> versions,
       List<String> unplugged) {
-    public StepLine(Step step, StepState state) {
-      this(step, state, false, Map.of(), List.of());
-    }
 
     public String id() {
       return step.id();

@@ -343,7 +343,7 @@ class GuestAlterationTest {
                 310,
                 "pve-01",
                 PowerState.RUNNING,
-                new HaResource("started", true, 1, 1),
+                new HaResource("started", true, 1, 1, null),
                 VM);
 
     assertThat(world.plan(vm("\"ha\": {\"state\": \"started\"}")).isEmpty()).isTrue();

@@ -13,7 +13,7 @@ import pivm.proxmox.GuestType;
 
 /** Rejects contradictions between a guest's declaration and its HA settings. */
 class HaContradictionTest {
-  private static final HaResource HA = new HaResource("started", true, 1, 1);
+  private static final HaResource HA = new HaResource("started", true, 1, 1, null);
   private static final String VM = "name: worker-01\nscsi0: local-lvm:vm-310-disk-0,size=8G\n";
 
   private static String contradiction(

@@ -95,6 +95,7 @@ public final class PlanningWorld {
             true,
             new TreeSet<>(only),
             new TreeMap<>(),
+            new TreeMap<>(),
             new TreeMap<>()));
     return this;
   }
@@ -116,7 +117,8 @@ public final class PlanningWorld {
                 false,
                 before.nodes(),
                 before.use(),
-                before.volumes()));
+                before.volumes(),
+                new TreeMap<>()));
   }
 
   /** Sets the content of storages on a node; on other nodes it is unknown. */

@@ -1,7 +1,5 @@
 package pivm.engine.kinds.guest;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -13,9 +11,7 @@ import pivm.engine.model.inventory.ConfigFingerprint;
 import pivm.engine.model.manifest.read.ContradictionCheck;
 import pivm.engine.testing.RandomGuestConfigs;
 import pivm.proxmox.GuestType;
-import pivm.proxmox.config.ConfigDigest;
-import pivm.proxmox.config.ConfigSection;
-import pivm.proxmox.config.GuestConfigFile;
+import pivm.proxmox.config.PercentEscapes;
 import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
@@ -157,16 +153,21 @@ final class RandomFoundGuest {
     var plain = new TreeMap<>(values);
     String description = plain.remove("description");
     String environment = plain.remove("env");
-    var section =
-        new ConfigSection(
-            plain,
-            description,
-            environment == null ? List.of() : List.of(environment.split("\0", -1)),
-            List.of());
-    return new String(
-        new GuestConfigFile(
-                type, section, null, new TreeMap<>(), new TreeMap<>(), ConfigDigest.of(null))
-            .write(),
-        UTF_8);
+    var text = new StringBuilder();
+    if (description != null && !description.isEmpty()) {
+      for (String line : description.split("\n", -1)) {
+        String escaped =
+            PercentEscapes.encode(
+                line, one -> one >= 0x20 && one < 0x7f && one != '%' && one != ':');
+        text.append("#" + escaped + "\n");
+      }
+    }
+    plain.forEach((key, value) -> text.append(key + ": " + value + "\n"));
+    if (environment != null) {
+      for (String variable : environment.split("\0", -1)) {
+        text.append("lxc.environment.runtime: " + variable + "\n");
+      }
+    }
+    return text.toString();
   }
 }

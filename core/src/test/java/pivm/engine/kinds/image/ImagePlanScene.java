@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.inventory.Clusters;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.Storage;
@@ -78,10 +78,11 @@ abstract class ImagePlanScene {
               true,
               new TreeSet<>(),
               use,
+              new TreeMap<>(),
               new TreeMap<>()));
     });
     var cluster =
-        new Cluster("c", "9.2", true, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false);
+        Clusters.plain("c", "9.2", true, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false);
     return new Inventory(cluster, nodes, new TreeMap<>(), known, rights, List.of());
   }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.kinds.guest.PlanningWorld;
-import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.inventory.Clusters;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
@@ -114,7 +114,7 @@ class SameGuestTest {
   void aGuestIsOnlyGoneWithQuorum() {
     Inventory seen = PlanningWorld.standard().inventory();
     var split =
-        new Cluster("lab", "", false, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false);
+        Clusters.plain("lab", "", false, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false);
 
     assertThat(SameGuest.missing(777, seen)).isEqualTo(Fate.GONE);
     assertThat(SameGuest.missing(777, seen.withCluster(split))).isEqualTo(Fate.UNSEEN);

@@ -55,12 +55,12 @@ final class ClusterHealthTest {
       byStorage.put(storage.id(), storage);
     }
     var cluster =
-        new Cluster(
+        Clusters.plain(
             "lab", "9.2.11", quorate, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false);
     return ClusterHealth.of(
         new Inventory(cluster, byName, byId, byStorage, AccessRights.all(), List.of()),
         read -> read,
-        HealthLimits.defaults(),
+        new HealthLimits(0.80, 0.90, 0.80, 0.90, Duration.ofHours(12), RailPolicy.defaults()),
         conditions,
         NOW);
   }
@@ -91,6 +91,7 @@ final class ClusterHealthTest {
             false,
             true,
             new TreeSet<>(),
+            new TreeMap<>(),
             new TreeMap<>(),
             new TreeMap<>());
     var use = new TreeMap<String, Storage.Use>();
@@ -125,7 +126,7 @@ final class ClusterHealthTest {
   @Test
   void guestsCanStillStartIfOnlyTheMemoryInUseCounts() {
     var cluster =
-        new Cluster(
+        Clusters.plain(
             "lab", "9.2.11", true, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false);
     var inventory =
         new Inventory(

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.guest.adopt.GuestImport;
 import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.inventory.Clusters;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.edit.ManifestWriter;
 import pivm.engine.model.manifest.read.ManifestReader;
@@ -23,7 +24,8 @@ import pivm.proxmox.schema.GuestKeys;
 class ImportedManifestTest {
   private static final int CASES = 3000;
   private static final Cluster CLUSTER =
-      new Cluster(null, "9.2.11", true, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false);
+      Clusters.plain(
+          null, "9.2.11", true, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false);
 
   @Test
   void whatImportWritesForAnyGuestIsReadWithoutAnError() {

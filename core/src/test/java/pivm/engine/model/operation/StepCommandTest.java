@@ -44,7 +44,7 @@ class StepCommandTest {
     assertThat(
             command(
                 new Operation.Clone(
-                    GuestType.QEMU, 311, 9000, true, "w", null, "st", "qcow2", null)))
+                    GuestType.QEMU, 311, 9000, true, "w", null, "st", "qcow2", null, null, null)))
         .isEqualTo("qm clone 9000 311 --format qcow2 --full 1 --name w --storage st");
   }
 
@@ -73,7 +73,7 @@ class StepCommandTest {
     assertThat(command(new Operation.Start(GuestType.LXC, 210))).isEqualTo("pct start 210");
     assertThat(command(new Operation.Destroy(GuestType.QEMU, 310)))
         .isEqualTo("qm destroy 310 --destroy-unreferenced-disks 0 --purge 1");
-    assertThat(command(new Operation.Backup(GuestType.QEMU, 310, "nfs", "snapshot", "x")))
+    assertThat(command(new Operation.Backup(GuestType.QEMU, 310, "nfs", "snapshot", "x", null)))
         .startsWith("vzdump 310 --compress zstd --mode snapshot");
   }
 

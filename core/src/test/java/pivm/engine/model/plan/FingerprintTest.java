@@ -39,7 +39,8 @@ class FingerprintTest {
         false,
         2,
         false,
-        List.of(new LostSnapshot(104, null, words)));
+        List.of(new LostSnapshot(104, null, words)),
+        null);
   }
 
   @Test
@@ -109,7 +110,7 @@ class FingerprintTest {
             Stream.of(
                     new Operation.Destroy(GuestType.LXC, 210),
                     new Operation.Destroy(GuestType.LXC, 210, true),
-                    new HostOperation.Drain("pve-1", "migrate", false, null, 600, true),
+                    new HostOperation.Drain("pve-1", "migrate", false, null, 600, true, null, null),
                     new HostOperation.Drain(
                         "pve-1", "migrate", false, null, 600, true, List.of(104), null))
                 .map(PlanIdText::of))

@@ -27,7 +27,7 @@ import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.firewall.NumberSet;
 import pivm.engine.model.firewall.Services;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.inventory.Clusters;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
@@ -124,7 +124,8 @@ class ConnectionChangesTest {
     }
     var inventory =
         new Inventory(
-            new Cluster("c", "9.2", true, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false),
+            Clusters.plain(
+                "c", "9.2", true, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false),
             new TreeMap<>(),
             guests,
             new TreeMap<>(),

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.ClusterHealth;
+import pivm.engine.model.inventory.Clusters;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeTask;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -61,7 +61,7 @@ class FailedTasksTest {
     }
     var seen =
         new Inventory(
-            new Cluster(
+            Clusters.plain(
                 null, "9.2.11", true, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false),
             new TreeMap<>(),
             guests,

@@ -45,7 +45,7 @@ class FallbackBackupTest {
     assertThat(step(reviewed, "210/backup").operation())
         .isEqualTo(
             new Operation.Backup(
-                GuestType.LXC, 210, "local", "suspend", own(world, 210, "meaning210")));
+                GuestType.LXC, 210, "local", "suspend", own(world, 210, "meaning210"), null));
     assertThat(step(reviewed, "210/configure").after()).containsExactly("210/backup");
   }
 

@@ -246,7 +246,7 @@ class RailsPropertyTest {
         String step = vmid + "/start";
         String refusal =
             ledger.reserve(
-                new MemoryLedger.Claim(step, vmid, NODE, wish, wish),
+                new MemoryLedger.Claim(step, vmid, NODE, wish, wish, null),
                 readings.get(seen),
                 begun.get(seen),
                 RailPolicy.defaults());
@@ -267,7 +267,7 @@ class RailsPropertyTest {
     var reading = new NodeMemory.Known(NODE, TOTAL, 0, new TreeMap<>());
     for (int i = 0; i < 100; i++) {
       String step = i + "/start";
-      var claim = new MemoryLedger.Claim(step, i + 100, NODE, 50 * GIB, 50 * GIB);
+      var claim = new MemoryLedger.Claim(step, i + 100, NODE, 50 * GIB, 50 * GIB, null);
       assertThat(ledger.reserve(claim, reading, World.NOW, RailPolicy.defaults())).isNull();
       ledger.release(step);
     }

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.inventory.Clusters;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Described;
@@ -51,7 +51,7 @@ public final class Reviews {
             .map(step -> new Verdict(Rail.RAM, step, Verdict.Result.BLOCKED, "no room"))
             .toList();
     var cluster =
-        new Cluster(null, "9.2", true, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false);
+        Clusters.plain(null, "9.2", true, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false);
     var inventory =
         new Inventory(
             cluster,

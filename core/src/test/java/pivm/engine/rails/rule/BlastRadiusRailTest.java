@@ -89,7 +89,7 @@ class BlastRadiusRailTest {
     return Stream.of(
         vmid -> new Operation.TakeSnapshot(LXC, vmid, "mine", ""),
         vmid -> new Operation.DeleteSnapshot(LXC, vmid, "mine", false),
-        vmid -> new Operation.Backup(LXC, vmid, "local", "stop", ""),
+        vmid -> new Operation.Backup(LXC, vmid, "local", "stop", "", null),
         vmid -> new Operation.RemoveBackup(LXC, vmid, "local:backup/a", false),
         vmid -> new Operation.Start(LXC, vmid),
         vmid -> new PatchOperation.Upgrade(vmid, "apt", false, terms));

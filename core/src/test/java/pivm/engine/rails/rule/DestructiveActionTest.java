@@ -78,7 +78,7 @@ class DestructiveActionTest {
     world.on(
         "pve-01",
         "clone",
-        new Operation.Clone(VM, 400, 310, true, "copy", null, null, null, null),
+        new Operation.Clone(VM, 400, 310, true, "copy", null, null, null, null, null, null),
         ChangeEffect.NONE,
         0);
     world.on(
@@ -152,7 +152,7 @@ class DestructiveActionTest {
     World world = world().storage("local", "dir", "backup").preflight(310);
     world.step("destroy", new Operation.Destroy(VM, 310));
     Instant hours = World.NOW.minusSeconds(3 * 3600);
-    var backup = new Preflight.Backup("pbs:backup/vm/310/a", hours, true);
+    var backup = new Preflight.Backup("pbs:backup/vm/310/a", hours, true, null);
     world.preflights.computeIfPresent(310, (_, one) -> Guests.with(one, List.of(), backup));
     assertThat(judged(world, "310/destroy")).contains("the last backup is 3 h old");
     world.volume(

@@ -24,7 +24,7 @@ class MemoryLedgerTest {
   private static final NodeMemory.Known AFTER = showing(Map.of(210, 30 * GIB));
 
   private @Nullable String reserve(String step, int vmid, long gib, NodeMemory reading) {
-    var claim = new MemoryLedger.Claim(step, vmid, "pve-01", gib * GIB, gib * GIB);
+    var claim = new MemoryLedger.Claim(step, vmid, "pve-01", gib * GIB, gib * GIB, null);
     return ledger.reserve(claim, reading, World.NOW, RailPolicy.defaults());
   }
 

@@ -91,7 +91,9 @@ class MissingGuestRailTest {
   void aCopyThatIsGoneWaitsToo() {
     backup("vzdump-lxc-211-old.tar.zst", 211, 7200);
     world.lxc(100, "golden", "pve-01", false);
-    var clone = new Operation.Clone(GuestType.LXC, 211, 100, true, "copy", null, null, null, null);
+    var clone =
+        new Operation.Clone(
+            GuestType.LXC, 211, 100, true, "copy", null, null, null, null, null, null);
     world.on("pve-01", "clone", clone, ChangeEffect.NONE, 0);
     assertThat(said(world.review(), Rail.DECISION, "211/clone")).contains("no longer exists");
   }

@@ -75,13 +75,13 @@ class OperationPrivilegesTest {
             "/vms/400 VM.Config.Options",
             "/storage/thin Datastore.AllocateSpace"),
         of(
-            new Operation.Clone(VM, 400, 310, true, "copy", null, null, null, null),
+            new Operation.Clone(VM, 400, 310, true, "copy", null, null, null, null, null, null),
             "/vms/310 VM.Clone",
             "/vms/400 VM.Allocate",
             "/storage/thin Datastore.AllocateSpace",
             "/sdn/zones/localnetwork/vmbr0/7 SDN.Use"),
         of(
-            new Operation.Clone(VM, 400, 310, true, "copy", null, "nfs", null, "web"),
+            new Operation.Clone(VM, 400, 310, true, "copy", null, "nfs", null, "web", null, null),
             "/vms/310 VM.Clone",
             "/pool/web VM.Allocate",
             "/storage/nfs Datastore.AllocateSpace",
@@ -113,7 +113,7 @@ class OperationPrivilegesTest {
         of(new Operation.TakeSnapshot(VM, 310, "mine", "x"), "/vms/310 VM.Snapshot"),
         of(new Operation.Rollback(VM, 310, "mine"), "/vms/310 VM.Snapshot.Rollback"),
         of(
-            new Operation.Backup(VM, 310, "nfs", "snapshot", "x"),
+            new Operation.Backup(VM, 310, "nfs", "snapshot", "x", null),
             "/vms/310 VM.Backup",
             "/storage/nfs Datastore.AllocateSpace"),
         of(
@@ -156,7 +156,7 @@ class OperationPrivilegesTest {
         of(new HostOperation.Upgrade("pve-01", false, List.of(), 100, 60)),
         of(new HostOperation.Undrain("pve-01", "migrate", List.of(), 60)),
         of(
-            new HostOperation.Drain("pve-01", "migrate", true, null, 60, false),
+            new HostOperation.Drain("pve-01", "migrate", true, null, 60, false, null, null),
             "/vms VM.PowerMgmt"),
         of(
             new HostOperation.Reboot("pve-01", true, null, List.of(), 60, false),

@@ -65,7 +65,8 @@ class PrivilegedCommandsTest {
         world()
             .step(
                 "clone",
-                new Operation.Clone(GuestType.LXC, 400, 212, true, "copy", null, null, null, null))
+                new Operation.Clone(
+                    GuestType.LXC, 400, 212, true, "copy", null, null, null, null, null, null))
             .step("setup", setup(400), "clone");
     assertThat(ofRoot(world, COMMIT, true)).containsExactly("400/setup");
   }

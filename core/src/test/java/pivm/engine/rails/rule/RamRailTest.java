@@ -251,7 +251,9 @@ class RamRailTest extends RamRailFixture {
   @Test
   void aCopyTakesAsMuchAsItsSource() {
     World world = world(10).lxc(100, "golden", "pve-01", false, "memory: " + 30 * 1024);
-    var clone = new Operation.Clone(GuestType.LXC, 210, 100, true, "copy", null, null, null, null);
+    var clone =
+        new Operation.Clone(
+            GuestType.LXC, 210, 100, true, "copy", null, null, null, null, null, null);
     world.on("pve-01", "clone", clone, ChangeEffect.NONE, 0);
     world.on(
         "pve-01", "start", new Operation.Start(GuestType.LXC, 210), ChangeEffect.NONE, 0, "clone");
@@ -262,7 +264,8 @@ class RamRailTest extends RamRailFixture {
   void aCopyOnAnotherNodeIsCountedThere() {
     World world = world(10).node("pve-02", 100, 50).lxc(100, "golden", "pve-01", false);
     var clone =
-        new Operation.Clone(GuestType.LXC, 210, 100, true, "copy", "pve-02", null, null, null);
+        new Operation.Clone(
+            GuestType.LXC, 210, 100, true, "copy", "pve-02", null, null, null, null, null);
     world.on("pve-01", "clone", clone, ChangeEffect.NONE, 0);
     world.on(
         "pve-01", "start", new Operation.Start(GuestType.LXC, 210), ChangeEffect.NONE, 0, "clone");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static pivm.engine.rails.World.said;
 
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -17,6 +18,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Coverage;
+import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.rails.PivmRole;
 import pivm.engine.rails.Rail;
@@ -269,7 +271,8 @@ public class RightsRailTest {
     World world = world().node("pve-02", 100, 10).storage("far", "lvmthin", "images");
     world.only("far", "pve-02").vm(311, "golden", "pve-01", false, "net0: virtio," + card);
     var clone =
-        new Operation.Clone(GuestType.QEMU, 400, 311, true, "copy", target, null, null, null);
+        new Operation.Clone(
+            GuestType.QEMU, 400, 311, true, "copy", target, null, null, null, null, null);
     world.on("pve-01", "clone", clone, ChangeEffect.NONE, 0);
     world.rights = rights("/", "VM.Audit", "VM.Clone", "VM.Allocate");
     return said(world.review(), Rail.RIGHTS, "400/clone");
@@ -312,7 +315,7 @@ public class RightsRailTest {
     World world = world().declare(vmid, power);
     world.rights = rights(seen, "VM.Audit");
     assertThat(said(world.review(), Rail.RIGHTS, null)).as("only named guests").isEmpty();
-    world.coverage = Coverage.of(1, List.of());
+    world.coverage = new Coverage(true, Map.of(ObjectKind.GUESTS, 1), List.of());
     assertThat(said(world.review(), Rail.RIGHTS, null).isEmpty()).isEqualTo(!said);
   }
 

@@ -76,7 +76,8 @@ class SpaceRailTest {
   private void clone(int vmid, int source, @Nullable String storage) {
     world.step(
         "clone",
-        new Operation.Clone(QEMU, vmid, source, true, "n" + vmid, null, storage, null, null));
+        new Operation.Clone(
+            QEMU, vmid, source, true, "n" + vmid, null, storage, null, null, null, null));
   }
 
   private void migrate(int vmid, boolean running) {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -69,7 +70,10 @@ public class PlanReportTest {
             ChangeEffect.NONE,
             0,
             new TreeSet<>()),
-        PlanReport.StepState.RUNS);
+        PlanReport.StepState.RUNS,
+        false,
+        Map.of(),
+        List.of());
   }
 
   public static final PlanReport REPORT =
@@ -97,7 +101,7 @@ public class PlanReportTest {
           new TreeMap<>(),
           List.of(Subject.guest(GuestType.LXC, 105, "dns").on("pve-01")),
           List.of(UnreadPart.offline(Described.subject("node pve-03"), "offline")),
-          Coverage.of(2, List.of()),
+          new Coverage(true, Map.of(ObjectKind.GUESTS, 2), List.of()),
           new PlanReport.Observed(3, 41, Duration.ofMillis(212)),
           "",
           List.of(),
@@ -149,7 +153,7 @@ public class PlanReportTest {
                 new TreeMap<>(),
                 List.of(),
                 List.of(),
-                Coverage.of(1, List.of()),
+                new Coverage(true, Map.of(ObjectKind.GUESTS, 1), List.of()),
                 new PlanReport.Observed(1, 1, null),
                 "",
                 List.of(),
@@ -196,7 +200,8 @@ public class PlanReportTest {
                 new TreeMap<>(),
                 List.of(Subject.plain(evil)),
                 List.of(new UnreadPart(evil, evil)),
-                Coverage.of(1, List.of(new UnreadPart(evil, evil))),
+                new Coverage(
+                    true, Map.of(ObjectKind.GUESTS, 1), List.of(new UnreadPart(evil, evil))),
                 REPORT.seen(),
                 evil,
                 List.of(),

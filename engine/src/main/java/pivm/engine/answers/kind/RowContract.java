@@ -21,6 +21,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.edit.FieldSource;
+import pivm.engine.model.manifest.edit.ImportedFields;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.plan.ClusterSession;
@@ -120,7 +121,9 @@ record RowContract(ClusterCollection row) implements KindContract {
         row.kind().noun(),
         entries.stream().map(entry -> entry.text("id", "")).toList(),
         changes,
-        () -> CollectionImport.into(row, CollectionImport.empty(row), entries, false),
+        () ->
+            CollectionImport.into(
+                row, CollectionImport.empty(row), entries, false, ImportedFields.ALL),
         Adoption.lines(found.unread(), found.leftOut()),
         found.unread().isEmpty());
   }

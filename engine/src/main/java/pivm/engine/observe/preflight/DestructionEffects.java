@@ -78,7 +78,7 @@ final class DestructionEffects {
     for (Json.Obj one : listed) {
       Instant taken = Instant.ofEpochSecond(one.integer("ctime", 0));
       if (createdAt == null || !taken.isBefore(createdAt)) {
-        backups.add(new Preflight.Backup(one.text("volid", ""), taken, createdAt != null));
+        backups.add(new Preflight.Backup(one.text("volid", ""), taken, createdAt != null, null));
       }
     }
     backups.sort(Comparator.comparing(Preflight.Backup::taken).reversed());

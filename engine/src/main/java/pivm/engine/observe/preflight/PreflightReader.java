@@ -47,10 +47,6 @@ public final class PreflightReader {
   private final TimeSource time;
   private final GuestRoles roles;
 
-  public PreflightReader(Proxmox proxmox, ContainerShell shell, TimeSource time) {
-    this(proxmox, shell, time, new GuestRoles(null, GuestRoles.LocalNetwork.NONE));
-  }
-
   /**
    * @param roles detects guests that PIVM depends on
    */

@@ -248,11 +248,6 @@ public final class ContainerPatching {
     records.expire(manifest.keepLogsDays(), now);
   }
 
-  /** Returns the latest patch result of each container. */
-  public Json.Arr last(@Nullable Instant since, Instant now) {
-    return last(GuestType.LXC, since, now);
-  }
-
   /**
    * Returns the latest results with their age.
    *

@@ -115,15 +115,9 @@ public record KitRestore(Kit kit) {
    * encryption key, content type or retention. Proxmox deletes the secrets' files when a storage is
    * added without them, so they go through the API (pve-storage, PBSPlugin.pm on_add_hook).
    *
+   * @param nodes translates the list of nodes that the storage is limited to
    * @return true if something was changed
    * @throws PivmException if the storage exists with another encryption key
-   */
-  public boolean storage(Proxmox proxmox, String id) {
-    return storage(proxmox, id, names -> names);
-  }
-
-  /**
-   * @param nodes translates the list of nodes that the storage is limited to
    */
   public boolean storage(Proxmox proxmox, String id, UnaryOperator<String> nodes) {
     return new StorageRestore(kit, proxmox, id, nodes).run();

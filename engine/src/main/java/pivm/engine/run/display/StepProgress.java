@@ -14,7 +14,6 @@ import pivm.engine.text.SpelledNumbers;
  * @param amount {@code 12.2 of 32 GiB}; may be empty
  */
 record StepProgress(@Nullable Integer percent, String amount) {
-  static final StepProgress UNKNOWN = new StepProgress(null, "");
 
   /**
    * Matches progress in the formats that vzdump, qemu-img and QEMU's mirrors and migrations log:

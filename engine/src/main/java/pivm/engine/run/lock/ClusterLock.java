@@ -37,11 +37,6 @@ public interface ClusterLock {
      * @return true to continue waiting
      */
     boolean goOn(String reason);
-
-    /** Waits silently and sets no time limit of its own. */
-    static WaitListener patiently() {
-      return _ -> true;
-    }
   }
 
   /** Thrown if another manager holds the lock. */
@@ -93,11 +88,6 @@ public interface ClusterLock {
    */
   default Held seize(boolean storeLocked) throws InterruptedException {
     return NONE;
-  }
-
-  /** Returns a lock that has no effect, for connections that don't support locking. */
-  static ClusterLock none() {
-    return (_, _) -> NONE;
   }
 
   /** A lock that is always held. */

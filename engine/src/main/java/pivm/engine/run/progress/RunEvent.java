@@ -18,10 +18,6 @@ public sealed interface RunEvent {
     public RunStarted {
       ids = List.copyOf(ids);
     }
-
-    public RunStarted(Instant at, String run, String plan, int steps) {
-      this(at, run, plan, steps, List.of());
-    }
   }
 
   /**

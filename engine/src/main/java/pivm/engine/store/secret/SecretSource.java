@@ -62,11 +62,6 @@ public final class SecretSource implements SecretReader {
     return new SecretSource(environment, folder, allowed, known);
   }
 
-  /** Returns the source for this process. */
-  public static SecretSource ofProcess() {
-    return new SecretSource(System.getenv(), Path.of("").toAbsolutePath());
-  }
-
   /**
    * Reads a secret and removes a single trailing line break.
    *

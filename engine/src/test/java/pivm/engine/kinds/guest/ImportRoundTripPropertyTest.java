@@ -2,6 +2,7 @@ package pivm.engine.kinds.guest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ import pivm.engine.kinds.guest.adopt.GuestImport.Form;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.edit.ImportedFields;
 import pivm.engine.model.manifest.edit.ManifestWriter;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
@@ -109,7 +111,14 @@ final class ImportRoundTripPropertyTest {
 
     EntryUpdate.Result result =
         new EntryUpdate(
-                Objects.requireNonNull(after.guest(first.vmid())), after, KnownKeys.builtIn())
+                Objects.requireNonNull(after.guest(first.vmid())),
+                after,
+                KnownKeys.builtIn(),
+                path -> {
+                  throw new IOException("there is no file " + path);
+                },
+                ImportedFields.OfObject.ALL,
+                null)
             .in(manifest);
 
     assertThat(result.left()).as(result.text()).isEmpty();

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.inventory.Clusters;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
@@ -21,6 +21,7 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.plan.Described;
+import pivm.engine.observe.GuestRoles;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.review.PreflightText;
 import pivm.engine.testing.FakeProxmox;
@@ -104,9 +105,10 @@ class PreflightReaderTest {
             true,
             new TreeSet<>(),
             new TreeMap<>(),
+            new TreeMap<>(),
             new TreeMap<>()));
     return new Inventory(
-        new Cluster(null, "9.2", true, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false),
+        Clusters.plain(null, "9.2", true, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false),
         new TreeMap<>(),
         new TreeMap<>(),
         storages,
@@ -149,7 +151,8 @@ class PreflightReaderTest {
 
   private static Preflight read(FakeProxmox proxmox, ContainerShell shell, GuestType type)
       throws InterruptedException {
-    return new PreflightReader(proxmox, shell, new Clock())
+    return new PreflightReader(
+            proxmox, shell, new Clock(), new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
         .read(guest(type), inventory().withUses(new VolumeUses(List.of(), List.of())));
   }
 
@@ -190,7 +193,9 @@ class PreflightReaderTest {
         };
 
     Preflight check =
-        new PreflightReader(container(), slow, clock).read(guest(GuestType.LXC), inventory());
+        new PreflightReader(
+                container(), slow, clock, new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+            .read(guest(GuestType.LXC), inventory());
 
     assertThat(check.at()).isEqualTo(NOW);
     assertThat(clock.now()).isAfter(NOW);
@@ -212,8 +217,9 @@ class PreflightReaderTest {
         .isEqualTo(
             Reading.of(
                 List.of(
-                    new Preflight.Backup("local:backup/odd", Instant.ofEpochSecond(2), false),
-                    new Preflight.Backup("local:backup/ct", Instant.ofEpochSecond(1), false))));
+                    new Preflight.Backup("local:backup/odd", Instant.ofEpochSecond(2), false, null),
+                    new Preflight.Backup(
+                        "local:backup/ct", Instant.ofEpochSecond(1), false, null))));
   }
 
   private static FakeProxmox with(FakeProxmox proxmox, String task, long... starts) {
@@ -255,8 +261,9 @@ class PreflightReaderTest {
             Reading.of(
                 List.of(
                     new Preflight.Backup(
-                        "local:backup/new", Instant.ofEpochSecond(1768640400), false),
-                    new Preflight.Backup("local:backup/old", Instant.ofEpochSecond(1), false))));
+                        "local:backup/new", Instant.ofEpochSecond(1768640400), false, null),
+                    new Preflight.Backup(
+                        "local:backup/old", Instant.ofEpochSecond(1), false, null))));
   }
 
   @Test
@@ -335,7 +342,11 @@ class PreflightReaderTest {
   @Test
   void aGuestThatOnlyStopsTakesNothingAlong() throws Exception {
     Preflight check =
-        new PreflightReader(container(), ContainerShell.none(), new Clock())
+        new PreflightReader(
+                container(),
+                ContainerShell.none(),
+                new Clock(),
+                new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
             .read(guest(GuestType.LXC), inventory());
     assertThat(PreflightText.lines(check, NOW))
         .contains(
@@ -352,7 +363,11 @@ class PreflightReaderTest {
                     List.of(
                         new UnreadPart(Described.subject("lxc 105 old"), "pve-03 is offline"))));
     Preflight check =
-        new PreflightReader(container(), ContainerShell.none(), new Clock())
+        new PreflightReader(
+                container(),
+                ContainerShell.none(),
+                new Clock(),
+                new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
             .read(guest(GuestType.LXC), seen);
     assertThat(PreflightText.lines(check, NOW))
         .contains("  needed by   perhaps lxc 105 old (pve-03 is offline)");
@@ -365,7 +380,12 @@ class PreflightReaderTest {
             .withSnapshots(List.of(new Snapshot("mine", NOW, "", null, false, "delete")));
     Inventory seen = inventory().withGuests(new TreeMap<>(Map.of(210, guest)));
     Preflight check =
-        new PreflightReader(container(), (_, _, _) -> LISTING, new Clock()).read(guest, seen);
+        new PreflightReader(
+                container(),
+                (_, _, _) -> LISTING,
+                new Clock(),
+                new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+            .read(guest, seen);
     assertThat(PreflightText.lines(check, NOW))
         .anyMatch(
             line -> line.contains("mine can't be rolled back to: the snapshot is incomplete"));

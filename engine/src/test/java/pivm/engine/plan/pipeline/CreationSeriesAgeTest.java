@@ -18,6 +18,7 @@ import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.Sides;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
@@ -120,8 +121,13 @@ class CreationSeriesAgeTest {
         services.withWorkers(new OperationWorkers(Map.of(ROW.kind(), worker))),
         proxmox,
         new FileStore(folder),
-        new PreflightReader(proxmox, ContainerShell.none(), proxmox)::read,
-        ClusterLock.none(),
+        new PreflightReader(
+                proxmox,
+                ContainerShell.none(),
+                proxmox,
+                new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+            ::read,
+        (_, _) -> ClusterLock.NONE,
         NodeShell.none());
   }
 }

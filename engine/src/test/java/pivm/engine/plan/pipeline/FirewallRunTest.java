@@ -162,7 +162,9 @@ class FirewallRunTest extends FirewallScene {
         run(
             FirewallSteps.plan(
                 inventory,
-                List.of(new FirewallSteps.Target(WEB, wanted, GuestType.LXC, "pve-01", true)),
+                List.of(
+                    new FirewallSteps.Target(
+                        WEB, wanted, GuestType.LXC, "pve-01", true, List.of(), null)),
                 false),
             proxmox::answer);
 

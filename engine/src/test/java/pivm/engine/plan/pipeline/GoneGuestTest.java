@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import pivm.engine.kinds.guest.restore.FormerTies;
 import pivm.engine.kinds.guest.restore.RecreationPlanner;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.RestorePlanner;
@@ -167,7 +168,7 @@ class GoneGuestTest {
         manifest,
         (inventory, desired) ->
             new RecreationPlanner(210, desired, inventory, manager.pipeline.options(), SPARE)
-                .plan());
+                .plan(FormerTies.NONE));
   }
 
   private PlanningResult direct(

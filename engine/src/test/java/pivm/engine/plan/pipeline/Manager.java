@@ -10,6 +10,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
@@ -98,7 +99,12 @@ public final class Manager {
                 OperationWorkers.none()),
             proxmox,
             store,
-            new PreflightReader(proxmox, ContainerShell.none(), proxmox)::read,
+            new PreflightReader(
+                    proxmox,
+                    ContainerShell.none(),
+                    proxmox,
+                    new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+                ::read,
             PoolLock.over(seen, proxmox, holder, store),
             NodeShell.none());
     this.pipeline = new Pipeline(context);

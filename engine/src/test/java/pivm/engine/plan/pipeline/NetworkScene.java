@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.kinds.network.NetworkOptions;
+import pivm.engine.kinds.network.RollbackScript;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.read.NetworkReader;
 import pivm.engine.model.manifest.read.ReadManifest;
@@ -110,7 +111,11 @@ abstract class NetworkScene {
       var store = new StagedStore(new FileStore(state));
       worker =
           new NetworkWorker(
-              networks, store, new NodeRollback(shell), node -> problem(proxmox, node), attendant);
+              networks,
+              store,
+              new NodeRollback(shell, RollbackScript.NETWORK),
+              node -> problem(proxmox, node),
+              attendant);
       var hosts = new HostReader(proxmox, shell);
       kind =
           new NetworkKind(

@@ -74,7 +74,7 @@ class PutOffRestartTest {
   void aRestartThatIsPutOffHoldsUpNothingElse() throws Exception {
     Manager manager = manager();
     PlanningResult planned = asking(manager);
-    var later = Answer.later(asked(planned));
+    var later = Answer.inThisRun(asked(planned), Answer.When.LATER);
     PlanningResult answered = manager.pipeline.again(planned, List.of(later));
     assertThat(answered.reviewed().openConfirmations()).isEmpty();
     changedWithoutRestart(manager, manager.run(answered));

@@ -99,7 +99,8 @@ class PatchingTest {
         .contains("lxc 201 on pve-01", "* openssl 3.5.1-1 -> 3.5.4-1", "-> 3 packages changed");
     assertThat(world.last()).hasSize(3);
     assertThat(
-            ContainerPatching.table(GuestType.LXC, world.patching().last(null, world.proxmox.now()))
+            ContainerPatching.table(
+                    GuestType.LXC, world.patching().last(GuestType.LXC, null, world.proxmox.now()))
                 .markdown())
         .contains("| lxc 209 ct209 | pve-01 | Alpine Linux v3.22 | 4 | 2 | 1 |");
   }

@@ -20,6 +20,7 @@ import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.read.UpdateReader;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.observe.preflight.ContainerShell;
@@ -68,7 +69,7 @@ final class PatchingWorld {
   private boolean byTimer;
   private GuestType type = GuestType.LXC;
   private DesiredState entries = new DesiredState(List.of());
-  private ClusterLock lock = ClusterLock.none();
+  private ClusterLock lock = (_, _) -> ClusterLock.NONE;
   private UnaryOperator<Proxmox> way = proxmox -> proxmox;
   private final List<Integer> containers = new ArrayList<>();
 
@@ -211,7 +212,9 @@ final class PatchingWorld {
                 Map.of(PatchOperation.kind(type), patching().worker(proxmox.now())))),
         proxmox,
         new FileStore(folder.resolve("state")),
-        new PreflightReader(seen, inside, proxmox)::read,
+        new PreflightReader(
+                seen, inside, proxmox, new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+            ::read,
         lock,
         shell);
   }

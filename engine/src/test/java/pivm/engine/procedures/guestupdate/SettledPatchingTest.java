@@ -143,7 +143,7 @@ class SettledPatchingTest {
       throw new ClusterLock.Busy("another PIVM works on this cluster");
     });
     assertThatThrownBy(world::settle).isInstanceOf(ClusterLock.Busy.class);
-    world.lock(ClusterLock.none());
+    world.lock((_, _) -> ClusterLock.NONE);
     assertThat(finding(world.settle()).evidence()).contains("rolled back");
   }
 

@@ -18,6 +18,7 @@ import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.read.UpdateReader;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
@@ -128,8 +129,13 @@ abstract class HostUpdateScene {
                 Map.of(HostOperation.KIND, update.worker("/usr/bin/pivm", RailPolicy.defaults())))),
         proxmox,
         new FileStore(folder.resolve("state")),
-        new PreflightReader(proxmox, ContainerShell.over(nodes), proxmox)::read,
-        ClusterLock.none(),
+        new PreflightReader(
+                proxmox,
+                ContainerShell.over(nodes),
+                proxmox,
+                new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+            ::read,
+        (_, _) -> ClusterLock.NONE,
         nodes);
   }
 

@@ -23,6 +23,7 @@ import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.manifest.read.UpdateReader;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
@@ -169,9 +170,12 @@ class KilledHostUpdateTest {
               world.proxmox,
               new FileStore(state),
               new PreflightReader(
-                      world.proxmox, ContainerShell.over(NodeShell.none()), world.proxmox)
+                      world.proxmox,
+                      ContainerShell.over(NodeShell.none()),
+                      world.proxmox,
+                      new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
                   ::read,
-              ClusterLock.none(),
+              (_, _) -> ClusterLock.NONE,
               dying);
     }
 

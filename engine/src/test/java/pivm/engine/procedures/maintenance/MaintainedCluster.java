@@ -24,6 +24,7 @@ import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.ContainerShell;
@@ -244,8 +245,13 @@ public final class MaintainedCluster {
                 Map.of(MaintenanceOperation.KIND, maintenance().worker(this::relations, "mara")))),
         proxmox,
         new FileStore(state),
-        new PreflightReader(connection, ContainerShell.over(shell), proxmox)::read,
-        ClusterLock.none(),
+        new PreflightReader(
+                connection,
+                ContainerShell.over(shell),
+                proxmox,
+                new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+            ::read,
+        (_, _) -> ClusterLock.NONE,
         shell);
   }
 

@@ -21,6 +21,7 @@ import pivm.engine.model.manifest.read.UpdateReader;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.observe.preflight.ContainerShell;
@@ -199,8 +200,13 @@ final class RehearsalWorld {
                     patching().worker(proxmox.now())))),
         proxmox,
         records.store(),
-        new PreflightReader(seen, ContainerShell.none(), proxmox)::read,
-        ClusterLock.none(),
+        new PreflightReader(
+                seen,
+                ContainerShell.none(),
+                proxmox,
+                new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+            ::read,
+        (_, _) -> ClusterLock.NONE,
         nodes);
   }
 

@@ -33,7 +33,7 @@ class ReusedVmidTest {
     Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
     return Objects.requireNonNull(
         new BackupReader(world.proxmox)
-            .read(seen, world.proxmox.now())
+            .read(seen, world.proxmox.now(), (_, listing) -> listing.get())
             .with(world.records.of(List.of(vmid), seen, observer, world.proxmox))
             .guests()
             .get(vmid));

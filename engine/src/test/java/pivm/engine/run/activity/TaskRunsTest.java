@@ -42,6 +42,7 @@ class TaskRunsTest {
             false,
             4,
             false,
+            null,
             null);
     try (var journal = history.open(History.runName(START, "bf7a1fe88987"))) {
       journal.write(new JournalRecord.Intent(START, "back", 1, back, "pve-2", null, ""));

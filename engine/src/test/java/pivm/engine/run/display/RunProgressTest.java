@@ -30,7 +30,7 @@ class RunProgressTest {
               "vm 147",
               "pve-3",
               StepState.RUNS,
-              new Operation.Backup(GuestType.QEMU, 147, "pbs-1", "snapshot", "PIVM"))
+              new Operation.Backup(GuestType.QEMU, 147, "pbs-1", "snapshot", "PIVM", null))
           .step("vm 147", "pve-3", StepState.RUNS, new Operation.Destroy(GuestType.QEMU, 147))
           .change("vm 203 db-01", "pve-1", ChangeAction.RESTART)
           .step("vm 203", "pve-1", StepState.RUNS, new Operation.Reboot(GuestType.QEMU, 203, 180))
@@ -61,7 +61,7 @@ class RunProgressTest {
 
   @Test
   void whatRunsIsToldWithHowFarItIs() {
-    run.on(new RunEvent.RunStarted(BEGIN, "run", "plan", 4));
+    run.on(new RunEvent.RunStarted(BEGIN, "run", "plan", 4, List.of()));
     begin(0, "147/0");
     begin(1, "203/2");
     run.on(new RunEvent.StepLog(after(9), "147/0", "INFO:  38% (12.2 GiB of 32.0 GiB) in 9s"));
@@ -81,7 +81,7 @@ class RunProgressTest {
 
   @Test
   void theResultNamesWhatIsLostDownOrBlocked() {
-    run.on(new RunEvent.RunStarted(BEGIN, "run", "plan", 4));
+    run.on(new RunEvent.RunStarted(BEGIN, "run", "plan", 4, List.of()));
     begin(0, "147/0");
     String archive = "INFO: creating Proxmox Backup Server archive 'vm/147/2026-12-17T07:05:07Z'";
     run.on(new RunEvent.StepLog(after(1), "147/0", archive));
@@ -134,7 +134,7 @@ class RunProgressTest {
 
   @Test
   void whatFailedIsNotCountedAsDoneAndSaysWhy() {
-    run.on(new RunEvent.RunStarted(BEGIN, "run", "plan", 4));
+    run.on(new RunEvent.RunStarted(BEGIN, "run", "plan", 4, List.of()));
     begin(0, "203/2");
     end(180, "203/2", StepStatus.FAILED, "it did not end within 180 s");
     begin(0, "147/0");
@@ -157,7 +157,7 @@ class RunProgressTest {
   /** Proxmox removes one disk after another. */
   @Test
   void aGuestWhoseDestructionHasBegunIsNotCalledSpared() {
-    run.on(new RunEvent.RunStarted(BEGIN, "run", "plan", 4));
+    run.on(new RunEvent.RunStarted(BEGIN, "run", "plan", 4, List.of()));
     begin(0, "147/0");
     end(4, "147/0", StepStatus.DONE, "");
     begin(4, "147/1");
@@ -170,7 +170,7 @@ class RunProgressTest {
   /** The storage keeps backups in a folder with a different name. */
   @Test
   void aBackupIsNamedAsItsStorageDoes() {
-    run.on(new RunEvent.RunStarted(BEGIN, "run", "plan", 4));
+    run.on(new RunEvent.RunStarted(BEGIN, "run", "plan", 4, List.of()));
     begin(0, "147/0");
     String archive = "INFO: creating vzdump archive '/srv/backups/vzdump-qemu-147-now.vma.zst'";
     run.on(new RunEvent.StepLog(after(1), "147/0", archive));

@@ -87,8 +87,8 @@ class OperationFormTest {
     var ha = new HighAvailability("started", true, null, 2, List.of("rule"));
     return Stream.of(
         new Operation.Create(VM, 1, settings),
-        new Operation.Clone(VM, 1, 9, true, "web", "b", "store", "qcow2", "pool"),
-        new Operation.Clone(GuestType.LXC, 1, 9, false, "web", null, null, null, null),
+        new Operation.Clone(VM, 1, 9, true, "web", "b", "store", "qcow2", "pool", null, null),
+        new Operation.Clone(GuestType.LXC, 1, 9, false, "web", null, null, null, null, null, null),
         new Operation.Configure(VM, 1, settings, new TreeSet<>(List.of("net1", "scsi2"))),
         Operation.Configure.reverting(GuestType.LXC, 1, new TreeSet<>(List.of("nameserver"))),
         new Operation.Resize(VM, 1, "scsi0", 8L << 30),
@@ -103,7 +103,7 @@ class OperationFormTest {
         new Operation.TakeSnapshot(VM, 1, "before", "run 7"),
         new Operation.DeleteSnapshot(VM, 1, "before", true),
         new Operation.Rollback(VM, 1, "before"),
-        new Operation.Backup(VM, 1, "store", "snapshot", "by run 7"),
+        new Operation.Backup(VM, 1, "store", "snapshot", "by run 7", null),
         new Operation.RemoveBackup(VM, 1, "store:backup/vzdump-qemu-1.vma.zst", true),
         new Operation.HandOver(VM, 1, "scsi1", 2),
         new Operation.Start(VM, 1),
@@ -138,7 +138,7 @@ class OperationFormTest {
         new NetworkOperation.Write("pve-1", "DNS", ApiCall.put("/nodes/pve-1/dns")),
         new HostOperation.Archive("pve-1", List.of("pve-2"), true),
         new HostOperation.Upgrade("pve-1", true, List.of("zfs*"), 1024, 30),
-        new HostOperation.Drain("pve-1", "migrate", false, "it says so", 30, true),
+        new HostOperation.Drain("pve-1", "migrate", false, "it says so", 30, true, null, null),
         new HostOperation.Reboot("pve-1", true, null, List.of("true"), 20, false),
         new HostOperation.Undrain("pve-1", "migrate", List.of(), 20),
         new MaintenanceOperation.Empty(
@@ -152,6 +152,7 @@ class OperationFormTest {
             false,
             4,
             true,
+            null,
             null),
         new MaintenanceOperation.BringBack(
             "pve-1",
@@ -162,6 +163,7 @@ class OperationFormTest {
             false,
             4,
             false,
+            null,
             null),
         new PatchOperation.Upgrade(
             1, "apt", true, new PatchOperation.Terms("curl -f localhost", true, false, 60, 30)),
@@ -306,7 +308,7 @@ class OperationFormTest {
   @Test
   void lostSnapshotsAreStored() {
     Operation drain =
-        new HostOperation.Drain("pve-1", "migrate", false, null, 30, true)
+        new HostOperation.Drain("pve-1", "migrate", false, null, 30, true, null, null)
             .losing(
                 List.of(
                     new LostSnapshot(201, Instant.EPOCH, "its snapshot"),

@@ -151,7 +151,7 @@ class PoolLockSimulationTest {
       }
 
       private void change() {
-        try (ClusterLock.Held held = lock().takeToChange(ClusterLock.WaitListener.patiently())) {
+        try (ClusterLock.Held held = lock().takeToChange(_ -> true)) {
           assertThat(held).isNotSameAs(ClusterLock.NONE);
           if (!held.valid()) {
             // The manager was paused while it removed expired locks, and another one took over:

@@ -42,7 +42,7 @@ class PoolLockTest {
   }
 
   private ClusterLock.Held take(String who) throws InterruptedException {
-    return lock(who).takeToChange(ClusterLock.WaitListener.patiently());
+    return lock(who).takeToChange(_ -> true);
   }
 
   private List<Json.Obj> pools() {
@@ -83,8 +83,7 @@ class PoolLockTest {
   @Test
   void anotherManagerIsWaitedForAndThenNamed() throws Exception {
     try (ClusterLock.Held held = take("ann")) {
-      assertThatThrownBy(
-              () -> lock("bob").take(Duration.ofSeconds(30), ClusterLock.WaitListener.patiently()))
+      assertThatThrownBy(() -> lock("bob").take(Duration.ofSeconds(30), _ -> true))
           .isInstanceOf(ClusterLock.Busy.class)
           .hasMessageContaining("ann is changing this cluster")
           .hasMessageContaining("pivm-lock-1");
@@ -101,8 +100,7 @@ class PoolLockTest {
       // as if every check happened between two holders of the lock
       var late =
           PoolLock.over(proxmox, Map::of, proxmox, "bob", new FileStore(folder.resolve("bob")));
-      assertThatThrownBy(
-              () -> late.take(Duration.ofSeconds(30), ClusterLock.WaitListener.patiently()))
+      assertThatThrownBy(() -> late.take(Duration.ofSeconds(30), _ -> true))
           .isInstanceOf(ClusterLock.Busy.class)
           .hasMessageContaining("keep changing this cluster")
           .hasMessageNotContaining("pivm-lock-");
@@ -138,7 +136,7 @@ class PoolLockTest {
             "bob",
             new FileStore(folder.resolve("bob")));
 
-    try (ClusterLock.Held next = slow.takeToChange(ClusterLock.WaitListener.patiently())) {
+    try (ClusterLock.Held next = slow.takeToChange(_ -> true)) {
       assertThat(next.valid()).isTrue();
     }
   }
@@ -160,8 +158,7 @@ class PoolLockTest {
             proxmox,
             "bob",
             new FileStore(folder.resolve("bob")));
-    try (ClusterLock.Held held =
-        busy.take(Duration.ofMinutes(5), ClusterLock.WaitListener.patiently())) {
+    try (ClusterLock.Held held = busy.take(Duration.ofMinutes(5), _ -> true)) {
       assertThat(held.valid()).isTrue();
     }
   }
@@ -280,7 +277,7 @@ class PoolLockTest {
         };
     ClusterLock.Held held =
         PoolLock.over(way, proxmox, "ann", new FileStore(folder.resolve("ann")))
-            .takeToChange(ClusterLock.WaitListener.patiently());
+            .takeToChange(_ -> true);
     Proxmox guarded = LockedProxmox.under(held, proxmox);
     away[0] = true;
 
@@ -318,6 +315,6 @@ class PoolLockTest {
             .with("roles", role));
     var way = new SimulatedProxmox(cluster, "ops@pve!ci=secret");
     return PoolLock.over(way, way, "ops", new FileStore(folder.resolve("ops")))
-        .takeToChange(ClusterLock.WaitListener.patiently());
+        .takeToChange(_ -> true);
   }
 }

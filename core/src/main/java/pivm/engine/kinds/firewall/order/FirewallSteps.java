@@ -41,13 +41,7 @@ public record FirewallSteps(List<Step> steps, Map<FirewallScope, List<String>> n
       String node,
       boolean fresh,
       List<String> only,
-      @Nullable String handWritten) {
-
-    public Target(
-        FirewallScope scope, FirewallConfig config, GuestType type, String node, boolean fresh) {
-      this(scope, config, type, node, fresh, List.of(), null);
-    }
-  }
+      @Nullable String handWritten) {}
 
   /**
    * @param inventory its firewall must have been read

@@ -1,6 +1,5 @@
 package pivm.engine.kinds.guest.adopt;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -85,21 +84,6 @@ public final class EntryUpdate {
     public Result with(String field) {
       return new Result(text, Stream.concat(changed.stream(), Stream.of(field)).toList(), left);
     }
-  }
-
-  /**
-   * @param guest includes its configuration
-   */
-  public EntryUpdate(ObservedGuest guest, Inventory inventory, KnownKeys keys) {
-    this(
-        guest,
-        inventory,
-        keys,
-        path -> {
-          throw new IOException("there is no file " + path);
-        },
-        ImportedFields.OfObject.ALL,
-        null);
   }
 
   /**

@@ -211,11 +211,6 @@ public final class FilePlanner {
         .toList();
   }
 
-  /** Adds the copying to the plan for the {@link #resolved} entry. */
-  public GuestPlan added(GuestPlan plan, PlanOptions options) {
-    return added(plan, options, ComparedObject.NONE);
-  }
-
   /** Variant that leaves the edited copies which the folder keeps. */
   public GuestPlan added(GuestPlan plan, PlanOptions options, ComparedObject compared) {
     if (!plan.obstacles().isEmpty()

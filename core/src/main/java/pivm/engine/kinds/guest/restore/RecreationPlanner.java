@@ -88,10 +88,6 @@ public final class RecreationPlanner {
     this.spare = keeper == null ? spare : keeper.vmid();
   }
 
-  public Plan plan() {
-    return plan(FormerTies.NONE);
-  }
-
   public Plan plan(FormerTies ties) {
     DesiredGuest entry = desired.guest(vmid);
     if (entry == null || entry.power() == DesiredGuest.Power.ABSENT) {

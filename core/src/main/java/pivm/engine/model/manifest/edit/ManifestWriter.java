@@ -29,11 +29,6 @@ public final class ManifestWriter {
         + "\n";
   }
 
-  /** Returns an entry without a line break at its end. */
-  public static String entry(Json.Obj entry) {
-    return ManifestFormatter.layOut(ordered(entry), 1, 0);
-  }
-
   /** Escapes strings that would otherwise be read as {@code {vmid}} placeholders. */
   public static Json.Obj literally(Json.Obj entry) {
     var members = new LinkedHashMap<String, Json>();

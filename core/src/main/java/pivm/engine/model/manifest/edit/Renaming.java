@@ -48,10 +48,6 @@ public record Renaming(Map<String, String> nodes, Map<String, String> storages) 
 
   private record Splice(int start, int end, String value) {}
 
-  public String in(String manifest) {
-    return in(manifest, _ -> {});
-  }
-
   /**
    * @param dropped is told what a node's entry loses when it is merged with another's
    */

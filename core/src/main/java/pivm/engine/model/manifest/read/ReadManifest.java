@@ -1,6 +1,5 @@
 package pivm.engine.model.manifest.read;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -73,12 +72,5 @@ public record ReadManifest<T>(T value, List<Finding> findings, List<Finding> dou
 
   public boolean hasErrors() {
     return findings.stream().anyMatch(Finding::isError);
-  }
-
-  /** Returns all findings, followed by the warnings about unknown values. */
-  public List<Finding> all() {
-    var all = new ArrayList<>(findings);
-    all.addAll(doubts);
-    return all;
   }
 }

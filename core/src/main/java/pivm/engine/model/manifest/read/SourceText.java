@@ -25,10 +25,6 @@ public final class SourceText {
     return Arrays.copyOf(starts, count);
   }
 
-  String file() {
-    return file;
-  }
-
   public Place place(int offset) {
     int found = Arrays.binarySearch(lineStarts, offset);
     int line = found >= 0 ? found : -found - 2;

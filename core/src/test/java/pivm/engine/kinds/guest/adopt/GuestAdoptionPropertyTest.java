@@ -14,6 +14,7 @@ import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.adopt.GuestImport.Form;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.inventory.Clusters;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -39,7 +40,8 @@ final class GuestAdoptionPropertyTest {
   private static final int MOST_SHOWN = 5;
 
   private static final Cluster CLUSTER =
-      new Cluster(null, "9.2.11", true, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false);
+      Clusters.plain(
+          null, "9.2.11", true, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false);
 
   private static final List<String> ODD =
       List.of(

@@ -2,6 +2,7 @@ package pivm.engine.kinds.guest.adopt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.guest.PlanningWorld;
@@ -9,6 +10,7 @@ import pivm.engine.kinds.guest.adopt.GuestImport.Form;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.manifest.edit.ImportedFields;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.proxmox.GuestType;
 
@@ -135,7 +137,18 @@ final class GuestAdoptionTest {
     Inventory inventory = world.inventory();
     String text = manifest;
     for (var guest : inventory.guests().values()) {
-      text = new EntryUpdate(guest, inventory, KEYS).in(text).text();
+      text =
+          new EntryUpdate(
+                  guest,
+                  inventory,
+                  KEYS,
+                  path -> {
+                    throw new IOException("there is no file " + path);
+                  },
+                  ImportedFields.OfObject.ALL,
+                  null)
+              .in(text)
+              .text();
     }
     assertThat(text)
         .isEqualTo(
@@ -198,7 +211,7 @@ final class GuestAdoptionTest {
         210,
         "pve-01",
         PowerState.RUNNING,
-        new HaResource("enabled", null, null, null),
+        new HaResource("enabled", null, null, null, null),
         OLD_CONTAINER);
     assertThat(adopt("[]", Form.COMPLETE)).contains("\"ha\": { \"state\": \"started\" }");
   }
@@ -235,7 +248,16 @@ final class GuestAdoptionTest {
         """;
     Inventory inventory = world.inventory();
     var result =
-        new EntryUpdate(inventory.guests().firstEntry().getValue(), inventory, KEYS).in(manifest);
+        new EntryUpdate(
+                inventory.guests().firstEntry().getValue(),
+                inventory,
+                KEYS,
+                path -> {
+                  throw new IOException("there is no file " + path);
+                },
+                ImportedFields.OfObject.ALL,
+                null)
+            .in(manifest);
     assertThat(result.changed()).containsExactly("memory 1024 → 2048", "cores none → 2");
     assertThat(result.left()).isEmpty();
   }

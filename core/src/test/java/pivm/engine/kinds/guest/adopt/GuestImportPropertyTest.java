@@ -14,6 +14,7 @@ import pivm.engine.kinds.guest.PlanningWorld;
 import pivm.engine.kinds.guest.adopt.GuestImport.Form;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.inventory.Clusters;
 import pivm.engine.model.inventory.ConfigFingerprint;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
@@ -41,7 +42,8 @@ final class GuestImportPropertyTest {
   private static final int CASES = 2000;
 
   private static final Cluster CLUSTER =
-      new Cluster(null, "9.2.11", true, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false);
+      Clusters.plain(
+          null, "9.2.11", true, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false);
 
   /** Keys that an entry never contains, or only under another name. */
   private static final Set<String> ELSEWHERE =

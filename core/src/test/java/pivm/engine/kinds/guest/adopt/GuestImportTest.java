@@ -13,6 +13,7 @@ import pivm.engine.kinds.guest.PlanningWorld;
 import pivm.engine.kinds.guest.adopt.GuestImport.Entry;
 import pivm.engine.kinds.guest.adopt.GuestImport.Form;
 import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.inventory.Clusters;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -65,7 +66,7 @@ final class GuestImportTest {
             false,
             true,
             true));
-    return new Cluster(null, "9.2.11", true, new TreeMap<>(), rules, new TreeSet<>(), false);
+    return Clusters.plain(null, "9.2.11", true, new TreeMap<>(), rules, new TreeSet<>(), false);
   }
 
   private static Entry complete(GuestConfig config) {
@@ -247,7 +248,7 @@ final class GuestImportTest {
             guest(
                 config(GuestType.QEMU, "name", "web"),
                 PowerState.RUNNING,
-                new HaResource("started", null, 2, null)),
+                new HaResource("started", null, 2, null, null)),
             cluster(),
             Form.COMPLETE);
 

@@ -23,7 +23,7 @@ import pivm.proxmox.GuestType;
 class PlacementPlannerTest {
 
   private static Plan ha(PowerState power, @Nullable String present, String declared) {
-    HaResource ha = present == null ? null : new HaResource(present, null, 1, 1);
+    HaResource ha = present == null ? null : new HaResource(present, null, 1, 1, null);
     return PlanningWorld.standard()
         .haRule("near", "node-affinity", "vm:100")
         .haRule("apart", "resource-affinity", "vm:310")
@@ -116,7 +116,7 @@ class PlacementPlannerTest {
                 310,
                 "pve-01",
                 PowerState.RUNNING,
-                new HaResource("started", null, 1, 1),
+                new HaResource("started", null, 1, 1, null),
                 config);
     String asked = "'options': {'scsi0': 'ceph:8'}, 'others': 'report'";
     Plan plan = world.plan(PlanningWorld.entry("vm", asked));

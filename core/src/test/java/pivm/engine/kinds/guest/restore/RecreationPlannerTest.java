@@ -35,7 +35,7 @@ class RecreationPlannerTest {
   private static Plan recreate(PlanningWorld world, String manifest) {
     return new RecreationPlanner(
             310, PlanningWorld.read(manifest), world.inventory(), PlanOptions.defaults(), 999)
-        .plan();
+        .plan(FormerTies.NONE);
   }
 
   private static String vm(String more) {
@@ -254,7 +254,7 @@ class RecreationPlannerTest {
             seen.withCluster(seen.cluster().withReplication(List.of(job))),
             PlanOptions.defaults(),
             999)
-        .plan();
+        .plan(FormerTies.NONE);
   }
 
   @Test

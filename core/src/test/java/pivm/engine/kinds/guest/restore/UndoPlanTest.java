@@ -180,7 +180,7 @@ class UndoPlanTest {
         210,
         "pve-01",
         PowerState.RUNNING,
-        new HaResource("started", true, 3, 2),
+        new HaResource("started", true, 3, 2, null),
         CONFIG);
     UndoPlanner.Result back =
         changed("ha.max_restart", "1", "3")

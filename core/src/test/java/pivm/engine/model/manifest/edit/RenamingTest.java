@@ -32,10 +32,10 @@ class RenamingTest {
           """)
   void onlyNodesAndStoragesAreRenamed(String before, String after) {
     var renaming = new Renaming(Map.of("a", "c", "b", "c"), Map.of("lvm", "zfs"));
-    String renamed = renaming.in(before.replace('\'', '"'));
+    String renamed = renaming.in(before.replace('\'', '"'), _ -> {});
     assertThat(renamed)
         .isEqualToIgnoringWhitespace(after.replace('\'', '"'))
-        .isEqualTo(renaming.in(renamed));
+        .isEqualTo(renaming.in(renamed, _ -> {}));
   }
 
   @Test

@@ -42,6 +42,7 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Provision;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.Sides;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.UndoRemainder;
 
@@ -161,7 +162,8 @@ public record CollectionsUndo(
               NO_GUESTS,
               reading,
               RequestedFields.ALL,
-              DueSecrets.NONE));
+              DueSecrets.NONE,
+              Sides.NONE));
     }
     Inventory then = inventory;
     for (CollectionPlanner planner : planners) {

@@ -51,10 +51,6 @@ public final class ImageFetcher {
   private final TimeSource time;
   private final @Nullable LocalImages local;
 
-  public ImageFetcher(WebClient web, ImageCache cache, TimeSource time) {
-    this(web, cache, time, null);
-  }
-
   /**
    * @param local null to fetch only from the web
    */

@@ -9,8 +9,4 @@ public interface TransferProgress {
    * @param total total bytes; negative if not known
    */
   void at(long done, long total);
-
-  static TransferProgress silent() {
-    return (_, _) -> {};
-  }
 }

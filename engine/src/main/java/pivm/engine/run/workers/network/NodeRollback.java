@@ -27,10 +27,6 @@ public final class NodeRollback {
 
   private final RollbackScript script;
 
-  public NodeRollback(NodeShell shell) {
-    this(shell, RollbackScript.NETWORK);
-  }
-
   public NodeRollback(NodeShell shell, RollbackScript script) {
     this.script = script;
     this.shell = shell;

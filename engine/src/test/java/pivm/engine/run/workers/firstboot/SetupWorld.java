@@ -20,6 +20,7 @@ import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
@@ -97,8 +98,13 @@ final class SetupWorld {
                     SetupOperation.KIND, worker, HealthOperation.KIND, new HealthWorker(nodes)))),
         proxmox,
         store,
-        new PreflightReader(proxmox, ContainerShell.over(nodes), proxmox)::read,
-        ClusterLock.none(),
+        new PreflightReader(
+                proxmox,
+                ContainerShell.over(nodes),
+                proxmox,
+                new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+            ::read,
+        (_, _) -> ClusterLock.NONE,
         nodes);
   }
 

@@ -35,7 +35,7 @@ class FaultyImageServerTest extends FetcherScene {
     var wanted =
         new ImageFetcher.FetchRequest(
             mirror.url("/a.iso"), "a.iso", Compression.NONE, null, null, 1_000_000L);
-    assertThatThrownBy(() -> fetcher().fetch(wanted, TransferProgress.silent(), log::add))
+    assertThatThrownBy(() -> fetcher().fetch(wanted, (_, _) -> {}, log::add))
         .hasMessageContaining("is larger than the announced 1000000 bytes");
   }
 

@@ -52,7 +52,8 @@ abstract class FetcherScene {
 
   ImageFetcher fetcher() {
     var web = new WebClient(environment, "test", Duration.ofSeconds(2), Duration.ofSeconds(1));
-    return new ImageFetcher(web, new ImageCache(state.resolve("images/cache")), new Hurried());
+    return new ImageFetcher(
+        web, new ImageCache(state.resolve("images/cache")), new Hurried(), null);
   }
 
   ImageFetcher.FetchRequest wanted(String path, @Nullable Checksum checksum) {
@@ -62,7 +63,7 @@ abstract class FetcherScene {
   }
 
   FetchedFile fetch(String path, @Nullable Checksum checksum) throws Exception {
-    return fetcher().fetch(wanted(path, checksum), TransferProgress.silent(), log::add);
+    return fetcher().fetch(wanted(path, checksum), (_, _) -> {}, log::add);
   }
 
   static Checksum sha256(byte[] content) {
@@ -92,6 +93,6 @@ abstract class FetcherScene {
     var wanted =
         new ImageFetcher.FetchRequest(
             from.url(path), path.substring(1), Compression.NONE, checksum, null, null);
-    return fetcher().fetch(wanted, TransferProgress.silent(), log::add);
+    return fetcher().fetch(wanted, (_, _) -> {}, log::add);
   }
 }

@@ -110,7 +110,7 @@ class ImageFetcherTest extends FetcherScene {
     FetchedFile fetched =
         fetcher.fetch(
             wanted("/a.iso", sha256(CONTENT)),
-            TransferProgress.silent(),
+            (_, _) -> {},
             line -> {
               log.add(line);
               mirror.behave("/a.iso", new MirrorBehaviour.WithoutParts());
@@ -123,11 +123,7 @@ class ImageFetcherTest extends FetcherScene {
     mirror.put("/a.iso", CONTENT, new MirrorBehaviour.BrokenOff(1_000_000, 1));
     byte[] other = content(2_000_001);
     FetchedFile fetched =
-        fetcher()
-            .fetch(
-                wanted("/a.iso", null),
-                TransferProgress.silent(),
-                _ -> mirror.put("/a.iso", other));
+        fetcher().fetch(wanted("/a.iso", null), (_, _) -> {}, _ -> mirror.put("/a.iso", other));
     assertThat(fetched.file()).hasBinaryContent(other);
     assertThat(fetched.source()).isEqualTo(sha256(other));
   }
@@ -177,7 +173,7 @@ class ImageFetcherTest extends FetcherScene {
     String address = mirror.url("/a.iso?token=abc").replace("http://", "http://me:pw@");
     var wanted =
         new ImageFetcher.FetchRequest(address, "a.iso", Compression.NONE, null, null, null);
-    assertThatThrownBy(() -> fetcher().fetch(wanted, TransferProgress.silent(), log::add))
+    assertThatThrownBy(() -> fetcher().fetch(wanted, (_, _) -> {}, log::add))
         .hasMessageNotContainingAny("pw", "abc")
         .hasMessageContaining("answered 404");
   }

@@ -15,6 +15,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
@@ -108,8 +109,13 @@ final class ImageWorld implements Proxmox {
             .withWorkers(new OperationWorkers(Map.of(ContainerImageOperation.KIND, images))),
         proxmox,
         store,
-        new PreflightReader(proxmox, ContainerShell.none(), proxmox)::read,
-        ClusterLock.none(),
+        new PreflightReader(
+                proxmox,
+                ContainerShell.none(),
+                proxmox,
+                new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+            ::read,
+        (_, _) -> ClusterLock.NONE,
         NodeShell.none());
   }
 

@@ -28,7 +28,9 @@ import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.Sides;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
@@ -258,7 +260,8 @@ class SdnWorkerTest {
                                     guests,
                                     new CollectionReading(proxmox, inventory),
                                     RequestedFields.ALL,
-                                    DueSecrets.NONE))
+                                    DueSecrets.NONE,
+                                    Sides.NONE))
                             .toList())
                     .plan(guests, inventory, pipeline.options()),
             Pipeline.ReviewInput.none());
@@ -308,8 +311,13 @@ class SdnWorkerTest {
         new RunServices(_ -> "", GuestUnlocker.none(), new OperationWorkers(workers)),
         proxmox,
         new FileStore(folder),
-        new PreflightReader(proxmox, ContainerShell.none(), proxmox)::read,
-        ClusterLock.none(),
+        new PreflightReader(
+                proxmox,
+                ContainerShell.none(),
+                proxmox,
+                new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+            ::read,
+        (_, _) -> ClusterLock.NONE,
         shell);
   }
 
