@@ -112,8 +112,7 @@ public final class ProxmoxErrors {
    *
    * @param exitStatus the task's exit status
    */
-  public static ProxmoxException.TaskFailed taskFailed(
-      @Nullable ApiCall call, @Nullable Upid upid, String exitStatus) {
+  public static ProxmoxException.TaskFailed taskFailed(@Nullable Upid upid, String exitStatus) {
     String words = exitStatus.strip();
     Remedy remedy =
         switch (ProxmoxMessages.of(words)) {
@@ -121,7 +120,7 @@ public final class ProxmoxErrors {
           case CHANGED, TRANSIENT -> Remedy.RETRY;
           case ROOT_ONLY, NOT_LIVE, OWN_MISTAKE, EXISTS, MISSING, OTHER -> Remedy.PERSON;
         };
-    return new ProxmoxException.TaskFailed(call, upid, words, remedy);
+    return new ProxmoxException.TaskFailed(null, upid, words, remedy);
   }
 
   private static Map<String, String> stripped(Map<String, String> errors) {

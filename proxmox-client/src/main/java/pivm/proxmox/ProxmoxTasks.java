@@ -82,7 +82,7 @@ public final class ProxmoxTasks {
       return new Outcome.Warnings(
           Integer.parseInt(exitStatus.substring("WARNINGS: ".length()).strip()));
     }
-    throw ProxmoxErrors.taskFailed(null, upid, exitStatus);
+    throw ProxmoxErrors.taskFailed(upid, exitStatus);
   }
 
   /**

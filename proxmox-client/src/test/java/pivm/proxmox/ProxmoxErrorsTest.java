@@ -132,7 +132,7 @@ class ProxmoxErrorsTest {
         "cluster not ready - no quorum?|WAIT",
       })
   void aFailedTaskSaysWhatHelps(String words, Remedy remedy) {
-    assertThat(ProxmoxErrors.taskFailed(null, null, words).remedy()).isEqualTo(remedy);
+    assertThat(ProxmoxErrors.taskFailed(null, words).remedy()).isEqualTo(remedy);
   }
 
   /** Every recorded refusal is sorted by rules that are written down here a second time. */

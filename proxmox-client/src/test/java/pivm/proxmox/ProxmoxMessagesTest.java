@@ -32,7 +32,7 @@ class ProxmoxMessagesTest {
       })
   void theWordsDecide(String words, ProxmoxMessages refusal, ProxmoxException.Remedy remedy) {
     assertThat(ProxmoxMessages.of(words)).isEqualTo(refusal);
-    assertThat(ProxmoxErrors.taskFailed(null, null, words).remedy()).isEqualTo(remedy);
+    assertThat(ProxmoxErrors.taskFailed(null, words).remedy()).isEqualTo(remedy);
     assertThat(ProxmoxErrors.of(ApiCall.post("/x"), 500, words, Map.of()).remedy())
         .isEqualTo(remedy);
   }

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,6 @@ import pivm.engine.model.plan.StoredChanges;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
-import pivm.proxmox.config.ProxmoxWrittenParts;
 import pivm.proxmox.config.ValueComparison;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
@@ -180,8 +178,8 @@ public record PendingChange(
     if (known == null || known.parts().isEmpty() || from == null || to == null) {
       return List.of(field(key, from, to, effect));
     }
-    Map<String, String> before = parts(known, from);
-    Map<String, String> after = parts(known, to);
+    Map<String, String> before = ValueComparison.explicitParts(known, from);
+    Map<String, String> after = ValueComparison.explicitParts(known, to);
     var names = new TreeSet<>(before.keySet());
     names.addAll(after.keySet());
     names.removeIf(name -> Objects.equals(before.get(name), after.get(name)));
@@ -211,12 +209,6 @@ public record PendingChange(
     return path(known, part).equals(key)
         ? PropertyString.parseLeniently(known, value).get(part)
         : null;
-  }
-
-  private static Map<String, String> parts(GuestKey key, String value) {
-    var parts = new TreeMap<>(ValueComparison.normalParts(key, value));
-    parts.keySet().removeAll(ProxmoxWrittenParts.of(key));
-    return parts;
   }
 
   private static FieldChange field(

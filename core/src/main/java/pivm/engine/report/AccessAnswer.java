@@ -260,12 +260,12 @@ public record AccessAnswer(
     return Json.object()
         .put("action", question == null ? null : question.action())
         .put("user", user == null ? null : user.word())
-        .put("paths", texts(objects.paths()))
+        .put("paths", Json.texts(objects.paths()))
         .put("complete", unknown.isEmpty())
         .put("unknown", unknown.isEmpty() ? null : unknown)
         .put("grant", grant.isEmpty() ? null : grant)
         .put("holders", Json.array(rows.stream().map(this::json).toList()))
-        .put("notes", texts(notes))
+        .put("notes", Json.texts(notes))
         .build();
   }
 
@@ -277,19 +277,15 @@ public record AccessAnswer(
         .put("type", row.holder().type().word())
         .put("active", row.inactivity() == null)
         .put("indirect", one.indirect())
-        .put("privileges", texts(one.privileges()))
+        .put("privileges", Json.texts(one.privileges()))
         .put(
             "onlyOn",
             one.objects().cardinality() == objects.paths().size()
                 ? Json.Null.NULL
-                : texts(objects.paths(one.objects())))
+                : Json.texts(objects.paths(one.objects())))
         .put("reason", one.reason())
         .put("entries", Json.array(one.entries().stream().map(AccessEntry::json).toList()))
         .build();
-  }
-
-  private static Json texts(List<String> texts) {
-    return Json.array(texts.stream().map(Json::of).toList());
   }
 
   private static String detour(List<Row> active, AccessQuestion question) {

@@ -35,7 +35,7 @@ public final class BackupJson {
             .put("state", guest.state().name().toLowerCase(Locale.ROOT))
             .put(
                 "jobs", Json.array(guest.jobs().stream().map(BackupJob::id).map(Json::of).toList()))
-            .put("excluded_disks", Json.array(guest.excluded().stream().map(Json::of).toList()));
+            .put("excluded_disks", Json.texts(guest.excluded()));
     if (!guest.flaws().isEmpty()) {
       Json.Builder flaws = Json.object();
       guest.flaws().forEach((gap, finding) -> flaws.put(gap.word(), finding));

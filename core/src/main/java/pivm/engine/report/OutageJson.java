@@ -16,7 +16,7 @@ public final class OutageJson {
         .put("event", outage.node() == null ? "power_cut" : "node_failure")
         .putIfPresent("node", outage.node())
         .put("quorate", quorate == null ? Json.Null.NULL : Json.of(quorate))
-        .put("fenced", Json.array(outage.fenced().stream().map(Json::of).toList()))
+        .put("fenced", Json.texts(outage.fenced()))
         .put("estimated", Json.of(outage.estimated()))
         .put("guests", Json.array(outage.guests().stream().map(OutageJson::guest).toList()))
         .build();

@@ -21,7 +21,7 @@ public final class ReachJson {
     return Json.object()
         .put("answer", answer.word())
         .put("connections", Json.array(answer.lines().stream().map(ReachJson::line).toList()))
-        .put("notes", texts(answer.notes()))
+        .put("notes", Json.texts(answer.notes()))
         .build();
   }
 
@@ -50,24 +50,20 @@ public final class ReachJson {
                     .toList()))
         .put(
             "nodes",
-            texts(
+            Json.texts(
                 members.hosts().stream()
                     .filter(one -> !one.address().isGuest())
                     .map(Subject::name)
                     .toList()))
         .put(
             "addresses",
-            texts(
+            Json.texts(
                 members.hasInternet()
                     ? List.of(Party.INTERNET)
                     : Addresses.texts(members.outside())))
         .put("card", members.card().isEmpty() ? null : members.card())
         .put("answer", decision.reach().word())
-        .put("rules", texts(decision.reasons()))
+        .put("rules", Json.texts(decision.reasons()))
         .build();
-  }
-
-  private static Json texts(List<String> texts) {
-    return Json.array(texts.stream().map(Json::of).toList());
   }
 }

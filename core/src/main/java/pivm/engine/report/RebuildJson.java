@@ -48,7 +48,7 @@ public final class RebuildJson {
                     .map(step ->
                         Json.object()
                             .put("message", step.text())
-                            .put("commands", texts(step.commands()))
+                            .put("commands", Json.texts(step.commands()))
                             .build())
                     .toList()))
         .put(
@@ -81,8 +81,8 @@ public final class RebuildJson {
         .put("backup", orNull(backup == null ? null : backup.id()))
         .put("replica", orNull(one.replica()))
         .put("data_from", orNull(one.dataFrom()))
-        .put("missing", texts(one.missing()))
-        .put("notes", texts(one.notes()))
+        .put("missing", Json.texts(one.missing()))
+        .put("notes", Json.texts(one.notes()))
         .build();
   }
 
@@ -102,10 +102,6 @@ public final class RebuildJson {
             .map(one ->
                 Json.object().put("subject", one.subject()).put("message", one.text()).build())
             .toList());
-  }
-
-  private static Json texts(List<String> texts) {
-    return Json.array(texts.stream().map(Json::of).toList());
   }
 
   private static Json orNull(@Nullable Object value) {

@@ -143,7 +143,7 @@ public final class RehearsalText {
         .put("restoreSeconds", result.restoring().toSeconds())
         .put("startSeconds", result.starting().toSeconds())
         .put("reason", result.reason())
-        .put("output", Json.array(result.output().stream().<Json>map(Json::of).toList()))
+        .put("output", Json.texts(result.output()))
         .put("proven", proven == null ? Json.Null.NULL : Json.of(proven.toString()))
         .build();
   }

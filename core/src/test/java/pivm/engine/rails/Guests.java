@@ -45,6 +45,7 @@ public final class Guests {
         one.tags(),
         one.ha(),
         one.config(),
+        null,
         null);
   }
 
@@ -65,7 +66,8 @@ public final class Guests {
         tags,
         one.ha(),
         one.config(),
-        one.snapshots());
+        one.snapshots(),
+        null);
   }
 
   /** A pre-flight check of a guest that runs only these services. */
@@ -147,6 +149,7 @@ public final class Guests {
         one.tags(),
         new HaResource("started", null, null, null, null),
         one.config(),
-        one.snapshots());
+        one.snapshots(),
+        null);
   }
 }

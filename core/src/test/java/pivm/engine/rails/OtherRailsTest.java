@@ -155,7 +155,8 @@ class OtherRailsTest {
         5,
         Duration.ofMinutes(2),
         null,
-        RailPolicy.defaults().keepUpdateSnapshot());
+        RailPolicy.defaults().keepUpdateSnapshot(),
+        false);
   }
 
   @Test

@@ -49,7 +49,8 @@ final class SampleGuests {
         new TreeSet<>(),
         null,
         new GuestConfig(type, values, pending, "d" + vmid),
-        List.of());
+        List.of(),
+        null);
   }
 
   static ObservedGuest unread(int vmid, String name, String node, boolean running, long memoryMib) {
@@ -66,6 +67,7 @@ final class SampleGuests {
         running ? 50 : 0,
         null,
         new TreeSet<>(),
+        null,
         null,
         null,
         null);

@@ -16,7 +16,8 @@ final class SampleStorages {
         World.set(on),
         one.use(),
         one.volumes(),
-        new TreeMap<>());
+        new TreeMap<>(),
+        null);
   }
 
   static Storage served(Storage one, String server) {
@@ -29,7 +30,8 @@ final class SampleStorages {
         one.nodes(),
         one.use(),
         one.volumes(),
-        new TreeMap<>(Map.of("server", server)));
+        new TreeMap<>(Map.of("server", server)),
+        null);
   }
 
   private SampleStorages() {}

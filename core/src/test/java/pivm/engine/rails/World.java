@@ -74,12 +74,24 @@ public final class World {
   public World node(String name, long totalGib, long usedGib) {
     nodes.put(
         name,
-        new Node(name, true, totalGib * GIB, usedGib * GIB, null, 0.1, 8, 1000, set("vmbr0")));
+        new Node(
+            name,
+            true,
+            totalGib * GIB,
+            usedGib * GIB,
+            null,
+            null,
+            0.1,
+            8,
+            1000,
+            set("vmbr0"),
+            null,
+            null));
     return this;
   }
 
   public World offline(String name) {
-    nodes.put(name, new Node(name, false, null, null, null, null, null, 0, null));
+    nodes.put(name, new Node(name, false, null, null, null, null, null, null, 0, null, null, null));
     return this;
   }
 
@@ -99,7 +111,16 @@ public final class World {
     storages.put(
         id,
         new Storage(
-            id, type, set(content), shared, true, new TreeSet<>(), use, volumes, new TreeMap<>()));
+            id,
+            type,
+            set(content),
+            shared,
+            true,
+            new TreeSet<>(),
+            use,
+            volumes,
+            new TreeMap<>(),
+            null));
     return this;
   }
 

@@ -81,7 +81,8 @@ public final class RandomGuestConfigs {
         new TreeSet<>(),
         null,
         config,
-        List.of());
+        List.of(),
+        null);
   }
 
   /** A random config, in some cases with pending changes. */

@@ -109,7 +109,8 @@ public final class BackupReader {
         false,
         one.damaged(),
         one.key(),
-        false);
+        false,
+        null);
   }
 
   private Inventory withDefaults(Inventory seen, @Nullable List<JobContent> jobs) {

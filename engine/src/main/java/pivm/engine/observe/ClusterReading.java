@@ -14,6 +14,7 @@ import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.ReplicationJob;
+import pivm.engine.model.inventory.StartValues;
 import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.Permissions;
 import pivm.proxmox.json.Json;
@@ -56,7 +57,8 @@ final class ClusterReading {
             .map(jobs ->
                 jobs.objects().stream()
                     .map(job -> ReplicationJob.of(job.text("id", ""), job::text))
-                    .toList()));
+                    .toList()),
+        StartValues.NONE);
   }
 
   /**

@@ -16,6 +16,7 @@ import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.ReplicationJob;
+import pivm.engine.model.inventory.StartValues;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StorageDefinition;
 import pivm.proxmox.config.BooleanText;
@@ -63,7 +64,7 @@ final class FilesystemReading {
   private Node node(String name, boolean online) {
     StatusFile.NodeStatus nodeStatus = status.node(name);
     if (nodeStatus == null) {
-      return new Node(name, online, null, null, null, null, null, 0, null);
+      return new Node(name, online, null, null, null, null, null, null, 0, null, null, null);
     }
     Long cores = nodeStatus.cores();
     Long uptime = nodeStatus.uptime();
@@ -73,9 +74,12 @@ final class FilesystemReading {
         nodeStatus.memoryTotal(),
         online ? nodeStatus.memoryUsed() : null,
         online ? nodeStatus.arc() : null,
+        null,
         online ? nodeStatus.cpu() : null,
         cores == null ? null : (Integer) cores.intValue(),
         uptime == null ? 0 : uptime,
+        null,
+        null,
         null);
   }
 
@@ -99,7 +103,8 @@ final class FilesystemReading {
         Reading.of(
             files.sections("replication.cfg").stream()
                 .map(job -> ReplicationJob.of(job.id(), job::value))
-                .toList()));
+                .toList()),
+        StartValues.NONE);
   }
 
   private List<BackupJob> backupJobs() {

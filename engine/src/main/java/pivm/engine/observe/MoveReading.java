@@ -195,6 +195,7 @@ public final class MoveReading {
         new TreeSet<>(),
         null,
         GuestConfig.of(create.type(), values),
+        null,
         null);
   }
 

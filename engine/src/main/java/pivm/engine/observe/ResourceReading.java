@@ -45,9 +45,12 @@ final class ResourceReading {
         positive(row.integer("maxmem")),
         online ? positive(row.integer("mem")) : null,
         null,
+        null,
         online ? row.decimal("cpu") : null,
         cores == null || cores == 0 ? null : cores.intValue(),
         row.integer("uptime", 0),
+        null,
+        null,
         null);
   }
 
@@ -161,7 +164,8 @@ final class ResourceReading {
         TextSets.of(row.text("nodes")),
         new TreeMap<>(),
         new TreeMap<>(),
-        row.has("plugintype") ? new TreeMap<>() : FieldTexts.of(row));
+        row.has("plugintype") ? new TreeMap<>() : FieldTexts.of(row),
+        null);
   }
 
   /** Adds what one node reports about a storage, including the plugin's default values. */
@@ -186,6 +190,7 @@ final class ResourceReading {
         storage.nodes(),
         use,
         storage.volumes(),
-        storage.fields());
+        storage.fields(),
+        null);
   }
 }

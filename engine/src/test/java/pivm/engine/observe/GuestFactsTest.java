@@ -31,6 +31,7 @@ class GuestFactsTest {
             new TreeSet<>(),
             null,
             null,
+            null,
             null);
 
     assertThat(GuestFacts.with(listed, GuestConfig.of(type, new TreeMap<>())).name())

@@ -56,7 +56,7 @@ class WorkTest {
     public WorkEnd work(Step step, WorkContext context) {
       context.log("first part");
       context.mark("first part done");
-      context.progress(1, 2, RunEvent.Unit.BYTES);
+      context.progress(1, 2);
       if (between != null) {
         throw between;
       }

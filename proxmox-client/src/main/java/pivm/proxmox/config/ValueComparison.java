@@ -186,4 +186,11 @@ public final class ValueComparison {
     return String.join(
         "\n", text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList());
   }
+
+  /** Returns the value's parts, excluding defaults and parts that Proxmox writes itself. */
+  public static Map<String, String> explicitParts(GuestKey key, String value) {
+    var parts = new TreeMap<>(normalParts(key, value));
+    parts.keySet().removeAll(ProxmoxWrittenParts.of(key));
+    return parts;
+  }
 }

@@ -68,15 +68,7 @@ public record HttpsSettings(
   }
 
   public HttpsSettings withEndpoints(List<Endpoint> others) {
-    return new HttpsSettings(
-        others,
-        credentials,
-        connectTimeout,
-        readTimeout,
-        callTimeout,
-        largestAnswer,
-        concurrency,
-        time);
+    return copy(others, largestAnswer, concurrency, time);
   }
 
   /** Returns a copy with these timeouts; the limit for a whole call is their sum. */
@@ -93,18 +85,19 @@ public record HttpsSettings(
   }
 
   public HttpsSettings withConcurrency(int calls) {
-    return new HttpsSettings(
-        endpoints,
-        credentials,
-        connectTimeout,
-        readTimeout,
-        callTimeout,
-        largestAnswer,
-        calls,
-        time);
+    return copy(endpoints, largestAnswer, calls, time);
   }
 
   public HttpsSettings withTime(TimeSource other) {
+    return copy(endpoints, largestAnswer, concurrency, other);
+  }
+
+  public HttpsSettings withLargestAnswer(int bytes) {
+    return copy(endpoints, bytes, concurrency, time);
+  }
+
+  private HttpsSettings copy(
+      List<Endpoint> endpoints, int largestAnswer, int concurrency, TimeSource time) {
     return new HttpsSettings(
         endpoints,
         credentials,
@@ -113,11 +106,6 @@ public record HttpsSettings(
         callTimeout,
         largestAnswer,
         concurrency,
-        other);
-  }
-
-  public HttpsSettings withLargestAnswer(int bytes) {
-    return new HttpsSettings(
-        endpoints, credentials, connectTimeout, readTimeout, callTimeout, bytes, concurrency, time);
+        time);
   }
 }

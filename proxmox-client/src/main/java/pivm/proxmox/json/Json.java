@@ -165,6 +165,10 @@ public sealed interface Json {
     return new Arr(List.copyOf(values));
   }
 
+  static Arr texts(Collection<String> texts) {
+    return array(texts.stream().map(Json::of).toList());
+  }
+
   static Builder object() {
     return new Builder();
   }

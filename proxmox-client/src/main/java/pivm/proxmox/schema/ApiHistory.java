@@ -82,11 +82,7 @@ public final class ApiHistory {
   }
 
   private static String withoutNumber(String key) {
-    int end = key.length();
-    while (end > 0 && Character.isDigit(key.charAt(end - 1))) {
-      end--;
-    }
-    return key.substring(0, end);
+    return key.substring(0, KeyNumber.start(key));
   }
 
   private static Map<String, List<Row>> rows() {

@@ -189,7 +189,7 @@ public final class CollectionEditor {
    */
   private static Json value(ClusterCollection row, String name, String value) {
     if (name.equals(SchemaFields.IGNORE)) {
-      return Json.array(WordList.split(value).stream().map(Json::of).toList());
+      return Json.texts(WordList.split(value));
     }
     if (name.equals(STATE)) {
       if (row.isPermanent()) {

@@ -196,7 +196,7 @@ public record FirewallImport(
   private Json value(String part) {
     List<String> lines = FirewallParts.lines(config, part);
     if (part.equals(FirewallParts.RULES)) {
-      return list(lines);
+      return Json.texts(lines);
     }
     if (lines.isEmpty()) {
       return part.equals(FirewallParts.ENABLE) && owner.level() != FirewallScope.Level.NODE
@@ -204,7 +204,7 @@ public record FirewallImport(
           : Json.Null.NULL;
     }
     String first = lines.getFirst();
-    Json rest = list(lines.subList(1, lines.size()));
+    Json rest = Json.texts(lines.subList(1, lines.size()));
     return switch (FirewallParts.section(part)) {
       case FirewallParts.OPTIONS ->
           option(FirewallFields.options(owner.level()).find(FirewallParts.name(part)), first);
@@ -224,10 +224,6 @@ public record FirewallImport(
     return field != null && field.shape() instanceof FieldShape.Flag
         ? Json.of(!value.equals("0"))
         : value.matches("0|[1-9]\\d{0,9}") ? new Json.Num(value) : Json.of(value);
-  }
-
-  private static Json list(List<String> lines) {
-    return Json.array(lines.stream().map(Json::of).toList());
   }
 
   private ReadManifest<DeclaredFirewall> read(String part, Json value) {

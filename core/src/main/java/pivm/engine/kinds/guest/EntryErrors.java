@@ -8,7 +8,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.UnknownValueGuard;
-import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
@@ -111,12 +110,6 @@ public record EntryErrors(List<Finding> errors, List<UnreadPart> unseen) {
   }
 
   private void error(DesiredGuest guest, String message) {
-    errors.add(
-        new Finding(
-            Finding.Severity.ERROR,
-            guest.place(),
-            guest.subject(),
-            message,
-            Address.guest(guest.vmid())));
+    errors.add(guest.error(message));
   }
 }

@@ -221,19 +221,13 @@ public sealed interface GuestActionPlanner {
             "asked",
             fields,
             notes,
-            this instanceof MoveDisk ? prominent(notes) : List.of());
+            this instanceof MoveDisk ? MarkedNote.prominent(notes) : List.of());
     var basis = new TreeMap<Integer, PlanBasis>();
     // Raw lines that were read in addition aren't part of what a run compares.
     ObservedGuest listed = Objects.requireNonNullElse(inventory.guest(guest.vmid()), guest);
     basis.put(guest.vmid(), GuestBasis.of(guest.vmid(), listed));
     return Planner.assemble(
         List.of(change), chain.steps(), List.of(), inventory.unknown(), basis, List.of(toString()));
-  }
-
-  private static List<MarkedNote> prominent(List<String> notes) {
-    return notes.stream()
-        .map(note -> new MarkedNote(note, note, Set.of(MarkedNote.Mark.PROMINENT)))
-        .toList();
   }
 
   private static List<PendingChange> pending(ObservedGuest guest) {

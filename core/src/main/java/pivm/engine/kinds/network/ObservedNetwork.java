@@ -27,16 +27,6 @@ public record ObservedNetwork(
     NodeFacts facts,
     @Nullable HostPreflight preflight) {
 
-  public ObservedNetwork(
-      NodeNetwork network,
-      @Nullable String foreign,
-      @Nullable String ours,
-      @Nullable NodeDns dns,
-      @Nullable HostsFile hosts,
-      NodeFacts facts) {
-    this(network, foreign, ours, dns, hosts, facts, null);
-  }
-
   public ObservedNetwork withPreflight(HostPreflight read) {
     return new ObservedNetwork(network, foreign, ours, dns, hosts, facts, read);
   }

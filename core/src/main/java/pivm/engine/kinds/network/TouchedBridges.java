@@ -12,7 +12,7 @@ public final class TouchedBridges {
    */
   public static SortedSet<String> of(
       String node, DesiredNetwork.OfNode desired, NodeNetwork network) {
-    var observed = new ObservedNetwork(network, null, null, null, null, NodeFacts.none());
+    var observed = new ObservedNetwork(network, null, null, null, null, NodeFacts.none(), null);
     return NodePlan.of(node, desired, observed).bridges();
   }
 

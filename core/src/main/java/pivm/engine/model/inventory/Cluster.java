@@ -70,34 +70,6 @@ public record Cluster(
     replication = replication.map(List::copyOf);
   }
 
-  /** Variant for a reading, which lacks the start values. */
-  public Cluster(
-      @Nullable String name,
-      String version,
-      @Nullable Boolean quorate,
-      SortedMap<Integer, String> claims,
-      Reading<SortedMap<String, HaRule>> ha,
-      SortedSet<String> pools,
-      boolean forbiddenTags,
-      Reading<List<ClusterStatus.Member>> members,
-      BackupSetup backups,
-      Map<Integer, Boolean> inHa,
-      Reading<List<ReplicationJob>> replication) {
-    this(
-        name,
-        version,
-        quorate,
-        claims,
-        ha,
-        pools,
-        forbiddenTags,
-        members,
-        backups,
-        inHa,
-        replication,
-        StartValues.NONE);
-  }
-
   /** Returns the HA rules, as far as they are known. */
   public SortedMap<String, HaRule> haRules() {
     return ha.orElse(Collections.emptySortedMap());
@@ -119,36 +91,12 @@ public record Cluster(
   public Cluster withPool(String pool) {
     var more = new TreeSet<>(pools);
     more.add(pool);
-    return new Cluster(
-        name,
-        version,
-        quorate,
-        claims,
-        ha,
-        more,
-        forbiddenTags,
-        members,
-        backups,
-        inHa,
-        replication,
-        startValues);
+    return copy(ha, more, backups, replication, startValues);
   }
 
   /** Jobs that are unread stay so. */
   public Cluster withReplication(List<ReplicationJob> jobs) {
-    return new Cluster(
-        name,
-        version,
-        quorate,
-        claims,
-        ha,
-        pools,
-        forbiddenTags,
-        members,
-        backups,
-        inHa,
-        replication.map(_ -> jobs),
-        startValues);
+    return copy(ha, pools, backups, replication.map(_ -> jobs), startValues);
   }
 
   /** Returns a guest's replication jobs; empty if it has none, or if the jobs can't be read. */
@@ -184,51 +132,15 @@ public record Cluster(
   }
 
   public Cluster withHaRules(SortedMap<String, HaRule> rules) {
-    return new Cluster(
-        name,
-        version,
-        quorate,
-        claims,
-        ha.map(_ -> rules),
-        pools,
-        forbiddenTags,
-        members,
-        backups,
-        inHa,
-        replication,
-        startValues);
+    return copy(ha.map(_ -> rules), pools, backups, replication, startValues);
   }
 
   public Cluster with(StartValues read) {
-    return new Cluster(
-        name,
-        version,
-        quorate,
-        claims,
-        ha,
-        pools,
-        forbiddenTags,
-        members,
-        backups,
-        inHa,
-        replication,
-        read);
+    return copy(ha, pools, backups, replication, read);
   }
 
   public Cluster withBackups(BackupSetup other) {
-    return new Cluster(
-        name,
-        version,
-        quorate,
-        claims,
-        ha,
-        pools,
-        forbiddenTags,
-        members,
-        other,
-        inHa,
-        replication,
-        startValues);
+    return copy(ha, pools, other, replication, startValues);
   }
 
   /** Returns the names of the HA rules that apply to the given service ID. */
@@ -261,5 +173,26 @@ public record Cluster(
     return guest.ha() == null
         ? !ha.isKnown() && inHa.getOrDefault(guest.vmid(), false)
         : guest.byHa();
+  }
+
+  private Cluster copy(
+      Reading<SortedMap<String, HaRule>> ha,
+      SortedSet<String> pools,
+      BackupSetup backups,
+      Reading<List<ReplicationJob>> replication,
+      StartValues startValues) {
+    return new Cluster(
+        name,
+        version,
+        quorate,
+        claims,
+        ha,
+        pools,
+        forbiddenTags,
+        members,
+        backups,
+        inHa,
+        replication,
+        startValues);
   }
 }

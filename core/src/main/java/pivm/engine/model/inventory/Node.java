@@ -41,19 +41,6 @@ public record Node(
     bridges = bridges == null ? null : Collections.unmodifiableSortedSet(new TreeSet<>(bridges));
   }
 
-  public Node(
-      String name,
-      boolean online,
-      @Nullable Long memoryTotal,
-      @Nullable Long memoryUsed,
-      @Nullable Long arc,
-      @Nullable Double cpu,
-      @Nullable Integer cores,
-      long uptime,
-      @Nullable SortedSet<String> bridges) {
-    this(name, online, memoryTotal, memoryUsed, arc, null, cpu, cores, uptime, bridges, null, null);
-  }
-
   /**
    * Returns how many bytes of the used memory the ZFS ARC would release on demand. If the ARC's
    * current or minimum size is unknown, the result is 0 and the whole ARC counts as used.
@@ -63,19 +50,7 @@ public record Node(
   }
 
   public Node withBridges(@Nullable SortedSet<String> read) {
-    return new Node(
-        name,
-        online,
-        memoryTotal,
-        memoryUsed,
-        arc,
-        arcMinimum,
-        cpu,
-        cores,
-        uptime,
-        read,
-        shortage,
-        processor);
+    return copy(arc, arcMinimum, read, shortage, processor);
   }
 
   /** Adds and removes bridges, given the nodes that have each of them. */
@@ -108,38 +83,23 @@ public record Node(
   }
 
   public Node withArc(@Nullable Long size, @Nullable Long minimum) {
-    return new Node(
-        name,
-        online,
-        memoryTotal,
-        memoryUsed,
-        size,
-        minimum,
-        cpu,
-        cores,
-        uptime,
-        bridges,
-        shortage,
-        processor);
+    return copy(size, minimum, bridges, shortage, processor);
   }
 
   public Node withShortage(@Nullable Shortage now) {
-    return new Node(
-        name,
-        online,
-        memoryTotal,
-        memoryUsed,
-        arc,
-        arcMinimum,
-        cpu,
-        cores,
-        uptime,
-        bridges,
-        now,
-        processor);
+    return copy(arc, arcMinimum, bridges, now, processor);
   }
 
   public Node withProcessor(Processor read) {
+    return copy(arc, arcMinimum, bridges, shortage, read);
+  }
+
+  private Node copy(
+      @Nullable Long arc,
+      @Nullable Long arcMinimum,
+      @Nullable SortedSet<String> bridges,
+      @Nullable Shortage shortage,
+      @Nullable Processor processor) {
     return new Node(
         name,
         online,
@@ -152,6 +112,6 @@ public record Node(
         uptime,
         bridges,
         shortage,
-        read);
+        processor);
   }
 }

@@ -47,41 +47,6 @@ public record ObservedGuest(
     snapshots = snapshots == null ? null : List.copyOf(snapshots);
   }
 
-  public ObservedGuest(
-      GuestType type,
-      int vmid,
-      String name,
-      String node,
-      PowerState power,
-      boolean template,
-      @Nullable String lock,
-      long maxMemory,
-      long usedMemory,
-      long uptime,
-      @Nullable String pool,
-      SortedSet<String> tags,
-      @Nullable HaResource ha,
-      @Nullable GuestConfig config,
-      @Nullable List<Snapshot> snapshots) {
-    this(
-        type,
-        vmid,
-        name,
-        node,
-        power,
-        template,
-        lock,
-        maxMemory,
-        usedMemory,
-        uptime,
-        pool,
-        tags,
-        ha,
-        config,
-        snapshots,
-        null);
-  }
-
   public boolean running() {
     return power == PowerState.RUNNING;
   }
@@ -151,43 +116,11 @@ public record ObservedGuest(
   }
 
   public ObservedGuest withConfig(@Nullable GuestConfig read) {
-    return new ObservedGuest(
-        type,
-        vmid,
-        name,
-        node,
-        power,
-        template,
-        lock,
-        maxMemory,
-        usedMemory,
-        uptime,
-        pool,
-        tags,
-        ha,
-        read,
-        snapshots,
-        root);
+    return copy(read, snapshots);
   }
 
   public ObservedGuest withSnapshots(List<Snapshot> read) {
-    return new ObservedGuest(
-        type,
-        vmid,
-        name,
-        node,
-        power,
-        template,
-        lock,
-        maxMemory,
-        usedMemory,
-        uptime,
-        pool,
-        tags,
-        ha,
-        config,
-        read,
-        root);
+    return copy(config, read);
   }
 
   /**
@@ -247,5 +180,25 @@ public record ObservedGuest(
   /** True for what a failed restore leaves behind, since Proxmox writes the configuration last. */
   public boolean isRemnant() {
     return config != null && Set.of("memory", "lock").containsAll(config.values().keySet());
+  }
+
+  private ObservedGuest copy(@Nullable GuestConfig config, @Nullable List<Snapshot> snapshots) {
+    return new ObservedGuest(
+        type,
+        vmid,
+        name,
+        node,
+        power,
+        template,
+        lock,
+        maxMemory,
+        usedMemory,
+        uptime,
+        pool,
+        tags,
+        ha,
+        config,
+        snapshots,
+        root);
   }
 }

@@ -36,19 +36,6 @@ public record Storage(
     SortedMap<String, String> fields,
     @Nullable Set<Integer> owners) {
 
-  public Storage(
-      String id,
-      String type,
-      SortedSet<String> content,
-      boolean shared,
-      boolean enabled,
-      SortedSet<String> nodes,
-      SortedMap<String, Use> use,
-      SortedMap<String, SortedMap<String, Volume>> volumes,
-      SortedMap<String, String> fields) {
-    this(id, type, content, shared, enabled, nodes, use, volumes, fields, null);
-  }
-
   /**
    * The state of a storage on a node.
    *
@@ -106,37 +93,10 @@ public record Storage(
         String format,
         long created,
         @Nullable String parent,
-        @Nullable String notes,
-        boolean guarded,
-        boolean damaged,
-        @Nullable String key,
-        boolean approximate) {
-      this(
-          id,
-          content,
-          owner,
-          size,
-          format,
-          created,
-          parent,
-          notes,
-          guarded,
-          damaged,
-          key,
-          approximate,
-          null);
-    }
-
-    public Volume(
-        String id,
-        String content,
-        @Nullable Integer owner,
-        long size,
-        String format,
-        long created,
-        @Nullable String parent,
         @Nullable String notes) {
-      this(id, content, owner, size, format, created, parent, notes, false, false, null, false);
+      this(
+          id, content, owner, size, format, created, parent, notes, false, false, null, false,
+          null);
     }
 
     public Volume(

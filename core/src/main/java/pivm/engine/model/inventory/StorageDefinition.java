@@ -35,7 +35,8 @@ public final class StorageDefinition {
         words(fields.getOrDefault("nodes", "")),
         new TreeMap<>(),
         new TreeMap<>(),
-        new TreeMap<>(fields));
+        new TreeMap<>(fields),
+        null);
   }
 
   /**

@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.proxmox.GuestType;
 
@@ -420,5 +421,10 @@ public record DesiredGuest(
     return power == Power.TEMPLATE
         && otherIsTemplate
         && !Objects.equals(node == null ? placed : node, otherNode);
+  }
+
+  /** Returns an error at the start of the entry. */
+  public Finding error(String message) {
+    return new Finding(Finding.Severity.ERROR, place, subject(), message, Address.guest(vmid));
   }
 }

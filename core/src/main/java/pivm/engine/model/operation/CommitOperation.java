@@ -49,11 +49,6 @@ public record CommitOperation(
   }
 
   @Override
-  public int vmid() {
-    return 0;
-  }
-
-  @Override
   public Subject asSubject() {
     return Subject.worded(Address.of(kind.word(), ObjectKind.ONLY), kind.noun());
   }
@@ -66,11 +61,6 @@ public record CommitOperation(
   @Override
   public List<RequiredPrivileges> privileges(String node, boolean byCommit) {
     return needs;
-  }
-
-  @Override
-  public boolean needsShell() {
-    return false;
   }
 
   @Override

@@ -51,11 +51,6 @@ public sealed interface ContainerImageOperation extends Work {
   }
 
   @Override
-  default boolean needsShell() {
-    return false;
-  }
-
-  @Override
   default List<String> commands(String node) {
     return List.of();
   }

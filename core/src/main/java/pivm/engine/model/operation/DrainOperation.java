@@ -34,16 +34,6 @@ public sealed interface DrainOperation extends Work {
   }
 
   @Override
-  default int vmid() {
-    return 0;
-  }
-
-  @Override
-  default boolean needsShell() {
-    return false;
-  }
-
-  @Override
   default ObjectKind kind() {
     return purpose() == Purpose.MAINTENANCE ? MaintenanceOperation.KIND : HostOperation.KIND;
   }

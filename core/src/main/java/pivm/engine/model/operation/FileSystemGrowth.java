@@ -55,11 +55,6 @@ public record FileSystemGrowth(int vmid, String disk) implements Work {
   }
 
   @Override
-  public boolean needsShell() {
-    return false;
-  }
-
-  @Override
   public List<String> commands(String node) {
     return List.of(
         "qm guest exec " + vmid + " -- sh -c 'growpart DISK NUMBER && resize2fs PARTITION'");

@@ -38,11 +38,6 @@ public sealed interface HostOperation extends Work {
   String node();
 
   @Override
-  default int vmid() {
-    return 0;
-  }
-
-  @Override
   default boolean needsShell() {
     return true;
   }

@@ -46,16 +46,6 @@ public sealed interface ImageOperation extends Work {
   String volume();
 
   @Override
-  default int vmid() {
-    return 0;
-  }
-
-  @Override
-  default boolean needsShell() {
-    return false;
-  }
-
-  @Override
   default ObjectKind kind() {
     return KIND;
   }

@@ -64,11 +64,6 @@ public sealed interface MaintenanceOperation extends Work {
   }
 
   @Override
-  default int vmid() {
-    return 0;
-  }
-
-  @Override
   default boolean needsShell() {
     return ha();
   }

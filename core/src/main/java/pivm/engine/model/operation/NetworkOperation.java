@@ -35,16 +35,6 @@ public sealed interface NetworkOperation extends Work {
   String node();
 
   @Override
-  default int vmid() {
-    return 0;
-  }
-
-  @Override
-  default boolean needsShell() {
-    return false;
-  }
-
-  @Override
   default ObjectKind kind() {
     return KIND;
   }

@@ -150,11 +150,6 @@ public record ObjectOperation(
   }
 
   @Override
-  public int vmid() {
-    return 0;
-  }
-
-  @Override
   public Subject asSubject() {
     return kind.subject(id);
   }
@@ -206,11 +201,6 @@ public record ObjectOperation(
    * Removals and risky changes can't be approved in a manifest, so a commit doesn't count as
    * approval of them either.
    */
-  @Override
-  public boolean needsShell() {
-    return false;
-  }
-
   @Override
   public List<String> commands(String node) {
     if (!hasCall()) {

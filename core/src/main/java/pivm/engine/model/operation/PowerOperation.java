@@ -40,11 +40,6 @@ public sealed interface PowerOperation extends Work {
   String cluster();
 
   @Override
-  default int vmid() {
-    return 0;
-  }
-
-  @Override
   default ObjectKind kind() {
     return KIND;
   }
@@ -52,11 +47,6 @@ public sealed interface PowerOperation extends Work {
   @Override
   default Subject asSubject() {
     return Subject.of(KIND.noun(), cluster());
-  }
-
-  @Override
-  default boolean needsShell() {
-    return false;
   }
 
   @Override

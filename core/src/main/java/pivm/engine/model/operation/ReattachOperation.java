@@ -58,11 +58,6 @@ public sealed interface ReattachOperation extends Work {
     return KIND;
   }
 
-  @Override
-  default boolean needsShell() {
-    return false;
-  }
-
   /** Puts back attachments that share a step, such as all parts of the firewall. */
   record Reattach(GuestType type, int vmid, List<GuestAttachment> attachments)
       implements ReattachOperation {

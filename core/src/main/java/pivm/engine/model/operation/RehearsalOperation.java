@@ -32,11 +32,6 @@ public sealed interface RehearsalOperation extends Work {
       Map.of("rehearse", Rehearse.class, "remove-copy", RemoveCopy.class);
 
   @Override
-  default int vmid() {
-    return 0;
-  }
-
-  @Override
   default ObjectKind kind() {
     return KIND;
   }

@@ -54,11 +54,6 @@ public record ReplicationRun(GuestType type, int vmid, List<String> jobs) implem
   }
 
   @Override
-  public boolean needsShell() {
-    return false;
-  }
-
-  @Override
   public List<String> commands(String node) {
     return jobs.stream().map(ReplicationRun::command).toList();
   }

@@ -26,11 +26,6 @@ public record SystemChange(String node, List<CommitOperation.Write> writes) impl
   }
 
   @Override
-  public int vmid() {
-    return 0;
-  }
-
-  @Override
   public Subject asSubject() {
     return Subject.worded(Address.of(KIND.word(), node), "the system of " + node);
   }

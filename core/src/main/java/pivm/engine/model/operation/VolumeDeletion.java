@@ -112,11 +112,6 @@ public record VolumeDeletion(
             : Operation.DeleteVolume.privilege(type, name().owner()));
   }
 
-  @Override
-  public boolean needsShell() {
-    return false;
-  }
-
   /** Returns the volume's path in the API. */
   public String path(String node) {
     return "/nodes/" + node + "/storage/" + name().storage() + "/content/" + volume;

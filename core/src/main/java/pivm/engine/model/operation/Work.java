@@ -14,7 +14,8 @@ import pivm.proxmox.GuestType;
  * network with an automatic rollback, or upgrading packages. A worker executes the operation.
  */
 public sealed interface Work extends Operation
-    permits ContainerImageOperation,
+    permits CloudInitWork,
+        ContainerImageOperation,
         DrainOperation,
         FileSystemGrowth,
         FirewallOperation,
@@ -32,14 +33,18 @@ public sealed interface Work extends Operation
         RehearsalOperation,
         ReplicationRun,
         PowerOperation,
-        SetupHandOver,
         SetupOperation,
         SetupSeal,
-        SetupTakeBack,
         Transaction,
         VolumeDeletion {
 
   ObjectKind kind();
+
+  /** Work on a guest has the VMID as a component. */
+  @Override
+  default int vmid() {
+    return 0;
+  }
 
   WorkDescription description();
 
@@ -84,7 +89,9 @@ public sealed interface Work extends Operation
   }
 
   /** True if the operation needs a root shell on the node because there is no API call for it. */
-  boolean needsShell();
+  default boolean needsShell() {
+    return false;
+  }
 
   /** True if the operation may only start in the maintenance window. */
   default boolean windowed() {

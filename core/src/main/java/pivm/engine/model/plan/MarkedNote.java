@@ -1,5 +1,6 @@
 package pivm.engine.model.plan;
 
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -31,5 +32,9 @@ public record MarkedNote(String text, String general, Set<Mark> marks) {
 
   public static MarkedNote of(String text, Mark... marks) {
     return new MarkedNote(text, text, Set.of(marks));
+  }
+
+  public static List<MarkedNote> prominent(List<String> notes) {
+    return notes.stream().map(note -> new MarkedNote(note, note, Set.of(Mark.PROMINENT))).toList();
   }
 }

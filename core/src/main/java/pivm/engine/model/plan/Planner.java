@@ -260,17 +260,7 @@ public final class Planner {
 
   /** Returns a copy of a plan with new dependencies between its steps. The copy gets a new id. */
   static Plan reordered(Plan plan, List<Step> steps) {
-    List<Step> ordered = ordered(steps);
-    return new Plan(
-        id(List.of(plan.id()), ordered, plan.basis()),
-        plan.changes(),
-        ordered,
-        plan.obstacles(),
-        plan.foreign(),
-        plan.unknown(),
-        plan.coverage(),
-        plan.basis(),
-        plan.guests());
+    return revised(plan, plan.changes(), steps);
   }
 
   /** Returns the guests whose configuration is needed for planning. */

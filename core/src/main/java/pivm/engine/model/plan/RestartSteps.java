@@ -30,7 +30,8 @@ public final class RestartSteps {
             0,
             step.lanes(),
             step.stage(),
-            Set.of()));
+            Set.of(),
+            Provision.Reliance.NONE));
   }
 
   /** Returns the id of the step that starts the container again. */

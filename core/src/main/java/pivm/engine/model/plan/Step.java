@@ -61,21 +61,6 @@ public record Step(
     lanes = Collections.unmodifiableSortedSet(new TreeSet<>(lanes));
   }
 
-  /** Variant for a step that relies on nothing but its predecessors. */
-  public Step(
-      String id,
-      SortedSet<String> after,
-      Operation operation,
-      String node,
-      ChangeEffect effect,
-      long memory,
-      SortedSet<String> lanes,
-      int stage,
-      Set<String> despite) {
-    this(
-        id, after, operation, node, effect, memory, lanes, stage, despite, Provision.Reliance.NONE);
-  }
-
   /** Variant for a step of the first stage. */
   public Step(
       String id,
@@ -85,7 +70,7 @@ public record Step(
       ChangeEffect effect,
       long memory,
       SortedSet<String> lanes) {
-    this(id, after, operation, node, effect, memory, lanes, 0, Set.of());
+    this(id, after, operation, node, effect, memory, lanes, 0, Set.of(), Provision.Reliance.NONE);
   }
 
   /** Returns a copy that also waits for the given steps to end, whether or not they succeed. */

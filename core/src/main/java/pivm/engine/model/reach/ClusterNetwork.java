@@ -277,13 +277,9 @@ public final class ClusterNetwork {
     return all == null ? Bounds.exactly(PacketSet.of(Packets.ALL)) : all;
   }
 
-  /** Returns, by service, the peers that an endpoint's own firewall lets in or out. */
-  public Pieces<Bounds<NumberSet>> peers(Endpoint endpoint, boolean inbound, SourcePorts ports) {
-    return peers(endpoint, inbound, ports, NumberSet.ALL);
-  }
-
   /**
-   * Variant that is only right for some services. For a few, most endpoints have the same rules.
+   * Returns, by service, the peers that an endpoint's own firewall lets in or out. The result is
+   * only right for the given services. For a few, most endpoints have the same rules.
    */
   Pieces<Bounds<NumberSet>> peers(
       Endpoint endpoint, boolean inbound, SourcePorts ports, NumberSet services) {
@@ -358,19 +354,5 @@ public final class ClusterNetwork {
           }
         });
     return traces;
-  }
-
-  /** Returns the services that one endpoint reaches at another. */
-  public Bounds<NumberSet> services(Endpoint from, Endpoint to, SourcePorts ports) {
-    return passing(from, false, to, ports).with(passing(to, true, from, ports), NumberSet::and);
-  }
-
-  private Bounds<NumberSet> passing(
-      Endpoint own, boolean inbound, Endpoint peer, SourcePorts ports) {
-    Pieces<Bounds<NumberSet>> peers = peers(own, inbound, ports);
-    NumberSet seen = inbound ? source(peer, own) : addresses(peer);
-    return new Bounds<>(
-        peers.where(one -> one.certain().covers(seen)).and(ports.services()),
-        peers.where(one -> one.possible().overlaps(seen)).and(ports.services()));
   }
 }

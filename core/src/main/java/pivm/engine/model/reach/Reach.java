@@ -13,11 +13,6 @@ public enum Reach {
     return compareTo(other) < 0 ? this : other;
   }
 
-  /** The answer if either way will do. */
-  public Reach or(Reach other) {
-    return compareTo(other) > 0 ? this : other;
-  }
-
   /** Returns the word in JSON. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);

@@ -74,37 +74,6 @@ public record RailPolicy(
     }
   }
 
-  public RailPolicy(
-      int ramHeadroomPercent,
-      RamBasis ramBasis,
-      Foreign foreign,
-      boolean requireBackupBeforeDestroy,
-      Duration recentBackup,
-      Duration fallbackBackupMaxAge,
-      @Nullable String backupStorage,
-      int blastSharePercent,
-      int blastMinimum,
-      int maxFailures,
-      Duration lockWait,
-      @Nullable MaintenanceWindow maintenanceWindow,
-      Duration keepUpdateSnapshot) {
-    this(
-        ramHeadroomPercent,
-        ramBasis,
-        foreign,
-        requireBackupBeforeDestroy,
-        recentBackup,
-        fallbackBackupMaxAge,
-        backupStorage,
-        blastSharePercent,
-        blastMinimum,
-        maxFailures,
-        lockWait,
-        maintenanceWindow,
-        keepUpdateSnapshot,
-        false);
-  }
-
   public RailPolicy skippingBackups(boolean skip) {
     return new RailPolicy(
         ramHeadroomPercent,
@@ -143,6 +112,7 @@ public record RailPolicy(
         5,
         Duration.ofMinutes(2),
         null,
-        Duration.ofDays(7));
+        Duration.ofDays(7),
+        false);
   }
 }

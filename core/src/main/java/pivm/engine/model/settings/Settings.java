@@ -220,6 +220,7 @@ public final class Settings {
         window == null
             ? null
             : new RailPolicy.MaintenanceWindow(window, duration(SettingKeys.WINDOW_DURATION)),
-        duration(SettingKeys.KEEP_UPDATE_SNAPSHOT));
+        duration(SettingKeys.KEEP_UPDATE_SNAPSHOT),
+        false);
   }
 }

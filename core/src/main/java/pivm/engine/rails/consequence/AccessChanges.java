@@ -148,14 +148,14 @@ final class AccessChanges {
     boolean back = change.wider() && !change.administrator() && plan.onlyGivesBack(guests);
     AccessLine line = line(change, holders, objects, back).causedBy(guests);
     if (!change.administrator()) {
-      line.with(AccessLine.DEPENDS_ON, AccessLine.texts(plan.related(holders)));
+      line.with(AccessLine.DEPENDS_ON, Json.texts(plan.related(holders)));
     }
     if (!change.wider()) {
       List<String> own = holders.stream().filter(this::runsPlan).map(AccessHolder::word).toList();
       if (own.isEmpty()) {
         return line.asking(null);
       }
-      line.with(AccessLine.OWN, AccessLine.texts(own));
+      line.with(AccessLine.OWN, Json.texts(own));
     }
     // Each changed guest has its own question, which must not depend on the others.
     BitSet apart = AccessObjects.without(changed, objects.setOf(created));
@@ -218,8 +218,8 @@ final class AccessChanges {
                 change.privileges().entrySet().stream()
                     .map(one ->
                         Json.object()
-                            .put("privileges", AccessLine.texts(one.getKey()))
-                            .put("paths", AccessLine.texts(objects.paths(one.getValue())))
+                            .put("privileges", Json.texts(one.getKey()))
+                            .put("paths", Json.texts(objects.paths(one.getValue())))
                             .build())
                     .toList()));
   }

@@ -42,11 +42,7 @@ final class AccessLine {
   static AccessLine about(
       List<AccessHolder> holders, Consequence.Direction direction, String finding) {
     return new AccessLine(AccessHolder.text(holders), direction, finding)
-        .with("holders", texts(holders.stream().map(AccessHolder::word).toList()));
-  }
-
-  static Json texts(List<String> texts) {
-    return Json.array(texts.stream().map(Json::of).toList());
+        .with("holders", Json.texts(holders.stream().map(AccessHolder::word).toList()));
   }
 
   AccessLine with(String name, Json value) {

@@ -47,7 +47,7 @@ record AccessLockOuts(AccessPlan plan) {
                     Consequence.Direction.CHANGED,
                     "changes, and it decides who can log in as its users")
                 .with("realm", Json.of(realm))
-                .with(AccessLine.DEPENDS_ON, AccessLine.texts(List.of("realm:" + realm)))
+                .with(AccessLine.DEPENDS_ON, Json.texts(List.of("realm:" + realm)))
                 .asking(Consequence.Approval.of("affect who can log in").about("realm", realm))));
     if (plan.was().state().isComparable()) {
       Stream.ofNullable(plan.writesAccess() ? administrators(realms) : null).forEach(found::add);
@@ -71,7 +71,7 @@ record AccessLockOuts(AccessPlan plan) {
                   was,
                   Consequence.Direction.WORSE,
                   "would no longer administer the cluster, and no other user who can log in would")
-              .with(AccessLine.DEPENDS_ON, AccessLine.texts(plan.related(was)))
+              .with(AccessLine.DEPENDS_ON, Json.texts(plan.related(was)))
               .refused(
                   Rail.LOCK_OUT,
                   "leave no administrator who can log in",
@@ -166,7 +166,7 @@ record AccessLockOuts(AccessPlan plan) {
             List.of(self),
             Consequence.Direction.WORSE,
             "would lose " + held(need, self) + ", which this run needs to " + need.what())
-        .with(AccessLine.DEPENDS_ON, AccessLine.texts(plan.related(List.of(self))))
+        .with(AccessLine.DEPENDS_ON, Json.texts(plan.related(List.of(self))))
         .causedBy(guests)
         .refused(
             Rail.LOCK_OUT,

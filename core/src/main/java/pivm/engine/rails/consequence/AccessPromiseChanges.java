@@ -114,10 +114,10 @@ record AccessPromiseChanges(AccessPlan plan) {
                   Consequence.Direction.WORSE,
                   "would break a promise: " + after.text(breach))
               .with("promise", Json.of(promise.text()))
-              .with("paths", AccessLine.texts(paths))
+              .with("paths", Json.texts(paths))
               .causedBy(objects.paths(AccessObjects.both(breach.objects(), touched)));
       if (holders.stream().noneMatch(administrators::managesGroups)) {
-        line.with(AccessLine.DEPENDS_ON, AccessLine.texts(plan.related(holders)));
+        line.with(AccessLine.DEPENDS_ON, Json.texts(plan.related(holders)));
       }
       found.add(
           line.refused(

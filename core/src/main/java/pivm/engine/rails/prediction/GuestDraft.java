@@ -58,7 +58,8 @@ final class GuestDraft {
             new TreeSet<>(),
             null,
             null,
-            List.of()));
+            List.of(),
+            null));
   }
 
   /** Changes the configuration, unless it is unknown. */

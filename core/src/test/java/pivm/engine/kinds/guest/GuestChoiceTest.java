@@ -53,6 +53,7 @@ class GuestChoiceTest {
         new TreeSet<>(List.of(tags)),
         null,
         null,
+        null,
         null);
   }
 

@@ -22,6 +22,7 @@ import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Reading;
+import pivm.engine.model.inventory.StartValues;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
@@ -65,12 +66,23 @@ public final class PlanningWorld {
     nodes.put(
         name,
         new Node(
-            name, true, gib * GIB, 4 * GIB, null, 0.1, 16, 1000, new TreeSet<>(List.of("vmbr0"))));
+            name,
+            true,
+            gib * GIB,
+            4 * GIB,
+            null,
+            null,
+            0.1,
+            16,
+            1000,
+            new TreeSet<>(List.of("vmbr0")),
+            null,
+            null));
     return this;
   }
 
   public PlanningWorld offline(String name) {
-    nodes.put(name, new Node(name, false, null, null, null, null, null, 0, null));
+    nodes.put(name, new Node(name, false, null, null, null, null, null, null, 0, null, null, null));
     return this;
   }
 
@@ -96,7 +108,8 @@ public final class PlanningWorld {
             new TreeSet<>(only),
             new TreeMap<>(),
             new TreeMap<>(),
-            new TreeMap<>()));
+            new TreeMap<>(),
+            null));
     return this;
   }
 
@@ -118,7 +131,8 @@ public final class PlanningWorld {
                 before.nodes(),
                 before.use(),
                 before.volumes(),
-                new TreeMap<>()));
+                new TreeMap<>(),
+                null));
   }
 
   /** Sets the content of storages on a node; on other nodes it is unknown. */
@@ -239,6 +253,7 @@ public final class PlanningWorld {
             new TreeSet<>(),
             ha,
             new GuestConfig(type, values, pending, "d1"),
+            null,
             null));
     return this;
   }
@@ -288,7 +303,8 @@ public final class PlanningWorld {
             Reading.of(List.of()),
             BackupSetup.of(List.of()),
             Map.of(),
-            Reading.of(List.of()));
+            Reading.of(List.of()),
+            StartValues.NONE);
     return new Inventory(cluster, nodes, guests, storages, rights, unknown);
   }
 

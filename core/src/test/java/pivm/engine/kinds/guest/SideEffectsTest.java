@@ -221,7 +221,7 @@ class SideEffectsTest {
   void anApproximateSizeDoesNotRefuseAGrowth() {
     var listed =
         new Storage.Volume(
-            DATA, "images", 310, 10L << 30, "qcow2", 0, null, null, false, false, null, true);
+            DATA, "images", 310, 10L << 30, "qcow2", 0, null, null, false, false, null, true, null);
     Plan plan =
         PlanningWorld.standard()
             .stoppedVm(310, "name: worker-01\nscsi1: " + DATA + ",size=8G\n")

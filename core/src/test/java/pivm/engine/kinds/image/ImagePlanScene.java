@@ -62,7 +62,9 @@ abstract class ImagePlanScene {
   Inventory inventory() {
     SortedMap<String, Node> nodes = new TreeMap<>();
     for (String node : List.of("pve-1", "pve-2")) {
-      nodes.put(node, new Node(node, !offline.contains(node), 1L, 1L, null, 0.1, 4, 1, null));
+      nodes.put(
+          node,
+          new Node(node, !offline.contains(node), 1L, 1L, null, null, 0.1, 4, 1, null, null, null));
     }
     SortedMap<String, Storage> known = new TreeMap<>();
     storages.forEach((id, type) -> {
@@ -79,7 +81,8 @@ abstract class ImagePlanScene {
               new TreeSet<>(),
               use,
               new TreeMap<>(),
-              new TreeMap<>()));
+              new TreeMap<>(),
+              null));
     });
     var cluster =
         Clusters.plain("c", "9.2", true, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false);

@@ -55,7 +55,8 @@ class NodePlanTest {
         new HostsFile(
             "127.0.0.1 localhost\n# ours\n10.20.0.11 pve-01.lab.example pve-01\n10.20.0.5\tnas\n",
             "6afc"),
-        FACTS);
+        FACTS,
+        null);
   }
 
   private static NodePlan plan(String interfaces) {
@@ -219,7 +220,8 @@ class NodePlanTest {
   void someoneElsesPendingChangesBlock() {
     ObservedNetwork now = observed();
     var other =
-        new ObservedNetwork(now.network(), "+iface x", null, now.dns(), now.hosts(), now.facts());
+        new ObservedNetwork(
+            now.network(), "+iface x", null, now.dns(), now.hosts(), now.facts(), null);
     DesiredNetwork.OfNode desired =
         Objects.requireNonNull(
             NetworkReader.read("n", "[{\"iface\": \"vmbr5\", \"type\": \"bridge\"}]")
@@ -241,7 +243,7 @@ class NodePlanTest {
             new TreeMap<>(),
             List.of("vm 105"),
             List.of());
-    var unseen = new ObservedNetwork(now.network(), null, null, null, null, facts);
+    var unseen = new ObservedNetwork(now.network(), null, null, null, null, facts, null);
     DesiredNetwork.OfNode desired =
         Objects.requireNonNull(
             NetworkReader.read("n", "[{\"iface\": \"vmbr1\", \"state\": \"absent\"}]")
@@ -298,7 +300,8 @@ class NodePlanTest {
         NodeNetwork.of(
             JsonText.read(NETWORK.replace("\"bridge_ports\": \"\"", "\"bridge_ports\": \"nic1\"")),
             null);
-    var withPort = new ObservedNetwork(network, null, null, usual.dns(), usual.hosts(), FACTS);
+    var withPort =
+        new ObservedNetwork(network, null, null, usual.dns(), usual.hosts(), FACTS, null);
     String text =
         "{\"nodes\": {\"pve-01\": {\"interfaces\": [{\"iface\": \"vmbr1\", \"type\": \"bridge\", \"bridge_ports\": []}]}}}";
     DesiredNetwork.OfNode desired =

@@ -164,6 +164,7 @@ class SameGuestTest {
         new TreeSet<>(),
         null,
         config,
+        null,
         null);
   }
 }

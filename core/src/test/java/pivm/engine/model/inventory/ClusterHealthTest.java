@@ -18,7 +18,7 @@ final class ClusterHealthTest {
   private static final long GIB = 1L << 30;
 
   private static Node node(String name, boolean online, long used, double cpu) {
-    return new Node(name, online, 100 * GIB, used * GIB, null, cpu, 8, 60, null);
+    return new Node(name, online, 100 * GIB, used * GIB, null, null, cpu, 8, 60, null, null, null);
   }
 
   private static ObservedGuest guest(int vmid, String node, PowerState power, long gib) {
@@ -35,6 +35,7 @@ final class ClusterHealthTest {
         0,
         null,
         new TreeSet<>(),
+        null,
         null,
         null,
         null);
@@ -93,7 +94,8 @@ final class ClusterHealthTest {
             new TreeSet<>(),
             new TreeMap<>(),
             new TreeMap<>(),
-            new TreeMap<>());
+            new TreeMap<>(),
+            null);
     var use = new TreeMap<String, Storage.Use>();
     use.put("pve-a", new Storage.Use(true, 100 * GIB, 10 * GIB));
     use.put("pve-b", new Storage.Use(true, 100 * GIB, 11 * GIB));
@@ -150,7 +152,8 @@ final class ClusterHealthTest {
             5,
             Duration.ZERO,
             null,
-            Duration.ZERO);
+            Duration.ZERO,
+            false);
     var limits = new HealthLimits(0.8, 0.9, 0.8, 0.9, Duration.ofHours(12), byUse);
 
     assertThat(

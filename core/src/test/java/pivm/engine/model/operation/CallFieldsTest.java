@@ -31,6 +31,7 @@ class CallFieldsTest {
         new TreeSet<>(),
         null,
         GuestConfig.of(GuestType.QEMU, new TreeMap<>(values)),
+        null,
         null);
   }
 

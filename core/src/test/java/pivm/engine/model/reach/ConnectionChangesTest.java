@@ -119,6 +119,7 @@ class ConnectionChangesTest {
                 new TreeSet<>(),
                 null,
                 GuestConfig.of(GuestType.LXC, cards),
+                null,
                 null));
       }
     }
@@ -263,8 +264,9 @@ class ConnectionChangesTest {
         int from = (to + step) % GUESTS;
         for (NumberSet service : SERVICES) {
           Reach traced =
-              reach(network, from, to, 0, service)
-                  .or(reach(network, from, to, receiver.endpoints().size() - 1, service));
+              either(
+                  reach(network, from, to, 0, service),
+                  reach(network, from, to, receiver.endpoints().size() - 1, service));
           assertThat(shown(entrances, network.hosts().get(from).subject(), service))
               .as("%d to %d, %s", from, to, Services.text(service))
               .isEqualTo(traced);
@@ -281,6 +283,10 @@ class ConnectionChangesTest {
             one.from().hosts().contains(sender)
                 ? Reach.OPEN
                 : one.maybe().hosts().contains(sender) ? Reach.UNKNOWN : Reach.CLOSED)
-        .reduce(Reach.CLOSED, Reach::or);
+        .reduce(Reach.CLOSED, ConnectionChangesTest::either);
+  }
+
+  private static Reach either(Reach one, Reach other) {
+    return one.compareTo(other) > 0 ? one : other;
   }
 }

@@ -82,7 +82,8 @@ class ReachPropertiesTest {
       Collections.shuffle(all, random);
       Endpoint from = all.removeFirst();
       Endpoint to = all.stream().filter(one -> one.v6() == from.v6()).findFirst().orElseThrow();
-      Bounds<NumberSet> open = network.services(from, to, SourcePorts.USUAL);
+      Bounds<NumberSet> open =
+          passing(network, from, false, to).with(passing(network, to, true, from), NumberSet::and);
       Map<NumberSet, Trace> split =
           network.traces(from, to, Services.CONNECTIONS, Services.USUAL_SOURCE_PORTS);
       for (String port : List.of("22", "49", "50", "53", "80", "81", "53/udp", "ping", "gre")) {
@@ -157,5 +158,16 @@ class ReachPropertiesTest {
               assertThat(FirewallFile.parseIfRegular(FirewallFile.lines(config)))
                   .isEqualTo(config));
     }
+  }
+
+  /** Returns the services that one endpoint's firewall lets pass to or from another. */
+  private static Bounds<NumberSet> passing(
+      ClusterNetwork network, Endpoint own, boolean inbound, Endpoint peer) {
+    var ports = SourcePorts.USUAL;
+    var peers = network.peers(own, inbound, ports, NumberSet.ALL);
+    NumberSet seen = inbound ? network.source(peer, own) : network.addresses(peer);
+    return new Bounds<>(
+        peers.where(one -> one.certain().covers(seen)).and(ports.services()),
+        peers.where(one -> one.possible().overlaps(seen)).and(ports.services()));
   }
 }

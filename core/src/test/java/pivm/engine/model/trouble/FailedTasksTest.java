@@ -57,6 +57,7 @@ class FailedTasksTest {
               new TreeSet<>(),
               null,
               null,
+              null,
               null));
     }
     var seen =

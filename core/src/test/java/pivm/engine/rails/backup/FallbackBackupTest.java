@@ -269,7 +269,8 @@ class FallbackBackupTest {
             5,
             Duration.ofMinutes(2),
             null,
-            RailPolicy.defaults().keepUpdateSnapshot());
+            RailPolicy.defaults().keepUpdateSnapshot(),
+            false);
     assertThat(backupOf(world).storage()).isEqualTo("small");
   }
 

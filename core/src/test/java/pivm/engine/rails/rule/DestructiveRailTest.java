@@ -209,7 +209,8 @@ public class DestructiveRailTest {
             5,
             Duration.ofMinutes(2),
             null,
-            RailPolicy.defaults().keepUpdateSnapshot());
+            RailPolicy.defaults().keepUpdateSnapshot(),
+            false);
     assertThat(said(world.review(), Rail.DESTRUCTIVE, "210/destroy"))
         .startsWith("blocked: ")
         .contains("rails.requireBackupBeforeDestroy");

@@ -38,7 +38,8 @@ abstract class RamRailFixture {
         one.tags(),
         one.ha(),
         one.config(),
-        one.snapshots());
+        one.snapshots(),
+        null);
   }
 
   static RailPolicy policy(int percent, RailPolicy.RamBasis basis) {
@@ -55,7 +56,8 @@ abstract class RamRailFixture {
         5,
         Duration.ofMinutes(2),
         null,
-        RailPolicy.defaults().keepUpdateSnapshot());
+        RailPolicy.defaults().keepUpdateSnapshot(),
+        false);
   }
 
   static HighAvailability ha(String state) {

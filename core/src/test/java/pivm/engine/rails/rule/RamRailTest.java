@@ -115,7 +115,9 @@ class RamRailTest extends RamRailFixture {
   @Test
   void unknownMemoryBlocks() {
     World world = new World().node("pve-01", 100, 10).storage("local", "zfspool", "rootdir");
-    world.nodes.put("pve-01", new Node("pve-01", true, null, null, null, null, null, 0, null));
+    world.nodes.put(
+        "pve-01",
+        new Node("pve-01", true, null, null, null, null, null, null, 0, null, null, null));
     assertThat(said(world.create(210, "pve-01", 512).review(), Rail.RAM, "210/start"))
         .startsWith("blocked: nothing can be allocated on pve-01: its memory could not be read");
     world.node("pve-01", 0, 0);

@@ -30,6 +30,7 @@ final class DiskGrowthTest {
         new TreeSet<>(),
         null,
         GuestConfig.of(type, new TreeMap<>(config)),
+        null,
         null);
   }
 

@@ -184,7 +184,7 @@ public final class VolumePlanner {
             "asked",
             List.of(),
             notes,
-            prominent(notes)));
+            MarkedNote.prominent(notes)));
   }
 
   private static VolumeDeletion deletion(Found found, String key, GuestType type, Rank rank) {
@@ -295,12 +295,6 @@ public final class VolumePlanner {
             "asked",
             fields,
             notes,
-            prominent(notes)));
-  }
-
-  private static List<MarkedNote> prominent(List<String> notes) {
-    return notes.stream()
-        .map(note -> new MarkedNote(note, note, Set.of(MarkedNote.Mark.PROMINENT)))
-        .toList();
+            MarkedNote.prominent(notes)));
   }
 }

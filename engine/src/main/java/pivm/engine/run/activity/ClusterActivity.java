@@ -57,11 +57,6 @@ public record ClusterActivity(List<ActivityEntry> entries, List<Gap> unread) {
     unread = List.copyOf(unread);
   }
 
-  /** Returns the sources that could not be read, each with the reason. */
-  public List<String> gaps() {
-    return unread.stream().map(Gap::text).toList();
-  }
-
   /**
    * Reads the changes since a point in time.
    *

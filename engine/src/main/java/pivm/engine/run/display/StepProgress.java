@@ -1,6 +1,5 @@
 package pivm.engine.run.display;
 
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -25,20 +24,12 @@ record StepProgress(@Nullable Integer percent, String amount) {
       Pattern.compile("([\\d.]+) ([KMGT]?i?B) of ([\\d.]+) ([KMGT]?i?B)");
 
   static StepProgress of(RunEvent.StepProgress progress) {
-    boolean bytes = progress.unit() == RunEvent.Unit.BYTES;
     if (progress.total() <= 0) {
-      return new StepProgress(
-          null, bytes ? SpelledNumbers.size(progress.done()) : counted(progress.done(), progress));
+      return new StepProgress(null, SpelledNumbers.size(progress.done()));
     }
     return new StepProgress(
         (int) (100 * progress.done() / progress.total()),
-        bytes
-            ? SpelledNumbers.part(progress.done(), progress.total())
-            : progress.done() + " of " + counted(progress.total(), progress));
-  }
-
-  private static String counted(long number, RunEvent.StepProgress progress) {
-    return number + " " + progress.unit().name().toLowerCase(Locale.ROOT);
+        SpelledNumbers.part(progress.done(), progress.total()));
   }
 
   /** Reads the progress from a line of a task's log; null if the line doesn't contain any. */

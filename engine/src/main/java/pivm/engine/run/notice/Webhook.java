@@ -86,7 +86,7 @@ record Webhook(URI address, @Nullable String token, @Nullable String template)
               .put("event", notice.event().word())
               .put("cluster", cluster)
               .put("title", notice.title())
-              .put("details", Json.array(notice.details().stream().map(Json::of).toList()))
+              .put("details", Json.texts(notice.details()))
               .put("next", notice.next())
               .put("link", notice.link())
               .build());

@@ -39,20 +39,11 @@ public sealed interface RunEvent {
   }
 
   /**
-   * The progress of a step.
+   * The bytes that a step has transferred.
    *
    * @param total 0 if unknown
    */
-  record StepProgress(Instant at, String step, long done, long total, Unit unit)
-      implements RunEvent {}
-
-  /** Units of progress. */
-  enum Unit {
-    BYTES,
-    PACKAGES,
-    GUESTS,
-    SECONDS
-  }
+  record StepProgress(Instant at, String step, long done, long total) implements RunEvent {}
 
   record StepEnded(Instant at, StepResult result) implements RunEvent {}
 

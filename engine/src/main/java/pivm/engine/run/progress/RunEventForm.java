@@ -2,7 +2,6 @@ package pivm.engine.run.progress;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import pivm.proxmox.json.Json;
 
 /** The JSON format of events, which {@code apply --json} prints one per line. */
@@ -37,7 +36,7 @@ public final class RunEventForm {
               .put("step", progress.step())
               .put("done", progress.done())
               .put("total", progress.total())
-              .put("unit", progress.unit().name().toLowerCase(Locale.ROOT))
+              .put("unit", "bytes")
               .build();
       case RunEvent.StepEnded end -> step(begin(form, "step-ended", event), end.result()).build();
       case RunEvent.StepSkipped skipped ->
@@ -68,7 +67,7 @@ public final class RunEventForm {
     return form.put("step", result.step())
         .put("result", result.status().word())
         .put("message", result.message())
-        .put("warnings", Json.array(result.warnings().stream().map(Json::of).toList()))
+        .put("warnings", Json.texts(result.warnings()))
         .put("seconds", seconds(result.took()));
   }
 

@@ -108,8 +108,8 @@ public final class RunRecorder {
     publish(new RunEvent.StepLog(now(), step, line));
   }
 
-  public void progress(String step, long done, long total, RunEvent.Unit unit) {
-    publish(new RunEvent.StepProgress(now(), step, done, total, unit));
+  public void progress(String step, long done, long total) {
+    publish(new RunEvent.StepProgress(now(), step, done, total));
   }
 
   public void waiting(Step step, String reason) {

@@ -16,7 +16,6 @@ import pivm.engine.run.follow.RunWaits;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.follow.TaskFollower;
 import pivm.engine.run.progress.CreatedBackup;
-import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunRecorder;
 import pivm.engine.run.progress.StepResult;
 import pivm.proxmox.Proxmox;
@@ -244,11 +243,11 @@ public final class WorkContext {
   /**
    * Reports the progress. This method is cheap enough to call frequently.
    *
-   * @param done the amount done, in {@code unit}
+   * @param done the bytes transferred
    * @param total 0 if unknown
    */
-  public void progress(long done, long total, RunEvent.Unit unit) {
-    recorder.progress(step, done, total, unit);
+  public void progress(long done, long total) {
+    recorder.progress(step, done, total);
   }
 
   /** Reports the reason for waiting. */

@@ -82,7 +82,7 @@ class RandomNetworksTest {
   }
 
   private static NodePlan plan(DesiredNetwork.OfNode desired, NodeNetwork now) {
-    var observed = new ObservedNetwork(now, null, null, null, null, NodeFacts.none());
+    var observed = new ObservedNetwork(now, null, null, null, null, NodeFacts.none(), null);
     return NodePlan.of("pve-01", desired, observed);
   }
 

@@ -87,6 +87,7 @@ class PreflightReaderTest {
         new TreeSet<>(),
         null,
         new GuestConfig(type, values, new TreeMap<>(), null),
+        null,
         null);
   }
 
@@ -106,7 +107,8 @@ class PreflightReaderTest {
             new TreeSet<>(),
             new TreeMap<>(),
             new TreeMap<>(),
-            new TreeMap<>()));
+            new TreeMap<>(),
+            null));
     return new Inventory(
         Clusters.plain(null, "9.2", true, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false),
         new TreeMap<>(),

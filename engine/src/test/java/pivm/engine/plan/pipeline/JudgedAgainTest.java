@@ -60,7 +60,8 @@ class JudgedAgainTest {
         policy.maxFailures(),
         policy.lockWait(),
         window,
-        RailPolicy.defaults().keepUpdateSnapshot());
+        RailPolicy.defaults().keepUpdateSnapshot(),
+        false);
   }
 
   private static String vm(String name) {

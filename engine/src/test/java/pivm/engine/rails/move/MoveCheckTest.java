@@ -168,7 +168,8 @@ class MoveCheckTest {
             plain.nodes(),
             plain.use(),
             plain.volumes(),
-            new TreeMap<>(Map.of("snapshot-as-volume-chain", "1"))));
+            new TreeMap<>(Map.of("snapshot-as-volume-chain", "1")),
+            null));
     assertThat(of(310).reasons()).contains("its snapshot mine");
   }
 }

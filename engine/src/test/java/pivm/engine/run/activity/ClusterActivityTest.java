@@ -103,7 +103,7 @@ class ClusterActivityTest {
     proxmox.call(ApiCall.post("/nodes/pve-01/qemu/101/config").with("cores", 2));
     cluster.advance(Duration.ofSeconds(20));
     var activity = allActivity(proxmox);
-    assertThat(activity.gaps()).singleElement().asString().contains("doesn't go back that far");
+    assertThat(gaps(activity)).singleElement().asString().contains("doesn't go back that far");
     assertThat(activity.entries())
         .extracting(ActivityEntry::description)
         .containsExactly("cores 2", "memory 2048");
@@ -120,11 +120,11 @@ class ClusterActivityTest {
                 .guest(Kind.LXC, 102, "pve-01", "hostname: web\nmemory: 512\n", false)
                 .build(),
             "root@pam!pivm=secret");
-    assertThat(allActivity(containers).gaps()).isEmpty();
+    assertThat(gaps(allActivity(containers))).isEmpty();
 
     proxmox.call(ApiCall.delete("/nodes/pve-01/qemu/101"));
     cluster.advance(Duration.ofMinutes(1));
-    assertThat(allActivity(proxmox).gaps()).singleElement().asString().contains("edits of VMs");
+    assertThat(gaps(allActivity(proxmox))).singleElement().asString().contains("edits of VMs");
   }
 
   private static ClusterActivity allActivity(SimulatedProxmox of) throws InterruptedException {
@@ -140,7 +140,7 @@ class ClusterActivityTest {
             "eva@pve!ci: pools/web: removed",
             "mara@pam: storage/nfs: changed",
             "mara@pam: lxc 102 web: settings changed");
-    assertThat(activity.gaps()).isEmpty();
+    assertThat(gaps(activity)).isEmpty();
   }
 
   @Test
@@ -194,7 +194,7 @@ class ClusterActivityTest {
         click(1, "POST /api2/json/nodes/pve-01/vzdump", 90).repeat(20_000));
     ClusterActivity activity = activity(shell(read(folder)));
     assertThat(told(activity)).containsExactly("mara@pam: pools/web: removed");
-    assertThat(activity.gaps()).singleElement().asString().endsWith("doesn't go back that far");
+    assertThat(gaps(activity)).singleElement().asString().endsWith("doesn't go back that far");
   }
 
   @Test
@@ -202,9 +202,9 @@ class ClusterActivityTest {
     for (String file : List.of("", ".1", ".2", ".3", ".4", ".5", ".6")) {
       Files.writeString(folder.resolve("access.log" + file), click(1, "GET /", 900));
     }
-    assertThat(activity(shell(read(folder))).gaps()).isEmpty();
+    assertThat(gaps(activity(shell(read(folder))))).isEmpty();
     Files.writeString(folder.resolve("access.log.7"), click(1, "GET /", 900));
-    assertThat(activity(shell(read(folder))).gaps())
+    assertThat(gaps(activity(shell(read(folder)))))
         .containsExactly(
             "the oldest edits of containers, storages and users on pve-01: its log doesn't go back that far");
   }
@@ -217,7 +217,7 @@ class ClusterActivityTest {
         cluster.advance(Duration.ofMinutes(1));
       }
     }
-    assertThat(activity(shell("")).gaps())
+    assertThat(gaps(activity(shell(""))))
         .contains("the oldest tasks on pve-01: its task log doesn't go back that far");
   }
 
@@ -234,7 +234,7 @@ class ClusterActivityTest {
 
   @Test
   void whatCannotBeReadIsNamed() throws Exception {
-    assertThat(activity(NodeShell.none()).gaps())
+    assertThat(gaps(activity(NodeShell.none())))
         .singleElement()
         .asString()
         .startsWith("edits of containers, storages and users: only the nodes' own logs");
@@ -270,5 +270,9 @@ class ClusterActivityTest {
       assertThat(new ClusterActivity(List.of(manual, sent), List.of()).with(List.of(own)).entries())
           .containsExactly(manual, own);
     }
+  }
+
+  private static List<String> gaps(ClusterActivity activity) {
+    return activity.unread().stream().map(ClusterActivity.Gap::text).toList();
   }
 }

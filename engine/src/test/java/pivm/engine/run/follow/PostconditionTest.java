@@ -39,6 +39,7 @@ class PostconditionTest {
         new TreeSet<>(),
         null,
         new GuestConfig(VM, values, new TreeMap<>(), digest),
+        null,
         null);
   }
 

@@ -75,10 +75,7 @@ public final class AffinityMembers extends Membership {
     return guest.ha() == null
             || (guest.ignored().contains("ha") && !rulesOf(guest).containsAll(ids))
         ? null
-        : new EntryEdit(
-            guest.vmid(),
-            fields().getFirst(),
-            Json.array(ids.stream().<Json>map(Json::of).toList()));
+        : new EntryEdit(guest.vmid(), fields().getFirst(), Json.texts(ids));
   }
 
   static String service(DesiredGuest guest) {

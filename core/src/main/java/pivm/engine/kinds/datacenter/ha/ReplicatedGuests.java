@@ -187,12 +187,7 @@ final class ReplicatedGuests extends Ownership {
     List<EntryEdit> edits = new ArrayList<>();
     if (!left.equals(declared.nodes())) {
       edits.add(
-          new EntryEdit(
-              guest.vmid(),
-              NODES,
-              left.isEmpty()
-                  ? Json.Null.NULL
-                  : Json.array(left.stream().<Json>map(Json::of).toList())));
+          new EntryEdit(guest.vmid(), NODES, left.isEmpty() ? Json.Null.NULL : Json.texts(left)));
     }
     if (!schedule.equals(declared.schedule())) {
       edits.add(

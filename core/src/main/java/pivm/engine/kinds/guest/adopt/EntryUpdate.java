@@ -166,11 +166,7 @@ public final class EntryUpdate {
   private String ignoringNotes(String text, DesiredGuest entry) {
     var ignored = new TreeSet<>(entry.ignored());
     ignored.add(Notes.KEY);
-    return ManifestEditor.set(
-        text,
-        guest.vmid(),
-        List.of("ignore"),
-        Json.array(ignored.stream().<Json>map(Json::of).toList()));
+    return ManifestEditor.set(text, guest.vmid(), List.of("ignore"), Json.texts(ignored));
   }
 
   private static String shown(@Nullable String value) {

@@ -208,7 +208,7 @@ public final class GuestImport {
     options();
     List<String> raw = RawLines.own(values.get(GuestConfig.RAW));
     if (!raw.isEmpty()) {
-      entry.put(GuestConfig.RAW, Json.array(raw.stream().map(Json::of).toList()));
+      entry.put(GuestConfig.RAW, Json.texts(raw));
     }
     if (cloudInit != null) {
       entry.put("cloud_init", cloudInit);

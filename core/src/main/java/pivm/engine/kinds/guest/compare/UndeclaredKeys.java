@@ -1,7 +1,6 @@
 package pivm.engine.kinds.guest.compare;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,7 +22,6 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.OsType;
-import pivm.proxmox.config.ProxmoxWrittenParts;
 import pivm.proxmox.config.ValueComparison;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
@@ -172,14 +170,8 @@ final class UndeclaredKeys {
   private static boolean sameAsInitial(GuestKey key, @Nullable String start, String value) {
     return ValueComparison.same(key, start, value)
         || (!key.parts().isEmpty()
-            && explicitParts(key, value).equals(explicitParts(key, start == null ? "" : start)));
-  }
-
-  /** Returns the value's parts, excluding defaults and parts that Proxmox writes itself. */
-  private static Map<String, String> explicitParts(GuestKey key, String value) {
-    var chosen = new TreeMap<>(ValueComparison.normalParts(key, value));
-    chosen.keySet().removeAll(ProxmoxWrittenParts.of(key));
-    return chosen;
+            && ValueComparison.explicitParts(key, value)
+                .equals(ValueComparison.explicitParts(key, start == null ? "" : start)));
   }
 
   private boolean isSetByProxmox(String name, String value) {

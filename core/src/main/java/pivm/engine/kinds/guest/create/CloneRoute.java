@@ -95,7 +95,8 @@ record CloneRoute(@Nullable String storage, @Nullable String format, Operation.M
             new TreeSet<>(),
             null,
             GuestConfig.of(source.type(), values),
-            List.of());
+            List.of(),
+            null);
     return new MoveChecker(inventory)
         .ofData(clone, move).stream().map(MigrationObstacles.MigrationObstacle::why).toList();
   }

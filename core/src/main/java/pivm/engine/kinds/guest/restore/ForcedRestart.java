@@ -9,6 +9,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
+import pivm.engine.model.plan.Provision;
 import pivm.engine.model.plan.Step;
 
 /** A VM that doesn't boot ignores a request to shut down, so it only goes back with a power-off. */
@@ -31,7 +32,8 @@ public final class ForcedRestart {
                 step.memory(),
                 step.lanes(),
                 step.stage(),
-                Set.of());
+                Set.of(),
+                Provision.Reliance.NONE);
         // The start keeps the restart's id, for the steps that wait for it.
         steps.addAll(
             List.of(
@@ -45,7 +47,8 @@ public final class ForcedRestart {
                     0,
                     step.lanes(),
                     step.stage(),
-                    Set.of())));
+                    Set.of(),
+                    Provision.Reliance.NONE)));
         forced.add(step.vmid());
       } else {
         steps.add(step);

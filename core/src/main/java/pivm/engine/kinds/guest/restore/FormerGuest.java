@@ -293,7 +293,8 @@ record FormerGuest(
           now.tags(),
           ha,
           config,
-          now.snapshots());
+          now.snapshots(),
+          null);
     }
   }
 }

@@ -145,7 +145,7 @@ public record FirewallAssignment(List<String> path, String verb, int position, S
           top,
           place,
           isList()
-              ? Json.array(lines().stream().map(Json::of).toList())
+              ? Json.texts(lines())
               : Json.of(
                   keepingComment(
                       find(top, place) instanceof JsonTree.Text old ? old.value() : "")));

@@ -52,8 +52,7 @@ public final class RenamedNeeds {
         names.removeIf(name ->
             name.equals(renamed.get(guest.vmid()))
                 || order.named(name).equals(Set.of(guest.vmid())));
-        edits.add(
-            new EntryEdit(guest.vmid(), PATH, Json.array(names.stream().map(Json::of).toList())));
+        edits.add(new EntryEdit(guest.vmid(), PATH, Json.texts(names)));
       }
     }
     return List.copyOf(edits);

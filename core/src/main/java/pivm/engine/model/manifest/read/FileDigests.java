@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.FileRole;
@@ -120,12 +119,6 @@ public final class FileDigests {
   }
 
   private void error(DesiredGuest guest, String message) {
-    findings.add(
-        new Finding(
-            Finding.Severity.ERROR,
-            guest.place(),
-            guest.subject(),
-            message,
-            Address.guest(guest.vmid())));
+    findings.add(guest.error(message));
   }
 }

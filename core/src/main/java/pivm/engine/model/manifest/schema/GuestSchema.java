@@ -171,7 +171,7 @@ public final class GuestSchema {
   }
 
   public static Json names(String... names) {
-    return Json.array(List.of(names).stream().map(Json::of).toList());
+    return Json.texts(List.of(names));
   }
 
   /**
@@ -366,7 +366,7 @@ public final class GuestSchema {
             .put("additionalProperties", false);
     return required.isEmpty()
         ? object.build()
-        : object.put("required", Json.array(required.stream().map(Json::of).toList())).build();
+        : object.put("required", Json.texts(required)).build();
   }
 
   /** Starts a schema. It tells VS Code's JSON language service which syntax PIVM accepts. */

@@ -209,7 +209,9 @@ final class GuestImportPropertyTest {
   private static Plan plan(DesiredState desired, ObservedGuest guest) {
     var nodes = new TreeMap<String, Node>();
     nodes.put(
-        guest.node(), new Node(guest.node(), true, 64L << 30, 1L << 30, null, 0.1, 16, 60, null));
+        guest.node(),
+        new Node(
+            guest.node(), true, 64L << 30, 1L << 30, null, null, 0.1, 16, 60, null, null, null));
     var guests = new TreeMap<Integer, ObservedGuest>();
     guests.put(guest.vmid(), guest);
     var inventory =

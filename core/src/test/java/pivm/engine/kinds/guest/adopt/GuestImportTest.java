@@ -52,6 +52,7 @@ final class GuestImportTest {
         new TreeSet<>(),
         ha,
         config,
+        null,
         null);
   }
 

@@ -12,6 +12,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Reading;
+import pivm.engine.model.inventory.StartValues;
 import pivm.engine.model.operation.GuestAttachment;
 
 /** A VM under HA, whose settings the user can't read, is restored on pve-01. */
@@ -36,7 +37,8 @@ class OldReplicaTest {
             all.members(),
             all.backups(),
             Map.of(310, true),
-            all.replication());
+            all.replication(),
+            StartValues.NONE);
     return new OldReplica(
         Objects.requireNonNull(read.guest(310)),
         new GuestAttachment(

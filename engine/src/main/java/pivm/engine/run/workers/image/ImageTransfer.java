@@ -9,7 +9,6 @@ import pivm.engine.kinds.image.Compression;
 import pivm.engine.model.manifest.Checksum;
 import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.run.follow.TaskEnd;
-import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.engine.text.SpelledNumbers;
@@ -110,7 +109,7 @@ public final class ImageTransfer {
         long now = System.nanoTime();
         if (now - lastReported >= REPORT_INTERVAL_NANOS || done == total) {
           lastReported = now;
-          context.progress(done, Math.max(0, total), RunEvent.Unit.BYTES);
+          context.progress(done, Math.max(0, total));
         }
       }
     };

@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.image.WgetProgress;
 import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.run.follow.TaskEnd;
-import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.ApiCall;
@@ -83,7 +82,7 @@ final class NodeFetcher {
       WgetProgress.@Nullable Point point = progress.read(line);
       if (point != null && point.done() > most) {
         most = point.done();
-        context.progress(point.done(), Math.max(0, point.total()), RunEvent.Unit.BYTES);
+        context.progress(point.done(), Math.max(0, point.total()));
       }
       return point != null;
     }

@@ -152,7 +152,8 @@ public final class NetworkKind implements KindObserver {
             : GuestBridges.of(node, inventory, proxmox);
     NodeFacts facts = facts(node, cluster, bridges);
     var observed =
-        new ObservedNetwork(inUse, ours ? null : pending, ours ? pending : null, dns, hosts, facts);
+        new ObservedNetwork(
+            inUse, ours ? null : pending, ours ? pending : null, dns, hosts, facts, null);
     return NetworkPlanner.applies(node, declared, observed)
         ? observed.withPreflight(preflights.of(node, inventory))
         : observed;
@@ -169,7 +170,7 @@ public final class NetworkKind implements KindObserver {
     var cluster = Addresses.read(networks.proxmox(), inventory, endpoints);
     GuestBridges bridges = GuestBridges.of(node, inventory, networks.proxmox());
     NodeFacts facts = facts(node, cluster, bridges);
-    return new ObservedNetwork(now, now.pending(), null, null, null, facts)
+    return new ObservedNetwork(now, now.pending(), null, null, null, facts, null)
         .withPreflight(preflights.of(node, inventory));
   }
 
