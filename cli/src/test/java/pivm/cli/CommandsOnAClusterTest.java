@@ -22,6 +22,7 @@ import pivm.engine.manifests.SafeFile;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimRequest;
 
 /** Runs the commands on a simulated cluster over HTTPS, including all kinds of wrong input. */
 class CommandsOnAClusterTest {
@@ -160,6 +161,30 @@ class CommandsOnAClusterTest {
       assertThat(plan.exit()).as(plan.toString()).isNotEqualTo(ExitCode.UNREACHABLE);
       assertThat(plan.out()).contains("210");
     }
+  }
+
+  @Test
+  void theRecordOfTheRepositoryOnlyDecidesWhatPlanAndDriftAdvise() throws IOException {
+    declare(container(210, 512));
+    String comment =
+        "PIVM: this cluster follows git, infra, branch main, since 2027-01-06T06:28:34Z by human:root";
+    simulation.cluster().handle(sourcePool("POST", comment));
+    assertThat(here().run("plan").err()).contains("Next: commit and push it");
+
+    simulation.cluster().handle(sourcePool("PUT", "damaged"));
+    for (String command : List.of("plan", "drift")) {
+      InProcess.Result shown = here().run(command);
+      assertThat(shown.exit()).as(shown.toString()).isEqualTo(ExitCode.DONE);
+      assertThat(shown.out()).contains("210");
+    }
+    assertThat(here().run("apply", "--yes").err()).contains("pivm-source is damaged");
+  }
+
+  private static SimRequest sourcePool(String method, String comment) {
+    return SimRequest.of(method, "/pools")
+        .root()
+        .with("poolid", "pivm-source")
+        .with("comment", comment);
   }
 
   @Test

@@ -78,9 +78,9 @@ public final class DriftCommand implements Command {
     boolean outdated = units.stream().anyMatch(one -> !one.overridden());
     DeclaredIn source = followed.declaredIn(call);
     try (Manager manager = followed.manager(call)) {
-      watched = manager.ask(FollowsGit.AT_ALL);
       PreparedPlan prepared = manager.plan(SelectedResources.toPlan(call, manager).keeping(false));
       planned = prepared.planned();
+      watched = manager.ask(FollowsGit.AT_ALL.forAdvice(planned.inventory()));
       manager.ask(RunQueries.OPEN_RESTARTS).forEach(one -> call.printProgress(one + "."));
       past =
           manager.ask(

@@ -107,7 +107,7 @@ public final class PlanCommand implements Command {
       screen = KeepScreen.ofPlan(call, manager, request, planned);
       keep(call, manager, prepared);
       diff = withDiff ? manager.ask(FileDiffs.of(planned)) : List.of();
-      follows = manager.ask(FollowsGit.NOW);
+      follows = manager.ask(FollowsGit.NOW.forAdvice(planned.inventory()));
     }
     SameReasons.ofLines(prepared.settled()).forEach(one -> call.printProgress(one + "."));
     // No timer applies the network.
