@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -18,6 +19,7 @@ import pivm.cli.InProcess;
 import pivm.cli.fixture.GuestsFixture;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.simulator.api.call.SimRequest;
 
 /** Edits of one manifest that overlap in time. */
 class SimultaneousEditsTest extends GuestsFixture {
@@ -93,6 +95,31 @@ class SimultaneousEditsTest extends GuestsFixture {
     done("guest", "set", "100", "swap=88", "--apply", "--yes");
 
     assertThat(begun).isTrue();
+    assertThat(seen).isFalse();
+    assertThat(text()).doesNotContain("early");
+  }
+
+  @Test
+  void anEditIsNotDeclaredWhileAnotherMachineChangesTheCluster() {
+    String lock = "Holder: eva@pve on pve-2, mark m1, until 2999-01-01T00:00:00Z";
+    simulation
+        .cluster()
+        .handle(
+            SimRequest.of("POST", "/pools")
+                .with(Map.of("poolid", "pivm-lock-1", "comment", lock))
+                .root());
+    var seen = new AtomicBoolean();
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          seen.compareAndSet(false, text().contains("early"));
+          return answer.apply(request);
+        });
+
+    InProcess.Result result =
+        pivm.run("guest", "set", "102", "hostname=early", "--apply", "--yes", "--no-wait");
+
+    assertThat(result.err()).contains("eva@pve on pve-2");
     assertThat(seen).isFalse();
     assertThat(text()).doesNotContain("early");
   }

@@ -115,7 +115,7 @@ public final class EditRun {
 
   ApplyOutcome around(Run run, ClusterManager manager, Turn turn, ApplyClient client)
       throws InterruptedException {
-    turn.take();
+    turn.takeWhenIdle();
     client.hasTurn();
     declare();
     manager.declared().forget();

@@ -70,7 +70,7 @@ public final class Turn implements AutoCloseable {
     this.request = request;
   }
 
-  public PlanApplier take() throws InterruptedException {
+  PlanApplier take() throws InterruptedException {
     if (applier == null) {
       String purpose = RequestWords.kind(request) + " by " + context.actor().displayName();
       // Until the cluster has been started, other runs would find HA disarmed and guests down.
@@ -124,6 +124,25 @@ public final class Turn implements AutoCloseable {
   public static Store.Held awaitIdleCluster(
       PipelineContext context, ApplyClient client, String purpose) throws InterruptedException {
     Store.Held lock = await(context, client, purpose, false);
+    try {
+      awaitOtherMachines(context, client);
+      return lock;
+    } catch (InterruptedException | RuntimeException failed) {
+      lock.close();
+      throw failed;
+    }
+  }
+
+  /** Takes the turn, and waits until no manager on another machine is at work. */
+  public void takeWhenIdle() throws InterruptedException {
+    take();
+    if (!given) {
+      awaitOtherMachines(context, client);
+    }
+  }
+
+  private static void awaitOtherMachines(PipelineContext context, ApplyClient client)
+      throws InterruptedException {
     try (var wait = new Wait(client, context.time())) {
       for (String other = context.clusterLock().holder();
           other != null;
@@ -133,10 +152,6 @@ public final class Turn implements AutoCloseable {
         }
         context.time().sleep(Duration.ofSeconds(5));
       }
-      return lock;
-    } catch (InterruptedException | RuntimeException failed) {
-      lock.close();
-      throw failed;
     }
   }
 
