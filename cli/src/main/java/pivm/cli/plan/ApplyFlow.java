@@ -479,6 +479,12 @@ public final class ApplyFlow implements ApplyClient {
 
   @Override
   public boolean asksPerson(PreparedPlan prepared) {
+    // A forgotten password prompt must not hold up other runs, least of all a UPS's shutdown.
+    if (edit != null
+        && new Prompt(call).present()
+        && manager.ask(LoginNeed.of(prepared.planned())).exists()) {
+      return true;
+    }
     boolean answered =
         edit != null
             && agreed != null

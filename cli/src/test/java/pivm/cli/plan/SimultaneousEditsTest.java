@@ -2,8 +2,11 @@ package pivm.cli.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +14,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -122,6 +126,47 @@ class SimultaneousEditsTest extends GuestsFixture {
     assertThat(result.err()).contains("eva@pve on pve-2");
     assertThat(seen).isFalse();
     assertThat(text()).doesNotContain("early");
+  }
+
+  @Test
+  void anEditDoesNotHoldUpOtherRunsWhileItsPersonLogsIn() {
+    var meanwhile = new AtomicReference<InProcess.Result>();
+    var screen = new ByteArrayOutputStream();
+    var person =
+        new InputStream() {
+          @Override
+          public int read() {
+            return -1;
+          }
+
+          @Override
+          public int read(byte[] into, int from, int length) {
+            if (screen.toString(StandardCharsets.UTF_8).contains("Password of root@pam")) {
+              meanwhile.set(pivm.run("snapshot", "100", "meanwhile", "--yes", "--no-wait"));
+              return -1;
+            }
+            System.arraycopy("yes\n".getBytes(StandardCharsets.UTF_8), 0, into, from, 4);
+            return 4;
+          }
+        };
+
+    InProcess.Result result =
+        pivm.on(new Terminal(true, true, true, 120, false))
+            .run(
+                person,
+                screen,
+                "backup-job",
+                "add",
+                "j1",
+                "schedule=02:00",
+                "all=1",
+                "storage=local",
+                "script=/x",
+                "--apply");
+
+    assertThat(meanwhile.get()).as("%s", result).isNotNull();
+    assertThat(meanwhile.get().exit()).as("%s", meanwhile).isEqualTo(ExitCode.DONE);
+    assertThat(result.err()).contains("taken back");
   }
 
   private String text() {
