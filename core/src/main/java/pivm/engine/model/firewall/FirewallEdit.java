@@ -103,8 +103,11 @@ public record FirewallEdit(
       case ADD_ALIAS ->
           commented(
               ApiCall.post(list).with("name", name).with("cidr", entry.cidr()), entry.comment());
+      // Newer versions keep a comment that isn't sent (pve-firewall, API2/Firewall/Aliases.pm).
       case SET_ALIAS ->
-          commented(ApiCall.put(list + "/" + name).with("cidr", entry.cidr()), entry.comment());
+          ApiCall.put(list + "/" + name)
+              .with("cidr", entry.cidr())
+              .with("comment", entry.comment());
       case DELETE_ALIAS, DELETE_GROUP -> ApiCall.delete(list + "/" + name);
       case ADD_SET -> commented(ApiCall.post(list).with("name", name), text);
       case COMMENT_SET ->

@@ -14,7 +14,10 @@ final class AliasApi {
     String one = all + "/{name}";
     router.get(all, OpenFile.reading(level, file -> Rows.withDigest(list(file))));
     router.get(one, OpenFile.reading(level, AliasApi::need));
-    router.post(all, OpenFile.writing(level, file -> add(file, file.call.need("name"))));
+    router.post(
+        all,
+        OpenFile.writing(
+            level, file -> add(file, file.call.need("name"), file.call.get("comment", ""))));
     router.put(one, OpenFile.writing(level, AliasApi::replace));
     router.delete(one, OpenFile.writing(level, AliasApi::delete));
   }
@@ -35,10 +38,8 @@ final class AliasApi {
     return alias;
   }
 
-  private static void add(OpenFile file, String name) {
-    var alias =
-        Rows.commented(
-            Doc.of("name", name).put("cidr", file.call.need("cidr")), file.call.get("comment", ""));
+  private static void add(OpenFile file, String name, String comment) {
+    var alias = Rows.commented(Doc.of("name", name).put("cidr", file.call.need("cidr")), comment);
     if (file.content.aliases.putIfAbsent(Rows.lower(name), alias) != null) {
       throw ApiError.parameter("name", "alias '" + name + "' already exists");
     }
@@ -46,11 +47,11 @@ final class AliasApi {
 
   private static void replace(OpenFile file) {
     Rows.checkDigest(file.call, list(file));
-    need(file);
+    String comment = file.call.get("comment", Rows.text(need(file), "comment"));
     file.content.aliases.remove(key(file));
     String name = file.call.need("name");
     String renamed = file.call.get("rename", name);
-    add(file, renamed.equalsIgnoreCase(name) ? name : renamed);
+    add(file, renamed.equalsIgnoreCase(name) ? name : renamed, comment);
   }
 
   private static void delete(OpenFile file) {
