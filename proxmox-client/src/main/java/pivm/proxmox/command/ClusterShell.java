@@ -1,6 +1,5 @@
 package pivm.proxmox.command;
 
-import java.util.Collections;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

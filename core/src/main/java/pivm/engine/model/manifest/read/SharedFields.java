@@ -1,6 +1,5 @@
 package pivm.engine.model.manifest.read;
 
-import java.util.Collections;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
