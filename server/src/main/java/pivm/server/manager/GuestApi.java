@@ -350,7 +350,7 @@ final class GuestApi implements GuestService {
               Part.LOAD,
               Part.WEEK,
               Part.SNAPSHOTS,
-              Part.BACKUPS));
+              Part.ALL_BACKUPS));
     } catch (PivmException gone) {
       throw new AccessRefused(false, "Guest " + vmid + " no longer exists.");
     }
