@@ -194,7 +194,7 @@ public final class ApplyFlow implements ApplyClient {
       identified = false;
       return agreesTo(draft);
     }
-    new WithoutBackupHint(call, request).print(prepared.planned(), null);
+    new WithoutBackupHint(call, request, false).print(prepared.planned(), null);
     return plansAgain(prepared) && agreesTo(draft);
   }
 
@@ -301,7 +301,8 @@ public final class ApplyFlow implements ApplyClient {
     if (manager.caller().actor() instanceof Actor.Timer) {
       TimerNotices.send(call, outcome, printer.summary(), printer.hasFailedStep());
     }
-    new WithoutBackupHint(call, request).print(outcome.prepared().planned(), run);
+    new WithoutBackupHint(call, request, edit != null && edit.isTakenBack())
+        .print(outcome.prepared().planned(), run);
     if (run == null) {
       return dialog.exit();
     }

@@ -14,8 +14,12 @@ import pivm.engine.rails.backup.WithoutBackup;
 import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
 
-/** Gives a person the command that goes on if a safety backup is impossible, or has failed. */
-record WithoutBackupHint(CommandCall call, Request request) {
+/**
+ * Gives a person the command that goes on if a safety backup is impossible, or has failed.
+ *
+ * @param takenBack true if the command's edit is out of the manifests again
+ */
+record WithoutBackupHint(CommandCall call, Request request, boolean takenBack) {
 
   /**
    * @param run null if nothing has run
@@ -47,7 +51,7 @@ record WithoutBackupHint(CommandCall call, Request request) {
       return "repeat the original command with";
     }
     // The edit has been written, and one such as memory=+512 must not be made twice.
-    return ran && given.has(CommandOptions.APPLY)
+    return ran && !takenBack && given.has(CommandOptions.APPLY)
         ? given.lineOf("resume", List.of())
         : given.line();
   }
