@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import pivm.engine.ExitCode;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
@@ -146,6 +147,12 @@ final class Processes {
     }
   }
 
+  /** Like {@link #run}, but the command may say that it couldn't read or do everything. */
+  Run runPartly(Path folder, Map<String, String> environment, String... words)
+      throws IOException, InterruptedException {
+    return run(folder, environment, ProcessBuilder.Redirect.PIPE, ExitCode.PARTLY_DONE, words);
+  }
+
   /** Starts {@code pivm mcp} for one call of a tool; throws an exception if that fails. */
   Run callTool(Path folder, Map<String, String> environment, String tool, String arguments)
       throws IOException, InterruptedException {
@@ -156,7 +163,13 @@ final class Processes {
         """
             .formatted(tool, arguments);
     Path input = Files.writeString(work.resolve("input"), GREETING + messages);
-    Run run = run(folder, environment, ProcessBuilder.Redirect.from(input.toFile()), "mcp");
+    Run run =
+        run(
+            folder,
+            environment,
+            ProcessBuilder.Redirect.from(input.toFile()),
+            ExitCode.DONE,
+            "mcp");
     Json.Obj answer = JsonText.read(run.output().lines().toList().getLast()).asObject();
     if (!answer.has("result") || answer.get("result").asObject().flag("isError")) {
       throw new IOException(tool + " failed: " + JsonText.write(answer));
@@ -167,11 +180,15 @@ final class Processes {
   /** Runs a command; throws an exception if the command fails. */
   Run run(Path folder, Map<String, String> environment, String... words)
       throws IOException, InterruptedException {
-    return run(folder, environment, ProcessBuilder.Redirect.PIPE, words);
+    return run(folder, environment, ProcessBuilder.Redirect.PIPE, ExitCode.DONE, words);
   }
 
   private Run run(
-      Path folder, Map<String, String> environment, ProcessBuilder.Redirect input, String... words)
+      Path folder,
+      Map<String, String> environment,
+      ProcessBuilder.Redirect input,
+      ExitCode accepted,
+      String... words)
       throws IOException, InterruptedException {
     List<String> line = new ArrayList<>(List.of(launcher.toString()));
     line.addAll(List.of(words));
@@ -199,7 +216,7 @@ final class Processes {
       }
     }
     double seconds = (System.nanoTime() - began) / 1e9;
-    if (process.exitValue() != 0) {
+    if (process.exitValue() != 0 && process.exitValue() != accepted.code()) {
       throw new IOException(
           String.join(" ", line) + " failed: " + Files.readString(work.resolve("errors")));
     }

@@ -31,7 +31,7 @@ final class SizeReport {
           CHANGE,
           UNDO,
           "snapshot ct100 first --yes",
-          "guest reboot ct100 --yes",
+          "snapshot list ct100",
           "show_guest {\"vmid\":100}",
           "list_changes {\"find\":\"ct100\"}",
           "plan_task {\"task\":\"snapshot\",\"targets\":[\"100\"]}");
@@ -124,7 +124,7 @@ final class SizeReport {
       throws IOException, InterruptedException {
     int arguments = request.indexOf(" {");
     return arguments < 0
-        ? processes.run(folder, environment, request.split(" ")).busy()
+        ? processes.runPartly(folder, environment, request.split(" ")).busy()
         : processes
             .callTool(
                 folder,

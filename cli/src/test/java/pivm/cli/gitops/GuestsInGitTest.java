@@ -129,7 +129,7 @@ class GuestsInGitTest extends GitScene {
     pivm().run("gitops", "run", "--once");
     assertThat(runs(100)).isFalse();
     run(ExitCode.DONE, "guest", "start", "100", "--yes");
-    assertThat(run(ExitCode.DONE, "guest", "release", "100").out()).contains("has no hold");
+    assertThat(run(ExitCode.DONE, "guest", "release", "100").out()).contains("was not held");
     stopped(100);
     merge(stopped);
     run(ExitCode.DONE, "gitops", "run", "--once");
@@ -152,7 +152,7 @@ class GuestsInGitTest extends GitScene {
     stopped(100);
     run(ExitCode.DONE, "gitops", "reset", "100", "--yes");
     assertThat(runs(100)).isTrue();
-    assertThat(run(ExitCode.DONE, "guest", "release", "100").out()).contains("has no hold");
+    assertThat(run(ExitCode.DONE, "guest", "release", "100").out()).contains("was not held");
   }
 
   /** Only the agent has to leave the guest alone. */
@@ -215,7 +215,7 @@ class GuestsInGitTest extends GitScene {
     assertThat(pivm().run("status").out()).doesNotContain("approval");
     assertThat(run(ExitCode.DONE, "guest", "release", "all").out())
         .contains("Guest 100 is released", "Guest 102 is released");
-    assertThat(run(ExitCode.DONE, "guest", "release", "all").out()).contains("No guest has a hold");
+    assertThat(run(ExitCode.DONE, "guest", "release", "all").out()).contains("No guest is held");
   }
 
   @Test

@@ -85,16 +85,16 @@ class UndoTest extends UndoFixture {
     declare(
         BEFORE.replace(
             "640}, // web",
-            "640, \"net0\": \"name=eth0,bridge=vmbr0,ip=dhcp,mtu=1400\", \"net1\":"
+            "640, \"net0\": \"name=eth0,bridge=vmbr0,ip=dhcp,rate=10\", \"net1\":"
                 + " \"name=eth1,bridge=vmbr0\"}, // web"));
     done("apply", "--yes");
     assertThat(value(100, "net1")).contains("name=eth1");
-    assertThat(value(100, "net0")).contains("mtu=1400");
+    assertThat(value(100, "net0")).contains("rate=10");
 
     done("undo");
     assertThat(value(100, "net1")).isEqualTo("unset");
     assertThat(value(100, "net0")).isEqualTo(card);
-    assertThat(Files.readString(manifest())).contains("// web").doesNotContain("net1", "mtu");
+    assertThat(Files.readString(manifest())).contains("// web").doesNotContain("net1", "rate");
     nothingIsLeft();
   }
 

@@ -127,7 +127,7 @@ class WaysBackTest {
   }
 
   private void isNotHeld() {
-    assertThat(token.run("guest", "release", "300").toString()).contains("has no hold");
+    assertThat(token.run("guest", "release", "300").toString()).contains("was not held");
   }
 
   @Test
