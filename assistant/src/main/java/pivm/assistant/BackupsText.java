@@ -229,8 +229,7 @@ record BackupsText(ToolContext context, Visibility reader) {
         lines.add("Proven by a rehearsal: " + text.proven(guest));
       }
     }
-    BackupList backups =
-        context.manager().ask(new BackupList.Of(vmid, context.seen(), null), reader);
+    BackupList backups = context.manager().ask(new BackupList.Of(vmid, context.seen()), reader);
     List<Storage.Volume> found = backups.usable();
     if (guest == null && found.isEmpty()) {
       lines.add(none(backups));

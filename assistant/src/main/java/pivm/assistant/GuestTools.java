@@ -68,7 +68,7 @@ record GuestTools(ToolContext context, Visibility reader) {
     if (part.equals("config")) {
       parts.add(Part.RAW_LINES);
     } else if (!part.matches("preflight|history")) {
-      parts.addAll(List.of(Part.TROUBLES, Part.ADDRESSES, Part.SNAPSHOTS, Part.ALL_BACKUPS));
+      parts.addAll(List.of(Part.TROUBLES, Part.ADDRESSES, Part.SNAPSHOTS, Part.BACKUPS));
     }
     GuestDetails details =
         context.manager().ask(new GuestQuery(vmid, context.seen(), parts), reader);

@@ -42,6 +42,7 @@ import pivm.engine.report.GuestState;
 import pivm.engine.report.LoadJson;
 import pivm.engine.report.LoadText;
 import pivm.engine.report.PrintableText;
+import pivm.engine.report.SameReasons;
 import pivm.engine.report.TextTable;
 import pivm.engine.report.TroubleText;
 import pivm.engine.report.plan.DiskGrowth;
@@ -288,6 +289,7 @@ public final class GuestShowCommand implements Command {
                     + dates.moment(Instant.ofEpochSecond(one.created()))
                     + ", "
                     + one.id()));
+    lines.addAll(SameReasons.unread(details.backups().unread()));
     if (!lines.isEmpty()) {
       output.line("");
       lines.forEach(line -> output.line(PrintableText.line(line)));

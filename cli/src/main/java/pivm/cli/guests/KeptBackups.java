@@ -32,7 +32,7 @@ final class KeptBackups {
       Inventory seen = manager.ask(InventoryQuery.OUTLINE);
       ObservedGuest guest = seen.guest(vmid);
       if (guest != null) {
-        List<Storage.Volume> all = manager.ask(new BackupList.Of(vmid, seen, guest.node())).all();
+        List<Storage.Volume> all = manager.ask(new BackupList.Of(vmid, seen)).all();
         print(
             call,
             guest,

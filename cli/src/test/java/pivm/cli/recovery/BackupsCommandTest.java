@@ -110,6 +110,28 @@ class BackupsCommandTest {
     }
   }
 
+  @Test
+  void aGuestShowsTheBackupThatItLeftOnAnotherNode() throws IOException {
+    try (Simulation simulation =
+        Simulation.start(Simulation.Options.standard().withGuests(1).withNodes(2))) {
+      String file = "vzdump-lxc-100-2030_01_01-02_00_00.tar.zst";
+      simulation
+          .cluster()
+          .change(cluster ->
+              cluster
+                  .storages()
+                  .putFile(cluster.storages().get("local"), "pve-2", "backup", file, "tar.zst", 1));
+      InProcess pivm =
+          InProcess.in(folder)
+              .with(
+                  InProcess.over(
+                      simulation, "PIVM_SETUP_STATE_DIR", folder.resolve("state").toString()));
+
+      assertThat(pivm.run("guest", "show", "100").out())
+          .contains("lxc 100 on pve-1", "local:backup/" + file);
+    }
+  }
+
   private static RehearsalResult rehearsal(int vmid, RehearsalResult.Outcome outcome) {
     return rehearsal(vmid, outcome, "local:backup/x");
   }

@@ -3,7 +3,6 @@ package pivm.engine.answers;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.Inventory;
@@ -21,15 +20,12 @@ import pivm.engine.plan.ClusterSession;
 public record BackupList(List<Storage.Volume> all, List<UnreadPart> unread, boolean listed) {
   static final BackupList UNREAD = new BackupList(List.of(), List.of(), false);
 
-  /**
-   * @param node only asks the storages of this node; null for all
-   */
-  public record Of(int vmid, Inventory seen, @Nullable String node) implements Query<BackupList> {
+  public record Of(int vmid, Inventory seen) implements Query<BackupList> {
     @Override
     public BackupList answer(ClusterSession cluster, Visibility viewer) {
       List<UnreadPart> unread = new CopyOnWriteArrayList<>();
       return new BackupList(
-              new BackupReader(cluster.connection().proxmox()).volumes(vmid, seen, node, unread),
+              new BackupReader(cluster.connection().proxmox()).volumes(vmid, seen, unread),
               unread,
               BackupStatus.isListed(seen, vmid)
                   && BackupStatus.isListed(seen.withRights(viewer.rights()), vmid))

@@ -38,10 +38,8 @@ public record GuestQuery(int vmid, Inventory seen, Set<Part> parts) implements Q
     WEEK,
     TROUBLES,
     SNAPSHOTS,
-    /** The backups that its node can reach. */
-    BACKUPS,
-    /** Also those on other nodes, which takes a call for each node. */
-    ALL_BACKUPS
+    /** On all nodes, since a moved guest leaves them behind. It takes a call for each. */
+    BACKUPS
   }
 
   public GuestQuery(int vmid, Inventory seen, Part... parts) {
@@ -83,9 +81,8 @@ public record GuestQuery(int vmid, Inventory seen, Set<Part> parts) implements Q
                 ? HealthQuery.reader(cluster)
                     .of(guest, seen, cluster.declared().ifValid(ResourceKinds.GUESTS))
                 : List.of(),
-            (has(Part.BACKUPS) && online) || has(Part.ALL_BACKUPS)
-                ? new BackupList.Of(vmid, seen, has(Part.ALL_BACKUPS) ? null : guest.node())
-                    .answer(cluster, viewer)
+            has(Part.BACKUPS)
+                ? new BackupList.Of(vmid, seen).answer(cluster, viewer)
                 : BackupList.UNREAD)
         .seenBy(viewer);
   }

@@ -148,21 +148,12 @@ public final class BackupReader {
   /**
    * Reads the backups of one guest with their notes, newest first.
    *
-   * @param node only reads the storages of this node; null for all
    * @param unread is filled by several threads
    */
-  public List<Storage.Volume> volumes(
-      int vmid, Inventory seen, @Nullable String node, List<UnreadPart> unread) {
-    if (node == null) {
-      noteOffline(seen, unread);
-    }
+  public List<Storage.Volume> volumes(int vmid, Inventory seen, List<UnreadPart> unread) {
+    noteOffline(seen, unread);
     return ParallelReads.mapSlow(
-            places(seen).stream()
-                .filter(one ->
-                    node == null
-                        || one.node().equals(node)
-                        || (one.storage().shared() && one.storage().onNode(node)))
-                .toList(),
+            places(seen),
             place ->
                 Objects.requireNonNullElse(list(place, vmid, unread), List.<Storage.Volume>of()))
         .stream()

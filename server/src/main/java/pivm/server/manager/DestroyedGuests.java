@@ -34,7 +34,7 @@ record DestroyedGuests(ClusterCache cache, AccessRights rights) {
             .get(
                 "backups of " + vmid,
                 BackupsApi.FRESH,
-                manager -> manager.ask(new BackupList.Of(vmid, seen, null)))
+                manager -> manager.ask(new BackupList.Of(vmid, seen)))
             .seenBy(visibility);
     return guest(
         view,

@@ -350,7 +350,7 @@ final class GuestApi implements GuestService {
               Part.LOAD,
               Part.WEEK,
               Part.SNAPSHOTS,
-              Part.ALL_BACKUPS));
+              Part.BACKUPS));
     } catch (PivmException gone) {
       throw new AccessRefused(false, "Guest " + vmid + " no longer exists.");
     }
