@@ -11,8 +11,8 @@ public final class PivmException extends RuntimeException {
   private final List<String> lines;
   private final transient List<Finding> findings;
 
-  public PivmException(ExitCode exit, String sentence) {
-    this(exit, List.of(sentence), null);
+  public PivmException(ExitCode exit, String... lines) {
+    this(exit, List.of(lines), null);
   }
 
   /**

@@ -171,16 +171,14 @@ final class DemoStage {
     if (exit != expected) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "The demo ended early: pivm "
-                  + String.join(" ", words)
-                  + " exited with "
-                  + exit.code()
-                  + " instead of "
-                  + expected.code()
-                  + "."
-                  + output),
-          null);
+          "The demo ended early: pivm "
+              + String.join(" ", words)
+              + " exited with "
+              + exit.code()
+              + " instead of "
+              + expected.code()
+              + "."
+              + output);
     }
   }
 

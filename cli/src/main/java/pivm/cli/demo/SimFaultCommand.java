@@ -155,7 +155,7 @@ public final class SimFaultCommand implements Command {
 
   private static PivmException failed(String sentence) {
     return new PivmException(
-        ExitCode.FAILED, List.of(sentence, "To list all faults: pivm sim fault --help"), null);
+        ExitCode.FAILED, sentence, "To list all faults: pivm sim fault --help");
   }
 
   private static PivmException silent(String sentence, @Nullable Throwable why) {

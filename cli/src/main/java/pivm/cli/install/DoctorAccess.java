@@ -14,7 +14,6 @@ import pivm.engine.connect.NodeAccess;
 import pivm.engine.kinds.datacenter.access.AccessNames;
 import pivm.engine.manifests.SavedLogin;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.Node;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.Observer;
 import pivm.engine.procedures.install.PrivilegeEscalation;
@@ -240,12 +239,7 @@ final class DoctorAccess {
   }
 
   private void clock() {
-    @Nullable String node =
-        seen.nodes().values().stream()
-            .filter(Node::online)
-            .map(Node::name)
-            .findFirst()
-            .orElse(null);
+    @Nullable String node = seen.onlineNodes().stream().findFirst().orElse(null);
     if (node == null) {
       return;
     }

@@ -17,12 +17,7 @@ record DoctorShells(NodeAccess access, DoctorReport report) {
 
   void check(Inventory seen) throws InterruptedException {
     NodeShell shell = access.nodes();
-    List<String> nodes =
-        seen.nodes().values().stream()
-            .filter(Node::online)
-            .map(Node::name)
-            .filter(shell::reaches)
-            .toList();
+    List<String> nodes = seen.onlineNodes().stream().filter(shell::reaches).toList();
     // A service that can't even write the cluster's files only reads.
     NodeShell.Task task =
         NodeShell.Task.of("true")

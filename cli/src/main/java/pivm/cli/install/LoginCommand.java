@@ -274,11 +274,9 @@ public final class LoginCommand implements Command {
     if (before != null && !addresses.contains(before.endpoint())) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "You are logged in to " + before.endpoint() + ". Nothing was changed.",
-              "To switch, run pivm logout first. For a second cluster: pivm setup --token-only --endpoint "
-                  + addresses.getFirst()),
-          null);
+          "You are logged in to " + before.endpoint() + ". Nothing was changed.",
+          "To switch, run pivm logout first. For a second cluster: pivm setup --token-only --endpoint "
+              + addresses.getFirst());
     }
     String known =
         before != null

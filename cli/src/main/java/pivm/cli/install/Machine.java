@@ -3,7 +3,6 @@ package pivm.cli.install;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -117,23 +116,19 @@ public record Machine(
     if (!ThisUser.isRoot()) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
-          List.of(
-              "pivm "
-                  + call.parsed().command()
-                  + " requires root, because it changes /etc and Proxmox VE users.",
-              "As root: pivm " + call.parsed().command()),
-          null);
+          "pivm "
+              + call.parsed().command()
+              + " requires root, because it changes /etc and Proxmox VE users.",
+          "As root: pivm " + call.parsed().command());
     }
     boolean dryRun = call.parsed().has("--dry-run");
     if (!dryRun && !Files.isExecutable(Path.of(InstallLayout.PROGRAM))) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "PIVM is not installed: "
-                  + InstallLayout.PROGRAM
-                  + ", which the timers run, doesn't exist.",
-              "Run setup.sh, which installs the package and then sets up PIVM."),
-          null);
+          "PIVM is not installed: "
+              + InstallLayout.PROGRAM
+              + ", which the timers run, doesn't exist.",
+          "Run setup.sh, which installs the package and then sets up PIVM.");
     }
   }
 

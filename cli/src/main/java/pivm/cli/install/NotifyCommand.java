@@ -54,11 +54,9 @@ public final class NotifyCommand implements Command {
     if (channels.isEmpty()) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "No notifications are set up yet.",
-              "Set an address in notifications.mail or notifications.webhook in"
-                  + " variables.json, or in PIVM_NOTIFICATIONS_MAIL."),
-          null);
+          "No notifications are set up yet.",
+          "Set an address in notifications.mail or notifications.webhook in"
+              + " variables.json, or in PIVM_NOTIFICATIONS_MAIL.");
     }
     var notice =
         new Notice(

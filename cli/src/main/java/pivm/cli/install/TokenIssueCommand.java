@@ -1,6 +1,5 @@
 package pivm.cli.install;
 
-import java.util.List;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -133,6 +132,6 @@ public final class TokenIssueCommand implements Command {
   }
 
   private static PivmException failed(ExitCode exit, String reason, String next) {
-    return new PivmException(exit, List.of(reason, next), null);
+    return new PivmException(exit, reason, next);
   }
 }

@@ -86,8 +86,6 @@ public final class KitCommands {
         .ask(KitRun.LAST)
         .orElseThrow(() ->
             new PivmException(
-                ExitCode.FAILED,
-                List.of("This machine knows no kit of the cluster.", advice),
-                null));
+                ExitCode.FAILED, "This machine knows no kit of the cluster.", advice));
   }
 }

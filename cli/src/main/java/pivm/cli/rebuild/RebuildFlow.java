@@ -156,12 +156,8 @@ public record RebuildFlow(CommandCall call) {
     if (!alive.isEmpty()) {
       throw new PivmException(
           ExitCode.BLOCKED,
-          List.of(
-              "Nothing was changed: the old cluster still answers: "
-                  + String.join(", ", alive)
-                  + ".",
-              "Two clusters would write to the same disks and backups. Power it off; if that is another machine, add --old-is-off."),
-          null);
+          "Nothing was changed: the old cluster still answers: " + String.join(", ", alive) + ".",
+          "Two clusters would write to the same disks and backups. Power it off; if that is another machine, add --old-is-off.");
     }
   }
 

@@ -152,14 +152,12 @@ public final class SecretEncryptCommand implements Command {
             == null) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "The "
-                  + row.subject(secret.id())
-                  + " is not in "
-                  + row.manifest()
-                  + ", so a secret can't be added.",
-              "Declare it first: pivm " + words.getFirst() + " add, or pivm import " + row.word()),
-          null);
+          "The "
+              + row.subject(secret.id())
+              + " is not in "
+              + row.manifest()
+              + ", so a secret can't be added.",
+          "Declare it first: pivm " + words.getFirst() + " add, or pivm import " + row.word());
     }
     String value = value(call);
     String problem = row.secret(secret.field()).form().problem(value);
@@ -208,10 +206,8 @@ public final class SecretEncryptCommand implements Command {
     if (entry == null) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "Guest " + vmid + " is not in any manifest, so a secret can't be added.",
-              "Declare it first: pivm guest add, or pivm import " + vmid),
-          null);
+          "Guest " + vmid + " is not in any manifest, so a secret can't be added.",
+          "Declare it first: pivm guest add, or pivm import " + vmid);
     }
     return entry;
   }

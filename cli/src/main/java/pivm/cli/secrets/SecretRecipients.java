@@ -33,10 +33,8 @@ final class SecretRecipients {
     if (!Files.exists(file)) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "The recipients file " + call.shell().relative(file) + " doesn't exist.",
-              "To create it on the machine where PIVM runs: pivm secret init"),
-          null);
+          "The recipients file " + call.shell().relative(file) + " doesn't exist.",
+          "To create it on the machine where PIVM runs: pivm secret init");
     }
     return SafeFile.readWithoutMark(call.workspace().trusted(file))
         .lines()

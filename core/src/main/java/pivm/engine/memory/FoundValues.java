@@ -20,7 +20,6 @@ import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.FirewallDiff;
@@ -152,8 +151,8 @@ public record FoundValues(SortedSet<String> hashes) {
         change.vmid() != null || ClusterCollections.ofEntry(change.kind().entry()) != null;
     return !object || change.action() == ChangeAction.CREATE
         ? List.of()
-        : change.fields().stream()
-            .filter(field -> field.effect() != ChangeEffect.REPORTED)
+        : change
+            .planned()
             .filter(field -> !field.path().equals("power") && !field.path().endsWith(".size"))
             .toList();
   }

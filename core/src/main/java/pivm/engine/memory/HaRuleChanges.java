@@ -19,7 +19,6 @@ import pivm.engine.kinds.datacenter.ha.HaRows;
 import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.OperationCalls;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.proxmox.json.Json;
 
@@ -142,6 +141,6 @@ public final class HaRuleChanges {
   }
 
   private static FieldChange field(String path, @Nullable String from, @Nullable String to) {
-    return new FieldChange(path, from, to, ChangeEffect.NONE, "");
+    return new FieldChange(path, from, to);
   }
 }

@@ -23,7 +23,6 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.Plan;
@@ -104,7 +103,7 @@ public record NewRun(
             Integer.toString(guest.vmid()),
             PendingChange.of(config).stream()
                 .filter(one -> !one.key().equals("cipassword"))
-                .map(one -> new FieldChange(one.key(), one.from(), one.to(), ChangeEffect.NONE, ""))
+                .map(one -> new FieldChange(one.key(), one.from(), one.to()))
                 .toList());
       }
     }

@@ -25,7 +25,6 @@ import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.rails.Actor;
@@ -253,9 +252,7 @@ public record RequestRecord(
               new FieldChange(
                   waiting.path(),
                   waiting.from(),
-                  done.fields().getOrDefault(waiting.path(), waiting).to(),
-                  ChangeEffect.NONE,
-                  ""));
+                  done.fields().getOrDefault(waiting.path(), waiting).to()));
     }
     return done;
   }

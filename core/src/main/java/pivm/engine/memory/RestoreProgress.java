@@ -62,7 +62,7 @@ public record RestoreProgress(Owed owed, UnfinishedRestore begun, Iterable<Run> 
 
     Change change = plan.changes().getFirst();
     int vmid = Objects.requireNonNull(change.vmid());
-    List<Step> steps = plan.steps().stream().filter(step -> step.vmid() == vmid).toList();
+    List<Step> steps = plan.stepsOf(vmid).toList();
     Step making =
         steps.stream().filter(step -> step.operation().makesGuest()).findFirst().orElse(null);
     List<Operation> rest = new ArrayList<>();

@@ -151,12 +151,10 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
     if (damaged > 0 && (!killed || damaged > 1 || hasGap())) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "The journal of run "
-                  + id
-                  + " is damaged, so PIVM can't tell what that run did. Nothing was changed.",
-              "To see what is left of it: pivm history " + shortId(id)),
-          null);
+          "The journal of run "
+              + id
+              + " is damaged, so PIVM can't tell what that run did. Nothing was changed.",
+          "To see what is left of it: pivm history " + shortId(id));
     }
   }
 

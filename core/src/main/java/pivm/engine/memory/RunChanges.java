@@ -29,7 +29,6 @@ import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.operation.Transaction;
 import pivm.engine.model.operation.Work;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.GuestRunChanges;
 import pivm.proxmox.GuestType;
@@ -49,8 +48,7 @@ public record RunChanges(
     List<Work> works,
     @Nullable ObservedChange observed) {
 
-  static final FieldChange LEFT_OFF =
-      new FieldChange("power", "running", "stopped", ChangeEffect.NONE, "");
+  static final FieldChange LEFT_OFF = new FieldChange("power", "running", "stopped");
 
   public RunChanges {
     guests = Collections.unmodifiableSortedMap(new TreeMap<>(guests));
@@ -317,7 +315,7 @@ public record RunChanges(
           call.stopsGuest() || (call instanceof Operation.Migrate && type == GuestType.LXC);
       if (changed == null && call instanceof Operation.Start && fields.containsKey("power")) {
         // The start that ends an interrupted restart is added later, without a description.
-        merge(List.of(new FieldChange("power", "stopped", "running", ChangeEffect.NONE, "")));
+        merge(List.of(new FieldChange("power", "stopped", "running")));
         return;
       }
       if (changed == null) {

@@ -193,6 +193,13 @@ public final class ProjectedCluster {
     return guest == null ? request.subject(step.vmid()) : guest.subject();
   }
 
+  /**
+   * @param finding the rest of a sentence that starts with the step's {@link #subject}
+   */
+  public Verdict blocked(Rail rail, Step step, String finding) {
+    return Verdict.blocked(rail, step.id(), subject(step), finding);
+  }
+
   /** Returns the memory that the steps reviewed so far allocate on a node, in bytes. */
   public long added(String node) {
     return added.getOrDefault(node, 0L);

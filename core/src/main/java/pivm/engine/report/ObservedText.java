@@ -121,13 +121,7 @@ public final class ObservedText {
             .distinct()
             .filter(part -> !Objects.equals(from.get(part), to.get(part)))
             .forEach(part ->
-                fields.add(
-                    new FieldChange(
-                        one.name() + "." + part,
-                        from.get(part),
-                        to.get(part),
-                        ChangeEffect.NONE,
-                        "")));
+                fields.add(new FieldChange(one.name() + "." + part, from.get(part), to.get(part))));
       }
       if (fields.size() == known) {
         fields.add(one.asChange());

@@ -105,11 +105,9 @@ public record ClusterConnection(
       NodeAccess.requireMounted();
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              "Node commands (via cli) need root on a Proxmox VE node, but this machine"
-                  + " isn't one.",
-              "Run the command on a node, or leave out --via cli. To work from here: pivm setup --ssh root@NODE"),
-          null);
+          "Node commands (via cli) need root on a Proxmox VE node, but this machine"
+              + " isn't one.",
+          "Run the command on a node, or leave out --via cli. To work from here: pivm setup --ssh root@NODE");
     }
     if (endpoint == null) {
       // A stored plan's folder may name no cluster, while the git agent that starts the plan has
@@ -122,13 +120,11 @@ public record ClusterConnection(
       NodeAccess.requireMounted();
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              "No connection to Proxmox VE is configured.",
-              "Run pivm login https://NODE:8006, or set PIVM_ENDPOINT=https://NODE:8006, PIVM_TOKEN=USER@REALM!NAME=SECRET and"
-                  + " PIVM_FINGERPRINT (or the proxmox section of variables.json).",
-              "Timers and the git agent need their own token: pivm setup --token-only",
-              "To try PIVM without a cluster: pivm demo"),
-          null);
+          "No connection to Proxmox VE is configured.",
+          "Run pivm login https://NODE:8006, or set PIVM_ENDPOINT=https://NODE:8006, PIVM_TOKEN=USER@REALM!NAME=SECRET and"
+              + " PIVM_FINGERPRINT (or the proxmox section of variables.json).",
+          "Timers and the git agent need their own token: pivm setup --token-only",
+          "To try PIVM without a cluster: pivm demo");
     }
     String user = token(workspace, SettingKeys.TOKEN).owner();
     Proxmox proxmox = new CountedProxmox(https(workspace, user), endpoint);
@@ -221,10 +217,8 @@ public record ClusterConnection(
     if (!Files.isDirectory(folder)) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              "The cluster file system can't be read, because there is no folder " + folder + ".",
-              "--pmxcfs expects /etc/pve on a node, or a copy of it."),
-          null);
+          "The cluster file system can't be read, because there is no folder " + folder + ".",
+          "--pmxcfs expects /etc/pve on a node, or a copy of it.");
     }
     if (endpoint == null) {
       return new ClusterConnection(
@@ -381,11 +375,9 @@ public record ClusterConnection(
       failIfLoginIsUnused(workspace);
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              "No API token is set.",
-              "Create one with pivm setup --token-only, and set"
-                  + " PIVM_TOKEN=USER@REALM!NAME=SECRET."),
-          null);
+          "No API token is set.",
+          "Create one with pivm setup --token-only, and set"
+              + " PIVM_TOKEN=USER@REALM!NAME=SECRET.");
     }
     boolean literal =
         settings.source(key) instanceof SettingSource.Environment
@@ -444,11 +436,9 @@ public record ClusterConnection(
     if (shown == null) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "Proxmox VE at " + place + " doesn't provide its cluster's certificate.",
-              "Without the certificate, PIVM can't tell which holds and approvals belong to this"
-                  + " cluster. To check, run on a node: pvenode cert info"),
-          null);
+          "Proxmox VE at " + place + " doesn't provide its cluster's certificate.",
+          "Without the certificate, PIVM can't tell which holds and approvals belong to this"
+              + " cluster. To check, run on a node: pvenode cert info");
     }
     return shown;
   }

@@ -112,16 +112,14 @@ public final class DeclaredResources {
   private static PivmException missing(ResourceKind<?> kind) {
     return new PivmException(
         ExitCode.BAD_MANIFEST,
-        List.of(
-            "There is no "
-                + kind.noun()
-                + " manifest "
-                + kind.path()
-                + " in this folder or its subfolders.",
-            "To use a manifest in another location, pass --manifest; "
-                + kind.docs()
-                + " describes the format."),
-        null);
+        "There is no "
+            + kind.noun()
+            + " manifest "
+            + kind.path()
+            + " in this folder or its subfolders.",
+        "To use a manifest in another location, pass --manifest; "
+            + kind.docs()
+            + " describes the format.");
   }
 
   @SuppressWarnings("unchecked")

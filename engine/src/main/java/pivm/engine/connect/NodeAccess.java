@@ -159,10 +159,8 @@ public record NodeAccess(String node, Path pmxcfs, @Nullable Path folder, Comman
     if (ThisUser.isRoot() && Files.exists(Path.of("/usr/bin/pmxcfs")) && here() == null) {
       throw new PivmException(
           ExitCode.UNREACHABLE,
-          List.of(
-              PMXCFS + " isn't mounted on this node.",
-              "To find the cause: journalctl -u pve-cluster. Then: systemctl start pve-cluster"),
-          null);
+          PMXCFS + " isn't mounted on this node.",
+          "To find the cause: journalctl -u pve-cluster. Then: systemctl start pve-cluster");
     }
   }
 }

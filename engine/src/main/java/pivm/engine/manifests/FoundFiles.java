@@ -28,10 +28,8 @@ record FoundFiles(Workspace workspace, boolean ownTree) {
     Path place = tree != null && file.startsWith(tree) ? tree : file;
     throw new PivmException(
         ExitCode.NOT_PERMITTED,
-        List.of(
-            workspace.relative(file) + " was not read: " + problem + ". Nothing was changed.",
-            "If you trust its contents: export " + FileTrust.VARIABLE + "=" + place),
-        null);
+        workspace.relative(file) + " was not read: " + problem + ". Nothing was changed.",
+        "If you trust its contents: export " + FileTrust.VARIABLE + "=" + place);
   }
 
   private @Nullable String problem(Path file) {

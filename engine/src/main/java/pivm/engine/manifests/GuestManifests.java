@@ -90,10 +90,8 @@ public final class GuestManifests {
     if (workspace.borrowsSources() && named().isEmpty()) {
       throw new PivmException(
           ExitCode.BAD_MANIFEST,
-          List.of(
-              "There is no manifest folder here. Nothing was changed.",
-              "Create one: pivm init infra && cd infra"),
-          null);
+          "There is no manifest folder here. Nothing was changed.",
+          "Create one: pivm init infra && cd infra");
     }
     return first();
   }

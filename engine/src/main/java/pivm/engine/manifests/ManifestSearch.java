@@ -109,10 +109,8 @@ record ManifestSearch(Workspace workspace, ResourceKind<?> kind, boolean singleK
   static PivmException missing(Path place) {
     return new PivmException(
         ExitCode.BAD_MANIFEST,
-        List.of(
-            "There is no manifest at " + place + ".",
-            "pivm init creates a manifest folder; --manifest selects a manifest in another location."),
-        null);
+        "There is no manifest at " + place + ".",
+        "pivm init creates a manifest folder; --manifest selects a manifest in another location.");
   }
 
   /**

@@ -3,7 +3,6 @@ package pivm.engine.manifests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 
@@ -32,10 +31,8 @@ public final class ManifestSize {
     }
     throw new PivmException(
         ExitCode.BAD_MANIFEST,
-        List.of(
-            "The manifest " + workspace.relative(file) + TOO_LARGE + ". Nothing was changed.",
-            "Move it out of the manifest folder if it isn't a manifest; otherwise, shorten it with"
-                + " defaults and ranges, or split it."),
-        null);
+        "The manifest " + workspace.relative(file) + TOO_LARGE + ". Nothing was changed.",
+        "Move it out of the manifest folder if it isn't a manifest; otherwise, shorten it with"
+            + " defaults and ranges, or split it.");
   }
 }

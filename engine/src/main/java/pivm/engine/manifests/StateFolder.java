@@ -1,7 +1,6 @@
 package pivm.engine.manifests;
 
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -27,10 +26,8 @@ public final class StateFolder {
     if (problem != null) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
-          List.of(
-              "The state folder " + folder + " can't be trusted with approvals: " + problem + ".",
-              "If you trust its contents: export " + FileTrust.VARIABLE + "=" + folder),
-          null);
+          "The state folder " + folder + " can't be trusted with approvals: " + problem + ".",
+          "If you trust its contents: export " + FileTrust.VARIABLE + "=" + folder);
     }
     return folder;
   }

@@ -59,12 +59,10 @@ public final class Stores {
     if (key == null || key.strip().length() < SHORTEST_KEY) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              "store.key "
-                  + (key == null ? "isn't set" : "has fewer than " + SHORTEST_KEY + " characters")
-                  + ". It encrypts the data in the database, and all managers need the same one.",
-              "For a new database: (umask 077; head -c 32 /dev/urandom | base64 > PATH), and set store.key to file:PATH."),
-          null);
+          "store.key "
+              + (key == null ? "isn't set" : "has fewer than " + SHORTEST_KEY + " characters")
+              + ". It encrypts the data in the database, and all managers need the same one.",
+          "For a new database: (umask 077; head -c 32 /dev/urandom | base64 > PATH), and set store.key to file:PATH.");
     }
     String password = secret(workspace, StoreKeys.PASSWORD);
     return Database.shared(

@@ -46,8 +46,7 @@ public final class CreationTimes {
   /** Variant that reports the nodes whose tasks can't be read, perhaps from several threads. */
   public static Map<Integer, Instant> read(
       Proxmox proxmox, Inventory seen, Map<Integer, Instant> since, Consumer<UnreadPart> unread) {
-    List<ObservedGuest> guests =
-        since.keySet().stream().map(seen::guest).filter(Objects::nonNull).toList();
+    List<ObservedGuest> guests = seen.existing(since.keySet());
     var nodes = new TreeMap<String, Instant>();
     guests.stream()
         .filter(guest -> seen.online(guest.node()))
@@ -91,14 +90,8 @@ public final class CreationTimes {
   public static SortedMap<Integer, Instant> lastMade(
       Proxmox proxmox, Inventory seen, Collection<Integer> vmids) {
     List<TaskQuery> calls = new ArrayList<>();
-    for (String tool :
-        vmids.stream()
-            .map(seen::guest)
-            .filter(Objects::nonNull)
-            .map(CreationTimes::tool)
-            .distinct()
-            .toList()) {
-      for (String node : seen.nodes().keySet().stream().filter(seen::online).toList()) {
+    for (String tool : seen.existing(vmids).stream().map(CreationTimes::tool).distinct().toList()) {
+      for (String node : seen.onlineNodes()) {
         Stream.of("destroy", "create", "restore")
             .forEach(verb -> calls.add(list(node).type(tool + verb)));
       }

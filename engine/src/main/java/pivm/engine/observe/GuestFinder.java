@@ -172,10 +172,8 @@ public record GuestFinder(Proxmox proxmox, Observer observer) {
     if (result.guests().isEmpty()) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "There is no guest " + word + ". Nothing was changed.",
-              "To list all guests: pivm guest list --show network"),
-          null);
+          "There is no guest " + word + ". Nothing was changed.",
+          "To list all guests: pivm guest list --show network");
     }
     return result.guests().stream().map(guest -> String.valueOf(guest.vmid()));
   }

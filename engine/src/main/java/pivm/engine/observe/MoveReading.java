@@ -3,14 +3,12 @@ package pivm.engine.observe;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.ExclusiveDisks;
@@ -59,8 +57,7 @@ public final class MoveReading {
       Inventory inventory,
       Collection<Integer> vmids,
       Collection<String> targets) {
-    List<ObservedGuest> moved =
-        new ArrayList<>(vmids.stream().map(inventory::guest).filter(Objects::nonNull).toList());
+    List<ObservedGuest> moved = new ArrayList<>(inventory.existing(vmids));
     if (moved.isEmpty()) {
       return inventory;
     }
@@ -69,7 +66,7 @@ public final class MoveReading {
     moved.forEach(guest -> checker.together(guest).forEach(other -> partners.add(other.vmid())));
     partners.removeAll(vmids);
     Inventory read = withPartners(observer, inventory, partners);
-    partners.stream().map(read::guest).filter(Objects::nonNull).forEach(moved::add);
+    moved.addAll(read.existing(partners));
     return observer.withHosting(withLocalVolumes(observer, read, moved), moved, targets);
   }
 
@@ -123,8 +120,7 @@ public final class MoveReading {
   public static Inventory forDrain(
       Observer observer, Inventory inventory, Set<Integer> vmids, Collection<String> targets) {
     Set<String> nodes =
-        vmids.stream()
-            .flatMap(vmid -> Stream.ofNullable(inventory.guest(vmid)))
+        inventory.existing(vmids).stream()
             .filter(guest ->
                 GuestDisk.of(guest).stream()
                     .anyMatch(disk -> !ExclusiveDisks.isOnAllNodes(disk.volume(), inventory)))
@@ -138,8 +134,7 @@ public final class MoveReading {
     var guests = new TreeMap<>(inventory.guests());
     if (!staying.isEmpty()) {
       Inventory more = observer.observe(ObservationRequest.of(staying));
-      staying.stream()
-          .flatMap(vmid -> Stream.ofNullable(more.guest(vmid)))
+      more.existing(staying)
           .forEach(
               one -> guests.computeIfPresent(one.vmid(), (_, was) -> was.withConfig(one.config())));
     }
@@ -222,9 +217,7 @@ public final class MoveReading {
    */
   public static Inventory withStorageUsers(Observer observer, SortedSet<Integer> vmids) {
     Inventory seen = observer.observe(ObservationRequest.of(vmids));
-    if (vmids.stream()
-        .map(seen::guest)
-        .filter(Objects::nonNull)
+    if (seen.existing(vmids).stream()
         .allMatch(guest -> Dependencies.of(seen).servedBy(guest).isEmpty())) {
       return seen;
     }

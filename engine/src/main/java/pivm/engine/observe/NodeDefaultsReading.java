@@ -94,8 +94,7 @@ public final class NodeDefaultsReading {
   public static List<ZoneId> zones(Proxmox proxmox, Inventory inventory) {
     var reading = new NodeDefaultsReading(proxmox, inventory);
     return ParallelReads.map(
-            inventory.nodes().keySet().stream().filter(inventory::online).toList(),
-            node -> Optional.ofNullable(reading.zone(node)))
+            inventory.onlineNodes(), node -> Optional.ofNullable(reading.zone(node)))
         .stream()
         .flatMap(Optional::stream)
         .distinct()

@@ -50,7 +50,7 @@ public final class SurroundingsReader {
    */
   public Surroundings read(List<Service> own) {
     unread.addAll(UsesReading.hidden(seen));
-    List<String> online = seen.nodes().keySet().stream().filter(seen::online).toList();
+    List<String> online = seen.onlineNodes();
     Observer.members(proxmox, seen)
         .orReport("the nodes' addresses", unread::add, List.of())
         .forEach(one -> nodeByAddress.put(one.address(), one.name()));

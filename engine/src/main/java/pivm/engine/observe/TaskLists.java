@@ -33,9 +33,7 @@ public record TaskLists(Proxmox proxmox, Inventory seen, Consumer<UnreadPart> un
 
   /** Returns the tasks that pass a filter, the newest first. */
   public List<NodeTask> read(UnaryOperator<TaskQuery> filter) {
-    return ParallelReads.map(
-            seen.nodes().keySet().stream().filter(seen::online).toList(), node -> of(node, filter))
-        .stream()
+    return ParallelReads.map(seen.onlineNodes(), node -> of(node, filter)).stream()
         .flatMap(List::stream)
         .sorted(NodeTask.NEWEST_FIRST)
         .toList();
@@ -83,12 +81,10 @@ public record TaskLists(Proxmox proxmox, Inventory seen, Consumer<UnreadPart> un
     if (found.size() != 1) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              found.isEmpty()
-                  ? "No task " + id + " was found on the online nodes."
-                  : "Several tasks begin with " + id + ".",
-              "To list them: pivm task list"),
-          null);
+          found.isEmpty()
+              ? "No task " + id + " was found on the online nodes."
+              : "Several tasks begin with " + id + ".",
+          "To list them: pivm task list");
     }
     return found.getFirst();
   }

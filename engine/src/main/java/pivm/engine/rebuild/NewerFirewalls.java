@@ -58,12 +58,7 @@ record NewerFirewalls(Stages stages) {
       return;
     }
     Inventory seen = stages.observe(new TreeSet<>());
-    String node =
-        seen.nodes().keySet().stream()
-            .filter(seen::online)
-            .filter(shell::reaches)
-            .findFirst()
-            .orElse(null);
+    String node = seen.onlineNodes().stream().filter(shell::reaches).findFirst().orElse(null);
     // After a break-in, the newer rules may be the intruder's.
     if (node == null || choices.onlyDeclared() || choices.freshSecrets()) {
       for (LostGuest guest : due) {

@@ -48,10 +48,8 @@ public record RebuildStart(ClusterManager manager, @Nullable Kit kit) {
     if (!(actor instanceof Actor.Human)) {
       throw new PivmException(
           ExitCode.UNCONFIRMED,
-          List.of(
-              "Nothing was changed: only a person can rebuild a cluster.",
-              "Ask the user to run this command in their own shell."),
-          null);
+          "Nothing was changed: only a person can rebuild a cluster.",
+          "Ask the user to run this command in their own shell.");
     }
   }
 
@@ -92,7 +90,7 @@ public record RebuildStart(ClusterManager manager, @Nullable Kit kit) {
   }
 
   private static PivmException refused(String why, String next) {
-    return new PivmException(ExitCode.BLOCKED, List.of("Nothing was changed: " + why, next), null);
+    return new PivmException(ExitCode.BLOCKED, "Nothing was changed: " + why, next);
   }
 
   /**

@@ -76,7 +76,7 @@ final class Survivors {
 
   private static PlanningNeeds allStorages(Inventory seen) {
     var storages = new TreeMap<String, SortedSet<String>>();
-    for (String node : seen.nodes().keySet().stream().filter(seen::online).toList()) {
+    for (String node : seen.onlineNodes()) {
       storages.put(
           node,
           seen.storages().values().stream()

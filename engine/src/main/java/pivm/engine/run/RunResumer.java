@@ -14,7 +14,6 @@ import pivm.engine.memory.Run;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.StepCommand;
 import pivm.engine.model.operation.Work;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.model.plan.Step;
@@ -213,14 +212,7 @@ public final class RunResumer {
   }
 
   private static Step step(JournalRecord.Intent intent) {
-    return new Step(
-        intent.step(),
-        new TreeSet<>(),
-        intent.operation(),
-        intent.node(),
-        ChangeEffect.NONE,
-        0,
-        new TreeSet<>());
+    return new Step(intent.step(), new TreeSet<>(), intent.operation(), intent.node());
   }
 
   /** Settles a single step. */

@@ -1,6 +1,5 @@
 package pivm.engine.store;
 
-import java.util.List;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.proxmox.json.Json;
@@ -26,11 +25,9 @@ public final class StoreFormat {
     if (format > CURRENT) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "A newer PIVM has stored this cluster's records in format %d, and this one only knows formats up to %d. Nothing was changed."
-                  .formatted(format, CURRENT),
-              "Upgrade PIVM on this machine. The format is named in " + place + "."),
-          null);
+          "A newer PIVM has stored this cluster's records in format %d, and this one only knows formats up to %d. Nothing was changed."
+              .formatted(format, CURRENT),
+          "Upgrade PIVM on this machine. The format is named in " + place + ".");
     }
     return format == CURRENT;
   }

@@ -58,7 +58,7 @@ public record GitPlanRecords(
     String outside =
         ApprovalNeed.outside(records.ask(AssistantPolicy.STORED), order, draft.planned());
     if (outside != null) {
-      throw new PivmException(ExitCode.NOT_PERMITTED, List.of(outside), null);
+      throw new PivmException(ExitCode.NOT_PERMITTED, outside);
     }
     Instant now = time.now();
     Proposals.SentProposal sentProposal = proposals.send(draft);

@@ -175,11 +175,9 @@ public final class GitProposals implements Proposals, ManifestRepository.Branch 
       if (files.isEmpty()) {
         throw new PivmException(
             ExitCode.FAILED,
-            List.of(
-                "Branch "
-                    + preview.repository().branch()
-                    + " already declares this. Nothing was proposed."),
-            null);
+            "Branch "
+                + preview.repository().branch()
+                + " already declares this. Nothing was proposed.");
       }
       String requester = PrintableText.line(by.label());
       String message =
@@ -295,10 +293,8 @@ public final class GitProposals implements Proposals, ManifestRepository.Branch 
   private static PivmException outdated(String subject) {
     return new PivmException(
         ExitCode.BLOCKED,
-        List.of(
-            subject + " match the newest commit yet. Nothing was proposed.",
-            "To see what it is waiting for: pivm gitops status"),
-        null);
+        subject + " match the newest commit yet. Nothing was proposed.",
+        "To see what it is waiting for: pivm gitops status");
   }
 
   private ManagerCaller caller(Commit commit) {

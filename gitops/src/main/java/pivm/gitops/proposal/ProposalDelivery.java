@@ -2,7 +2,6 @@ package pivm.gitops.proposal;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -46,13 +45,11 @@ public record ProposalDelivery(
     if ((token == null && address.https()) || (byKey && !Files.exists(key))) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
-          List.of(
-              "PIVM can't open proposals in "
-                  + address.name()
-                  + " yet, because its login is read-only.",
-              "To give it write access: pivm gitops connect"
-                  + (byKey ? "" : " --forge-token file:PATH")),
-          null);
+          "PIVM can't open proposals in "
+              + address.name()
+              + " yet, because its login is read-only.",
+          "To give it write access: pivm gitops connect"
+              + (byKey ? "" : " --forge-token file:PATH"));
     }
     var access = new GitAccess(key, repository.access().knownHosts(), token);
     return new ProposalDelivery(
@@ -90,14 +87,12 @@ public record ProposalDelivery(
     if (tooMuch != null) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
-          List.of(
-              "This login could change the cluster without a person's approval: " + tooMuch + ".",
-              (forge == null
-                      ? "Branch "
-                      : "PIVM's user must have no more than write access, and branch ")
-                  + into
-                  + " must be protected: block direct pushes, and require one approval before a merge."),
-          null);
+          "This login could change the cluster without a person's approval: " + tooMuch + ".",
+          (forge == null
+                  ? "Branch "
+                  : "PIVM's user must have no more than write access, and branch ")
+              + into
+              + " must be protected: block direct pushes, and require one approval before a merge.");
     }
   }
 

@@ -208,10 +208,8 @@ public final class ReasonFinder {
     String hint = NearestName.hint(named, names);
     throw new PivmException(
         ExitCode.WRONG_USAGE,
-        List.of(
-            guest.subject() + " has no field " + named + (hint.isEmpty() ? "." : hint),
-            "To list all its fields: pivm guest show " + guest.vmid()),
-        null);
+        guest.subject() + " has no field " + named + (hint.isEmpty() ? "." : hint),
+        "To list all its fields: pivm guest show " + guest.vmid());
   }
 
   /**

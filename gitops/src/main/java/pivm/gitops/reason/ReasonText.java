@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.Run;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.report.DateText;
 import pivm.engine.report.ObservedText;
@@ -225,7 +224,7 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
   }
 
   private String counted(String field, String value) {
-    return new FieldChange(field, value, null, ChangeEffect.NONE, "").counted(value(value));
+    return new FieldChange(field, value, null).counted(value(value));
   }
 
   private String value(String value) {

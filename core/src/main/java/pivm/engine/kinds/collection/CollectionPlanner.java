@@ -660,7 +660,7 @@ public final class CollectionPlanner implements KindPlanner {
     String node =
         row.scope() instanceof ObjectScope.EachNode
             ? row.owner(difference.id())
-            : inventory.nodes().keySet().stream().filter(inventory::online).findFirst().orElse("");
+            : inventory.firstOnlineNode();
     // The objects of a family may share a file, and so that file's digest.
     return new Step(
         row.word() + "/" + difference.id() + "/" + difference.action().word(),
@@ -713,13 +713,7 @@ public final class CollectionPlanner implements KindPlanner {
               boolean had =
                   CollectionField.words(difference.before().get(field.name()))
                       .contains(SecretField.name(name));
-              fields.add(
-                  new FieldChange(
-                      name,
-                      had ? "set" : null,
-                      "(" + reference.shown() + ")",
-                      ChangeEffect.NONE,
-                      ""));
+              fields.add(new FieldChange(name, had ? "set" : null, "(" + reference.shown() + ")"));
             }
           });
       if (setting instanceof Setting.Secret(SecretReference reference)
@@ -754,7 +748,7 @@ public final class CollectionPlanner implements KindPlanner {
           from = before.replace("\n", CollectionEditor.NEXT_LINE);
           to = text.replace("\n", CollectionEditor.NEXT_LINE);
         }
-        fields.add(new FieldChange(field.name(), from, to, ChangeEffect.NONE, ""));
+        fields.add(new FieldChange(field.name(), from, to));
       }
     }
     DesiredObject entry = declared.objects().get(difference.id());

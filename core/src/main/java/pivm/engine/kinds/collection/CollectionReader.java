@@ -64,7 +64,7 @@ public final class CollectionReader {
   private DesiredObjects top(JsonTree tree) {
     String form = form(row, "…");
     if (!(tree instanceof JsonTree.Obj object)) {
-      found.error(tree.start(), "the manifest is " + tree.describe() + "; write " + form);
+      found.wrong(tree, "the manifest", "write " + form);
       return DesiredObjects.NONE;
     }
     Map<String, JsonTree.Member> members =
@@ -151,17 +151,14 @@ public final class CollectionReader {
               found.error(own.start(), own.name() + " can't have a default; set it in each entry"));
       shared.putAll(settings(members));
     } else if (defaults != null) {
-      found.error(
-          defaults.value().start(),
-          "defaults is " + defaults.value().describe() + "; it must be an object");
+      found.wrong(defaults.value(), "defaults", "it must be an object");
     }
     for (JsonTree element : entries) {
       if (element instanceof JsonTree.Obj entry) {
         entry(entry, fields, shared);
         found.setSubject("");
       } else {
-        found.error(
-            element.start(), "an entry is " + element.describe() + "; it must be an object");
+        found.wrong(element, "an entry", "it must be an object");
       }
     }
   }

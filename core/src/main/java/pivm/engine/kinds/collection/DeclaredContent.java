@@ -132,8 +132,7 @@ public final class DeclaredContent {
         return entry;
       } catch (IOException unreadable) {
         findings.add(
-            new Finding(
-                Finding.Severity.ERROR,
+            Finding.error(
                 entry.place(),
                 row.subject(id),
                 "source can't be read: " + unreadable.getMessage()));

@@ -33,8 +33,7 @@ public record DeclaredElsewhere(ClusterCollection row, Map<String, Place> places
                   || id.equals(row.forEveryNode(other))
                   || other.equals(row.forEveryNode(id))) {
                 errors.add(
-                    new Finding(
-                        Finding.Severity.ERROR,
+                    Finding.error(
                         entry.place(),
                         row.subject(id),
                         "it is also declared in " + place + "; keep only one of the two"));

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.UndoRemainder;
 
@@ -57,7 +56,7 @@ public record ObjectRunChanges(
   }
 
   private static FieldChange field(String name, @Nullable String from, @Nullable String to) {
-    return new FieldChange(name, from, to, ChangeEffect.NONE, "");
+    return new FieldChange(name, from, to);
   }
 
   public String subject() {

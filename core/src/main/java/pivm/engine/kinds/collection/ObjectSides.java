@@ -91,9 +91,7 @@ final class ObjectSides {
                 new FieldChange(
                     name,
                     field.shown(seen.getOrDefault(name, field.unset())),
-                    field.shown(Objects.toString(entry.value(name), "")),
-                    ChangeEffect.NONE,
-                    ""));
+                    field.shown(Objects.toString(entry.value(name), ""))));
           }
         });
   }

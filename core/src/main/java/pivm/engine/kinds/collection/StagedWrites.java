@@ -13,7 +13,6 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
@@ -51,9 +50,7 @@ public record StagedWrites(Family family, List<CommitOperation.Write> writes) {
     return writes.stream()
         .map(CommitOperation.Write::operation)
         .filter(one -> !one.kind().equals(row.kind()))
-        .map(one ->
-            new Step(
-                one.subject(), new TreeSet<>(), one, "", ChangeEffect.NONE, 0, new TreeSet<>()))
+        .map(one -> new Step(one.subject(), new TreeSet<>(), one, ""))
         .toList();
   }
 

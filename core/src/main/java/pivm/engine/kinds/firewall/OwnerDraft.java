@@ -139,9 +139,7 @@ final class OwnerDraft {
                 new FieldChange(
                     DeclaredFirewall.path(part),
                     text(MaintainedSet.written(before, owner, keeper), part),
-                    text(declared.config(), part),
-                    ChangeEffect.NONE,
-                    "")));
+                    text(declared.config(), part))));
     undeclared.forEach(values::differs);
     return values;
   }

@@ -143,12 +143,7 @@ record PlanWithFirewall(
     String node =
         guest != null
             ? guest.node()
-            : inventory.online(draft.owner.id())
-                ? draft.owner.id()
-                : inventory.nodes().keySet().stream()
-                    .filter(inventory::online)
-                    .findFirst()
-                    .orElse("");
+            : inventory.online(draft.owner.id()) ? draft.owner.id() : inventory.firstOnlineNode();
     return new FirewallSteps.Target(
         draft.owner,
         draft.after,
@@ -208,18 +203,7 @@ record PlanWithFirewall(
     if (idle && !draft.changes()) {
       fields.addAll(draft.kept);
     }
-    boolean first = idle && draft.changes();
-    Change change =
-        new Change(
-            rest.kind(),
-            rest.about(),
-            rest.node(),
-            first ? ChangeAction.CHANGE : rest.action(),
-            first ? "drift" : rest.reason(),
-            fields,
-            rest.notes(),
-            rest.marked(),
-            rest.facts());
+    Change change = (idle && draft.changes() ? rest.asDrift() : rest).withFields(fields);
     for (String note : draft.changes() ? draft.notes : Set.<String>of()) {
       change = change.withMomentary(note);
     }

@@ -3,7 +3,6 @@ package pivm.engine.kinds.guest;
 import java.util.List;
 import java.util.stream.Stream;
 import pivm.engine.model.plan.Change;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.Plan;
@@ -25,21 +24,8 @@ public final class EditsAtStart {
     Change edit = edits.changes().getFirst();
     // A start isn't about the entry's other differences.
     List<String> others =
-        edit.marked().stream()
-            .filter(one -> one.marks().contains(MarkedNote.Mark.MANUAL_CHANGE))
-            .map(MarkedNote::text)
-            .toList();
-    var change =
-        new Change(
-            edit.kind(),
-            edit.about(),
-            edit.node(),
-            edit.action(),
-            edit.reason(),
-            edit.fields().stream().filter(one -> one.effect() != ChangeEffect.REPORTED).toList(),
-            edit.notes().stream().filter(one -> !others.contains(one)).toList(),
-            edit.marked().stream().filter(one -> !others.contains(one.text())).toList(),
-            edit.facts());
+        edit.notesWith(MarkedNote.Mark.MANUAL_CHANGE).stream().map(MarkedNote::text).toList();
+    Change change = edit.withFields(edit.planned().toList()).withoutNotes(others);
     List<String> paths = change.fields().stream().map(FieldChange::path).toList();
     for (FieldChange field : start.changes().getFirst().fields()) {
       change = paths.contains(field.path()) ? change : change.with(field);

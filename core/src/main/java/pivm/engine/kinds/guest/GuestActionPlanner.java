@@ -29,7 +29,6 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.MarkedNote;
-import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanBasis;
@@ -194,8 +193,7 @@ public sealed interface GuestActionPlanner {
   }
 
   private static Plan withoutSteps(List<Obstacle> obstacles, Inventory inventory) {
-    return Planner.assemble(
-        List.of(), List.of(), obstacles, inventory.unknown(), new TreeMap<>(), List.of());
+    return Planner.refused(obstacles, inventory.unknown());
   }
 
   private Plan doing(ObservedGuest guest, Inventory inventory, boolean owedStart) {
@@ -213,10 +211,8 @@ public sealed interface GuestActionPlanner {
       pending.forEach(one -> fields.addAll(effect == null ? List.of() : one.fields(effect)));
     }
     var change =
-        new Change(
-            ObjectKind.GUESTS,
-            guest.asSubject(),
-            guest.node(),
+        Change.of(
+            guest,
             action,
             "asked",
             fields,
@@ -296,7 +292,7 @@ public sealed interface GuestActionPlanner {
             "snapshot",
             new Operation.TakeSnapshot(type, vmid, name, description),
             SnapshotAbility.effect(guest, guest.running(), inventory));
-        fields.add(new FieldChange("snapshot", null, name, ChangeEffect.NONE, ""));
+        fields.add(new FieldChange("snapshot", null, name));
         yield ChangeAction.CHANGE;
       }
       case DeleteSnapshot(String name) -> {
@@ -346,7 +342,7 @@ public sealed interface GuestActionPlanner {
       case Unlock() -> {
         chain.add(
             "unlock", new LockRemoval(type, vmid, String.valueOf(guest.lock())), ChangeEffect.NONE);
-        fields.add(new FieldChange("lock", guest.lock(), null, ChangeEffect.NONE, ""));
+        fields.add(new FieldChange("lock", guest.lock(), null));
         yield ChangeAction.CHANGE;
       }
       case SetUp(GuestSetup setup) -> {

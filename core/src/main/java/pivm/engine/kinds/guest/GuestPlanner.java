@@ -27,7 +27,6 @@ import pivm.engine.model.identity.GuestMatch;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.RawLines;
@@ -520,9 +519,7 @@ public final class GuestPlanner implements KindPlanner {
     }
     fresh.addAll(existing);
     if (!missing.isEmpty()) {
-      inventory.nodes().values().stream()
-          .filter(Node::online)
-          .forEach(node -> nodes.add(node.name()));
+      nodes.addAll(inventory.onlineNodes());
     }
     missing.addAll(existing);
     return new PlanningNeeds(existing, fresh, volumes(inventory, nodes), nodes, missing);

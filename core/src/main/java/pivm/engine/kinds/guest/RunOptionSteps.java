@@ -21,7 +21,6 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.RunOptions;
@@ -52,23 +51,12 @@ public record RunOptionSteps(RunOptions runOptions, DesiredState declared, Inven
             vmid + "/file-system-" + disk,
             new TreeSet<>(),
             new FileSystemGrowth(vmid, disk),
-            vm.node(),
-            ChangeEffect.NONE,
-            0,
-            new TreeSet<>()));
+            vm.node()));
     List<FieldChange> fields = new ArrayList<>(List.of(enlarged(disk)));
     List<Change> changes = new ArrayList<>(plan.changes());
     changes.stream().filter(one -> concerns(one, vmid)).forEach(one -> fields.addAll(one.fields()));
     changes.removeIf(one -> concerns(one, vmid));
-    changes.add(
-        new Change(
-            ObjectKind.GUESTS,
-            vm.asSubject(),
-            vm.node(),
-            ChangeAction.CHANGE,
-            "declared",
-            fields,
-            List.of()));
+    changes.add(Change.of(vm, ChangeAction.CHANGE, "declared", fields, List.of()));
     return Planner.revised(plan, changes, steps);
   }
 
@@ -160,19 +148,12 @@ public record RunOptionSteps(RunOptions runOptions, DesiredState declared, Inven
   }
 
   private static List<Step> of(Plan plan, int vmid) {
-    return plan.steps().stream().filter(step -> step.vmid() == vmid).toList();
+    return plan.stepsOf(vmid).toList();
   }
 
   private static Step following(Step step, String name, Operation operation) {
     String node = step.operation() instanceof Operation.Migrate move ? move.target() : step.node();
-    return new Step(
-        step.vmid() + "/" + name,
-        new TreeSet<>(List.of(step.id())),
-        operation,
-        node,
-        ChangeEffect.NONE,
-        0,
-        new TreeSet<>());
+    return new Step(step.vmid() + "/" + name, new TreeSet<>(List.of(step.id())), operation, node);
   }
 
   private static boolean concerns(Change change, int vmid) {

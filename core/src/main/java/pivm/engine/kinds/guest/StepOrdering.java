@@ -104,8 +104,7 @@ final class StepOrdering {
 
   /** False for a VM that the steps only restart with the devices that it has. */
   private boolean givesUp(int vmid, List<Step> steps) {
-    ObservedGuest guest = inventory.guest(vmid);
-    GuestConfig config = guest == null ? null : guest.config();
+    GuestConfig config = inventory.config(vmid);
     if (config != null && !pciDevices(config.nextValues()).containsAll(held(vmid))) {
       return true;
     }

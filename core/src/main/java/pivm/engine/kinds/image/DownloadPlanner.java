@@ -207,6 +207,6 @@ final class DownloadPlanner {
   }
 
   private static FieldChange field(String path, @Nullable String from, String to) {
-    return new FieldChange(path, from, to, ChangeEffect.NONE, "");
+    return new FieldChange(path, from, to);
   }
 }

@@ -303,22 +303,12 @@ public final class NetworkPlanner implements KindPlanner {
       if (!first || !applied) {
         return change;
       }
-      List<String> notes = new ArrayList<>(change.notes());
+      List<String> notes = new ArrayList<>();
       notes.add(
           apply.revertNote()
               + (apply.seconds() < options.seconds() ? " (HA services are active)" : ""));
       notes.addAll(network.preflightLines());
-      return new Change(
-              change.kind(),
-              change.about(),
-              change.node(),
-              change.action(),
-              change.reason(),
-              change.fields(),
-              notes,
-              Stream.concat(change.marked().stream(), network.preflightNotes().stream()).toList(),
-              change.facts())
-          .withFacts(network.preflightFacts());
+      return change.withNotes(notes, network.preflightNotes()).withFacts(network.preflightFacts());
     }
 
     private void apply(String node, List<ApiCall> calls, ObservedNetwork network) {

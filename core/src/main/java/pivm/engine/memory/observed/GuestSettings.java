@@ -12,7 +12,6 @@ import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.edit.ManifestWriter;
 import pivm.engine.model.manifest.schema.SchemaFields;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
@@ -54,12 +53,7 @@ final class GuestSettings {
             value != null && field.name().matches("ha\\.(failback|auto-rebalance)")
                 ? Boolean.toString(BooleanText.isOn(value))
                 : value;
-    return new FieldChange(
-        field.name(),
-        spelled.apply(field.from()),
-        spelled.apply(field.to()),
-        ChangeEffect.NONE,
-        "");
+    return new FieldChange(field.name(), spelled.apply(field.from()), spelled.apply(field.to()));
   }
 
   boolean canGoBack(ObservedChange.Field field) {

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallFile;
 import pivm.engine.model.inventory.TextDigest;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.RedactedValue;
@@ -62,7 +61,7 @@ public record ObservedChange(
 
     /** Returns it in the form that plans and runs have. Its effect on the object isn't known. */
     public FieldChange asChange() {
-      return new FieldChange(name, from, to, ChangeEffect.NONE, "");
+      return new FieldChange(name, from, to);
     }
   }
 

@@ -8,7 +8,6 @@ import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 
 /** The settings that a run's rollback changes. They have their own record, which no undo reads. */
@@ -40,9 +39,7 @@ public final class RollbackValues {
                 new FieldChange(
                     key,
                     RecordedValues.withoutHash(from.get(key)),
-                    RecordedValues.withoutHash(to.get(key)),
-                    ChangeEffect.NONE,
-                    ""))
+                    RecordedValues.withoutHash(to.get(key))))
             .toList());
   }
 

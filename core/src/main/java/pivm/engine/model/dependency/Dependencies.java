@@ -202,9 +202,8 @@ public record Dependencies(Inventory inventory, Map<Integer, Set<String>> hosts)
   public SortedSet<Integer> linkedClones(int vmid) {
     var clones = new TreeSet<Integer>();
     Pattern base = Pattern.compile("(?:^|[:/])(?:base|basevol)-" + vmid + "-");
-    inventory.storages().values().stream()
-        .flatMap(storage -> storage.volumes().values().stream())
-        .flatMap(held -> held.values().stream())
+    inventory
+        .volumes()
         .forEach(volume -> {
           Integer owner = volume.owner();
           String parent = volume.parent();

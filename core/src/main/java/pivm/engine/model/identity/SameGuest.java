@@ -7,7 +7,6 @@ import java.util.function.Supplier;
 import pivm.engine.model.identity.GuestTasks.Action;
 import pivm.engine.model.identity.GuestTasks.Event;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.proxmox.config.GuestConfig;
 
@@ -29,7 +28,7 @@ public final class SameGuest {
   /** Judges a guest that the cluster doesn't list. Those of offline nodes are listed. */
   public static Fate missing(int vmid, Inventory seen) {
     Boolean quorate = seen.cluster().quorate();
-    long online = seen.nodes().values().stream().filter(Node::online).count();
+    long online = seen.onlineNodes().size();
     boolean current = quorate == null ? online * 2 > seen.nodes().size() : quorate && online > 0;
     return current && seen.wouldShow(vmid) ? Fate.GONE : Fate.UNSEEN;
   }

@@ -318,7 +318,7 @@ public record ClusterHealth(
     return new ClusterHealth(
         name,
         quorate,
-        (int) inventory.nodes().values().stream().filter(Node::online).count(),
+        inventory.onlineNodes().size(),
         inventory.nodes().size(),
         (int) guests.stream().filter(ObservedGuest::running).count(),
         guests.size(),

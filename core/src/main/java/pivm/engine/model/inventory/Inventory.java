@@ -1,13 +1,17 @@
 package pivm.engine.model.inventory;
 
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.access.AccessState;
 import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.proxmox.config.GuestConfig;
 
 /**
  * The observed state of a cluster.
@@ -63,6 +67,17 @@ public record Inventory(
     return guests.get(vmid);
   }
 
+  /** Returns those of the guests that exist, in the order given. */
+  public List<ObservedGuest> existing(Collection<Integer> vmids) {
+    return vmids.stream().map(this::guest).filter(Objects::nonNull).toList();
+  }
+
+  /** Returns null if the guest doesn't exist, or its config wasn't read. */
+  public @Nullable GuestConfig config(int vmid) {
+    ObservedGuest guest = guest(vmid);
+    return guest == null ? null : guest.config();
+  }
+
   /** Returns true if a guest with this VMID would be visible to the user. */
   public boolean wouldShow(int vmid) {
     return rights.has("/vms/" + vmid, "VM.Audit");
@@ -74,6 +89,13 @@ public record Inventory(
 
   public @Nullable Storage storage(String id) {
     return storages.get(id);
+  }
+
+  /** Returns the volumes of all listings that were read. */
+  public Stream<Storage.Volume> volumes() {
+    return storages.values().stream()
+        .flatMap(storage -> storage.volumes().values().stream())
+        .flatMap(held -> held.values().stream());
   }
 
   /** Replaces the parts that a plan can change. */
@@ -159,6 +181,15 @@ public record Inventory(
   public boolean online(String name) {
     Node node = nodes.get(name);
     return node != null && node.online();
+  }
+
+  public List<String> onlineNodes() {
+    return nodes.keySet().stream().filter(this::online).toList();
+  }
+
+  /** Returns a node to ask about the whole cluster; an empty name if none is online. */
+  public String firstOnlineNode() {
+    return nodes.keySet().stream().filter(this::online).findFirst().orElse("");
   }
 
   /**

@@ -17,6 +17,10 @@ public record Finding(
     this(severity, place, subject, message, Address.NONE);
   }
 
+  public static Finding error(Place place, String subject, String message) {
+    return new Finding(Severity.ERROR, place, subject, message);
+  }
+
   /** The severity of a finding. A manifest that has only warnings can still be used. */
   public enum Severity {
     ERROR,

@@ -255,9 +255,7 @@ final class OutagePrediction {
    */
   private HaPlacement placement(@Nullable String lost) {
     List<String> nodes =
-        inventory.nodes().values().stream()
-            .filter(Node::online)
-            .map(Node::name)
+        inventory.onlineNodes().stream()
             .filter(node -> !node.equals(lost) && !manager.maintenance().contains(node))
             .toList();
     var placement = new HaPlacement(affinity, nodes, this::weight);

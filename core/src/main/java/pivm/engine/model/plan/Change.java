@@ -4,6 +4,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.operation.Work;
 
@@ -63,6 +64,28 @@ public record Change(
     this(kind, about, node, action, reason, fields, notes, List.of());
   }
 
+  /** Returns the change of a guest that stays on its node. */
+  public static Change of(
+      ObservedGuest guest,
+      ChangeAction action,
+      String reason,
+      List<FieldChange> fields,
+      List<String> notes) {
+    return of(guest, action, reason, fields, notes, List.of());
+  }
+
+  /** Variant with marked notes. */
+  public static Change of(
+      ObservedGuest guest,
+      ChangeAction action,
+      String reason,
+      List<FieldChange> fields,
+      List<String> notes,
+      List<MarkedNote> marked) {
+    return new Change(
+        ObjectKind.GUESTS, guest.asSubject(), guest.node(), action, reason, fields, notes, marked);
+  }
+
   /** Returns the object's name for users: {@code lxc 210 proxy-01}. */
   public String subject() {
     return about.text();
@@ -104,16 +127,7 @@ public record Change(
     marks.addAll(List.of(more));
     return note == null
         ? this
-        : new Change(
-            kind,
-            about,
-            node,
-            action,
-            reason,
-            fields,
-            Stream.concat(notes.stream(), Stream.of(note)).toList(),
-            Stream.concat(marked.stream(), Stream.of(new MarkedNote(note, note, marks))).toList(),
-            facts);
+        : withNotes(List.of(note), List.of(new MarkedNote(note, note, marks)));
   }
 
   /** Returns a copy with the given field added. */
@@ -126,13 +140,33 @@ public record Change(
     return new Change(kind, about, node, action, reason, others, notes, marked, facts);
   }
 
+  /** Returns a copy with further notes. */
+  public Change withNotes(List<String> more, List<MarkedNote> moreMarked) {
+    List<String> all = Stream.concat(notes.stream(), more.stream()).toList();
+    List<MarkedNote> allMarked = Stream.concat(marked.stream(), moreMarked.stream()).toList();
+    return new Change(kind, about, node, action, reason, fields, all, allMarked, facts);
+  }
+
+  public Change withoutNotes(List<String> texts) {
+    List<String> rest = notes.stream().filter(one -> !texts.contains(one)).toList();
+    var restMarked = marked.stream().filter(one -> !texts.contains(one.text())).toList();
+    return new Change(kind, about, node, action, reason, fields, rest, restMarked, facts);
+  }
+
+  /** Returns a copy for an object that had nothing to do, and now gets steps. */
+  public Change asDrift() {
+    return new Change(
+        kind, about, node, ChangeAction.CHANGE, "drift", fields, notes, marked, facts);
+  }
+
+  /** Returns the fields that aren't merely reported. */
+  public Stream<FieldChange> planned() {
+    return fields.stream().filter(field -> field.effect() != ChangeEffect.REPORTED);
+  }
+
   /** Returns what the run's journal keeps of the change. */
   public ChangeSummary summary() {
-    List<String> values =
-        fields.stream()
-            .filter(field -> field.effect() != ChangeEffect.REPORTED)
-            .map(FieldChange::sentence)
-            .toList();
+    List<String> values = planned().map(FieldChange::sentence).toList();
     return new ChangeSummary(about, action, String.join(", ", values));
   }
 

@@ -48,13 +48,7 @@ public record ChangeSummary(Subject about, ChangeAction action, String values) {
       } else if (!field.group(1).equals("power")
           || !(switches || field.group(2).equals(field.group(3)))) {
         parts.add(
-            new FieldChange(
-                    field.group(1),
-                    value(field.group(2)),
-                    value(field.group(3)),
-                    ChangeEffect.NONE,
-                    "")
-                .text());
+            new FieldChange(field.group(1), value(field.group(2)), value(field.group(3))).text());
       }
     }
     return new ChangeSummary(about, action, String.join(", ", parts));

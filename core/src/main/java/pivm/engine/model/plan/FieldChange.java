@@ -51,6 +51,11 @@ public record FieldChange(
     to = to == null ? null : RedactedValue.of(path, to);
   }
 
+  /** Variant for a change that doesn't affect a running guest. */
+  public FieldChange(String path, @Nullable String from, @Nullable String to) {
+    this(path, from, to, ChangeEffect.NONE, "");
+  }
+
   /** Replaces a value that can't be read. That fact isn't part of an approval's fingerprint. */
   public static FieldChange ofHidden(String path, String to) {
     return new FieldChange(path, null, to, ChangeEffect.NONE, HIDDEN);

@@ -185,15 +185,6 @@ public record ManualChanges(
         change.fields().stream().filter(one -> !one.why().equals(KEPT) && !one.isKept()).toList();
     return change.action() == ChangeAction.REPORT && fields.isEmpty() && !change.fields().isEmpty()
         ? null
-        : new Change(
-            change.kind(),
-            change.about(),
-            change.node(),
-            change.action(),
-            change.reason(),
-            fields,
-            change.notes().stream().filter(one -> !notes.contains(one)).toList(),
-            change.marked().stream().filter(one -> !notes.contains(one.text())).toList(),
-            change.facts());
+        : change.withFields(fields).withoutNotes(notes);
   }
 }

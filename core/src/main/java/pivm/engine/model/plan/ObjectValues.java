@@ -65,9 +65,7 @@ public final class ObjectValues {
           new FieldChange(
               Difference.EXISTENCE,
               this.actual.get(Difference.EXISTENCE),
-              this.declared.get(Difference.EXISTENCE),
-              ChangeEffect.NONE,
-              ""));
+              this.declared.get(Difference.EXISTENCE)));
     }
   }
 

@@ -74,6 +74,20 @@ public record Plan(
     return steps.isEmpty() && obstacles.isEmpty();
   }
 
+  /** Returns the steps of one guest, in the plan's order. */
+  public Stream<Step> stepsOf(int vmid) {
+    return steps.stream().filter(step -> step.vmid() == vmid);
+  }
+
+  /** True if a step creates, clones or restores the guest. */
+  public boolean makesGuest(int vmid) {
+    return stepsOf(vmid).anyMatch(step -> step.operation().makesGuest());
+  }
+
+  public boolean destroysGuest(int vmid) {
+    return stepsOf(vmid).anyMatch(step -> step.operation().destroysGuest());
+  }
+
   public Comparison comparison() {
     return coverage.comparison();
   }

@@ -228,6 +228,11 @@ public final class Planner {
         basis);
   }
 
+  /** Returns the plan for a request that can't be carried out. */
+  public static Plan refused(List<Obstacle> obstacles, List<UnreadPart> unknown) {
+    return assemble(List.of(), List.of(), obstacles, unknown, new TreeMap<>(), List.of());
+  }
+
   /** Returns a plan with the given changes and steps, and a new id. */
   public static Plan revised(Plan plan, List<Change> changes, List<Step> steps) {
     List<Step> ordered = ordered(steps);

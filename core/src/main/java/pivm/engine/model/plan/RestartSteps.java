@@ -63,14 +63,7 @@ public final class RestartSteps {
   /** Returns the step that starts a call's guest if it is off in vain. No plan contains it. */
   public static Step startAgain(Step call) {
     var start = new Operation.Start(((Operation.Call) call.operation()).type(), call.vmid());
-    return new Step(
-        startAgainId(call.vmid()),
-        new TreeSet<>(),
-        start,
-        call.node(),
-        ChangeEffect.NONE,
-        0,
-        new TreeSet<>());
+    return new Step(startAgainId(call.vmid()), new TreeSet<>(), start, call.node());
   }
 
   public static boolean startsAgain(Step step) {

@@ -73,6 +73,11 @@ public record Step(
     this(id, after, operation, node, effect, memory, lanes, 0, Set.of(), Provision.Reliance.NONE);
   }
 
+  /** Variant for a step that affects no running guest, and needs neither memory nor a lane. */
+  public Step(String id, SortedSet<String> after, Operation operation, String node) {
+    this(id, after, operation, node, ChangeEffect.NONE, 0, new TreeSet<>());
+  }
+
   /** Returns a copy that also waits for the given steps to end, whether or not they succeed. */
   public Step following(Collection<String> steps) {
     var all = new TreeSet<>(after);

@@ -42,8 +42,7 @@ public record StoredChanges(GuestType type, SortedMap<String, String> started) {
 
   /** Returns what a guest lacks; nothing if its configuration wasn't read. */
   public static List<FieldChange> lackedBy(int vmid, Inventory seen) {
-    ObservedGuest guest = seen.guest(vmid);
-    GuestConfig config = guest == null ? null : guest.config();
+    GuestConfig config = seen.config(vmid);
     return config == null ? List.of() : of(config.type(), vmid, seen).lacked(config);
   }
 

@@ -27,10 +27,8 @@ public final class NamedParties {
     if (party.isEmpty()) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              whyEmpty(party.word(), network),
-              "Name a guest, tag:NAME, pool:NAME, a node, an address or network, an alias, a +set, or internet."),
-          null);
+          whyEmpty(party.word(), network),
+          "Name a guest, tag:NAME, pool:NAME, a node, an address or network, an alias, a +set, or internet.");
     }
     List<String> namesakes =
         party.hosts().stream()

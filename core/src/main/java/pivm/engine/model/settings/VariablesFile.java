@@ -154,7 +154,7 @@ public record VariablesFile(
     }
 
     void error(Place place, String message) {
-      findings.add(new Finding(Finding.Severity.ERROR, place, "", message));
+      findings.add(Finding.error(place, "", message));
     }
   }
 }

@@ -133,7 +133,7 @@ public final class BackupFirst {
   }
 
   private static List<Step> steps(int vmid, ReviewRequest request) {
-    return request.plan().steps().stream().filter(step -> step.vmid() == vmid).toList();
+    return request.plan().stepsOf(vmid).toList();
   }
 
   /** True if the steps destroy a guest. */

@@ -48,7 +48,7 @@ public final class GuestProtection {
   private GuestProtection(int vmid, ReviewRequest request) {
     this.vmid = vmid;
     this.request = request;
-    steps = request.plan().steps().stream().filter(step -> step.vmid() == vmid).toList();
+    steps = request.plan().stepsOf(vmid).toList();
     changes =
         steps.stream()
             .filter(step -> SnapshotRail.changes(step.operation()))

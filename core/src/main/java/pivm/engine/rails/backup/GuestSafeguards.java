@@ -10,7 +10,6 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Advice;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
@@ -87,8 +86,7 @@ public final class GuestSafeguards {
 
   /** Creates a step that runs on the given node. */
   Step step(String name, Operation operation, String node, SortedSet<String> after) {
-    return new Step(
-        vmid + "/" + name, after, operation, node, ChangeEffect.NONE, 0, new TreeSet<>());
+    return new Step(vmid + "/" + name, after, operation, node);
   }
 
   void insert(Step step, Step before, SortedSet<String> serves) {

@@ -10,10 +10,7 @@ public final class KnownBackups {
 
   /** Returns all backups of a VMID, on any storage and regardless of which program made them. */
   public static Stream<Storage.Volume> of(int vmid, Inventory inventory) {
-    return inventory.storages().values().stream()
-        .flatMap(storage -> storage.volumes().values().stream())
-        .flatMap(held -> held.values().stream())
-        .filter(volume -> isOf(vmid, volume));
+    return inventory.volumes().filter(volume -> isOf(vmid, volume));
   }
 
   /** Returns the backups of a VMID that a node sees on one storage. */

@@ -71,9 +71,8 @@ public record LastBackup(Operation.@Nullable Backup operation, String refusal) {
    * any guest that ever used the VMID.
    */
   public static List<Storage.Volume> findAll(int vmid, Inventory inventory) {
-    return inventory.storages().values().stream()
-        .flatMap(storage -> storage.volumes().values().stream())
-        .flatMap(held -> held.values().stream())
+    return inventory
+        .volumes()
         .filter(volume -> isOne(volume, vmid))
         .distinct()
         .sorted(Comparator.comparingLong(Storage.Volume::created))

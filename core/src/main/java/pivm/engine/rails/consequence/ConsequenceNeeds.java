@@ -157,7 +157,7 @@ public final class ConsequenceNeeds {
         hosted.add(was == null ? will : was);
       }
     }
-    started.stream().map(before::guest).filter(Objects::nonNull).forEach(hosted::add);
+    hosted.addAll(before.existing(started));
     // These have to start again if their last backup fails.
     steps.stream()
         .filter(step -> step.operation().destroysGuest())

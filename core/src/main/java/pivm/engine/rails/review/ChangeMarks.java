@@ -12,7 +12,6 @@ import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Fingerprint;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Hold;
@@ -61,8 +60,8 @@ final class ChangeMarks {
     Address address = change.about().address();
     String object = String.join(" ", address.kind(), address.scope(), address.id());
     List<String> fields =
-        change.fields().stream()
-            .filter(field -> field.effect() != ChangeEffect.REPORTED)
+        change
+            .planned()
             .map(field -> mark(object, field.path(), "" + field.from(), "" + field.to()))
             .toList();
     Integer vmid = change.vmid();

@@ -501,8 +501,7 @@ final class PlanQuestions {
    * The restart for a change also applies whatever else is pending, so its approval covers that.
    */
   private Fingerprint withPending(Fingerprint content, int vmid, ShownContent shown) {
-    ObservedGuest guest = request.inventory().guest(vmid);
-    GuestConfig config = guest == null ? null : guest.config();
+    GuestConfig config = request.inventory().config(vmid);
     List<String> pending =
         config == null
             ? List.of()

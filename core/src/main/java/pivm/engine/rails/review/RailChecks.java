@@ -15,7 +15,6 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Cluster;
-import pivm.engine.model.inventory.Node;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.CountedNouns;
@@ -209,7 +208,7 @@ public final class RailChecks {
       return;
     }
     Cluster cluster = request.inventory().cluster();
-    long online = request.inventory().nodes().values().stream().filter(Node::online).count();
+    long online = request.inventory().onlineNodes().size();
     int known = request.inventory().nodes().size();
     of(Rail.QUORUM, Verdict.Result.ALLOWED).stream()
         .findFirst()

@@ -126,8 +126,7 @@ final class StepRecheck {
     if (before == null || !before.running()) {
       return false;
     }
-    List<Step> own =
-        reviewed.plan().steps().stream().filter(one -> one.vmid() == step.vmid()).toList();
+    List<Step> own = reviewed.plan().stepsOf(step.vmid()).toList();
     // A rollback stops its guest even if it then fails.
     return own.stream().takeWhile(one -> !one.id().equals(step.id())).anyMatch(MemoryEffect::stops)
         && own.stream()
@@ -208,8 +207,10 @@ final class StepRecheck {
 
   /** True if this run has itself set the guest's protection. */
   private boolean hasProtected() {
-    return reviewed.plan().steps().stream()
-        .filter(one -> one.vmid() == step.vmid() && facts.done().contains(one.id()))
+    return reviewed
+        .plan()
+        .stepsOf(step.vmid())
+        .filter(one -> facts.done().contains(one.id()))
         .anyMatch(one ->
             one.operation() instanceof Operation.Configure change
                 && change.set().containsKey("protection"));
@@ -269,10 +270,7 @@ final class StepRecheck {
       // Its worker checks this once it knows the unpacked size.
       case ImageOperation _ -> false;
       case Operation.Create create when create.restores() && guest != null -> true;
-      default ->
-          !down
-              && reviewed.plan().steps().stream()
-                  .noneMatch(one -> one.vmid() == step.vmid() && one.operation().destroysGuest());
+      default -> !down && !reviewed.plan().destroysGuest(step.vmid());
     };
   }
 

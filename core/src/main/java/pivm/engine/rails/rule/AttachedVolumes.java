@@ -43,8 +43,7 @@ public final class AttachedVolumes {
     if (before.inventory().uses() == null) {
       return null;
     }
-    List<Step> own =
-        before.plan().steps().stream().filter(one -> one.vmid() == step.vmid()).toList();
+    List<Step> own = before.plan().stepsOf(step.vmid()).toList();
     if (own.stream().noneMatch(one -> one.operation().destroysGuest())) {
       var wanted = new TreeMap<>(disks(step));
       if (step.operation() instanceof Operation.Clone) {
@@ -70,10 +69,10 @@ public final class AttachedVolumes {
         continue;
       }
       if (isMissing(volume, step, before)) {
-        return Verdict.blocked(
+        return before
+            .blocked(
                 rail,
-                step.id(),
-                before.subject(step),
+                step,
                 "can't get %s as %s: %s has no such volume"
                     .formatted(volume, disk.getKey(), before.node(step)))
             .advising(
@@ -82,10 +81,10 @@ public final class AttachedVolumes {
       }
       String taken = new PassedDisk(volume, step, before).obstacle();
       if (taken != null) {
-        return Verdict.blocked(
+        return before
+            .blocked(
                 rail,
-                step.id(),
-                before.subject(step),
+                step,
                 "can't get %s as %s: %s, and two writers would corrupt it"
                     .formatted(volume, disk.getKey(), taken))
             .advising(
@@ -97,10 +96,10 @@ public final class AttachedVolumes {
         if (other != null
             && (other.running() || startsWith(other, volume, before))
             && !declares(before.request().entry(use.vmid()), volume)) {
-          return Verdict.blocked(
+          return before
+              .blocked(
                   rail,
-                  step.id(),
-                  before.subject(step),
+                  step,
                   "can't get %s as %s: that is %s, which is %s, and both would write to it"
                       .formatted(
                           volume,
@@ -120,8 +119,7 @@ public final class AttachedVolumes {
   private static boolean isMissing(String volume, Step step, ProjectedCluster before) {
     int owner = new VolumeName(volume, "").diskOwner();
     return owner != step.vmid()
-        && before.plan().steps().stream()
-            .noneMatch(one -> one.vmid() == owner && mayProvide(one, volume, step, before))
+        && before.plan().stepsOf(owner).noneMatch(one -> mayProvide(one, volume, step, before))
         && DiskReach.isMissing(volume, before.node(step), before.inventory());
   }
 
@@ -162,8 +160,7 @@ public final class AttachedVolumes {
   /** True if the plan starts a guest with a volume, perhaps before another guest gets that. */
   private static boolean startsWith(ObservedGuest guest, String volume, ProjectedCluster before) {
     return has(before.outcome().guest(guest.vmid()), volume)
-        && before.plan().steps().stream()
-            .anyMatch(one -> one.vmid() == guest.vmid() && one.starts(guest));
+        && before.plan().stepsOf(guest.vmid()).anyMatch(one -> one.starts(guest));
   }
 
   private static DestructiveAction attaching(String volume, String use) {
@@ -183,8 +180,7 @@ public final class AttachedVolumes {
   }
 
   private static boolean isReplaced(Step step, ProjectedCluster before) {
-    return before.plan().steps().stream()
-        .anyMatch(one -> one.vmid() == step.vmid() && one.operation().destroysGuest());
+    return before.plan().destroysGuest(step.vmid());
   }
 
   /** Returns the other guests that have the volume now, or get it in this plan. */

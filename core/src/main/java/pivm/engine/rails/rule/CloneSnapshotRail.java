@@ -27,10 +27,10 @@ public final class CloneSnapshotRail implements RailRule {
       return List.of();
     }
     return List.of(
-        Verdict.blocked(
+        before
+            .blocked(
                 Rail.PLAN,
-                step.id(),
-                before.subject(step),
+                step,
                 "can't be cloned: its template "
                     + source.subject()
                     + " is running, and Proxmox can only clone a stopped container or a snapshot")

@@ -157,10 +157,10 @@ public final class DestructiveRail implements RailRule {
       SortedSet<Integer> clones = Dependencies.of(before.inventory()).linkedClones(step.vmid());
       clones.removeIf(vmid -> before.guest(vmid) == null);
       if (!clones.isEmpty()) {
-        return Verdict.blocked(
+        return before
+            .blocked(
                 Rail.DESTRUCTIVE,
-                step.id(),
-                before.subject(step),
+                step,
                 "is the base of the linked clone"
                     + (clones.size() == 1 ? " " : "s ")
                     + SpelledNumbers.list(clones.stream().map(before.request()::subject).toList()))
@@ -168,10 +168,10 @@ public final class DestructiveRail implements RailRule {
       }
       if (before.request().policy().requireBackupBeforeDestroy()
           && backupAge(step.vmid(), before.request()) == null) {
-        return Verdict.blocked(
+        return before
+            .blocked(
                 Rail.DESTRUCTIVE,
-                step.id(),
-                before.subject(step),
+                step,
                 "has no backup newer than "
                     + SpelledTime.age(before.request().policy().recentBackup())
                     + ", but rails.requireBackupBeforeDestroy requires one")
@@ -262,8 +262,10 @@ public final class DestructiveRail implements RailRule {
     ObservedGuest guest = request.inventory().guest(vmid);
     boolean backedUp =
         !BackupFirst.isDue(vmid, request)
-            && request.plan().steps().stream()
-                .anyMatch(one -> one.vmid() == vmid && one.operation() instanceof Operation.Backup);
+            && request
+                .plan()
+                .stepsOf(vmid)
+                .anyMatch(one -> one.operation() instanceof Operation.Backup);
     String problem =
         guest == null || !backedUp
             ? null

@@ -27,20 +27,17 @@ public final class DiskKeeperRail implements RailRule {
       return before.request().background().halfRestored().contains(vmid)
               && goesOnWithoutDisks(step, before)
           ? List.of(
-              Verdict.blocked(
-                      Rail.DECISION,
-                      step.id(),
-                      before.subject(step),
-                      "was only partly restored, and still lacks disks")
+              before
+                  .blocked(Rail.DECISION, step, "was only partly restored, and still lacks disks")
                   .advising(toFinishRestore(before.request().inventory().guest(vmid))))
           : List.of();
     }
     boolean restore = DiskKeeper.isInRestore(keeper);
     return List.of(
-        Verdict.blocked(
+        before
+            .blocked(
                 Rail.DECISION,
-                step.id(),
-                before.subject(step),
+                step,
                 "was only partly "
                     + (restore ? "restored" : "re-created")
                     + ", and its data disks are in "

@@ -30,9 +30,7 @@ public final class DiskReachRail implements RailRule {
     return needed(step, before).stream()
         .flatMap(disk -> Stream.ofNullable(problem(disk, step, before)))
         .limit(1)
-        .map(one ->
-            Verdict.blocked(Rail.PLAN, step.id(), before.subject(step), one.reason())
-                .advising(one.advice()))
+        .map(one -> before.blocked(Rail.PLAN, step, one.reason()).advising(one.advice()))
         .toList();
   }
 
@@ -174,8 +172,7 @@ public final class DiskReachRail implements RailRule {
   }
 
   private static boolean isDestroyed(GuestDisk disk, Step step, ProjectedCluster before) {
-    ObservedGuest old = before.inventory().guest(step.vmid());
-    GuestConfig config = old == null ? null : old.config();
+    GuestConfig config = before.inventory().config(step.vmid());
     return (step.operation() instanceof Operation.Create
             || step.operation() instanceof Operation.Configure)
         && before.wasDestroyed(step.vmid())
@@ -199,8 +196,7 @@ public final class DiskReachRail implements RailRule {
             .stream()
             .map(GuestDisk::key)
             .toList();
-    ObservedGuest after = before.outcome().guest(step.vmid());
-    GuestConfig config = after == null ? null : after.config();
+    GuestConfig config = before.outcome().config(step.vmid());
     DesiredGuest entry = before.request().entry(step.vmid());
     Map<String, String> declared = entry == null ? Map.of() : Setting.values(entry.settings());
     return config == null || now.contains(disk.key())
@@ -226,8 +222,7 @@ public final class DiskReachRail implements RailRule {
         && Stream.of(guest.node(), before.node(step))
             .allMatch(node -> DiskReach.isMissing(disk.volume(), node, before.inventory()))
         && disks(guest, held -> held.volume().equals(disk.volume())).isEmpty()
-        && before.plan().steps().stream()
-            .noneMatch(one -> one.vmid() == step.vmid() && one.operation().makesGuest());
+        && !before.plan().makesGuest(step.vmid());
   }
 
   private static List<GuestDisk> needed(Step step, ProjectedCluster before) {

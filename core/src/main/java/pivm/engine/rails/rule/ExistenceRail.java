@@ -82,8 +82,7 @@ public final class ExistenceRail implements RailRule {
     ProjectedGuest guest = before.guest(step.vmid());
     if (guest == null) {
       return List.of(
-          Verdict.blocked(Rail.EXISTENCE, step.id(), before.subject(step), "no longer exists")
-              .advising("plan again"));
+          before.blocked(Rail.EXISTENCE, step, "no longer exists").advising("plan again"));
     }
     return guest.type() == type(step.operation())
         ? List.of()
@@ -150,8 +149,7 @@ public final class ExistenceRail implements RailRule {
     FormerGuestRecord former =
         before.request().background().former().getOrDefault(vmid, FormerGuestRecord.UNKNOWN);
     return (former.destroyed() != null && before.request().named().contains(vmid))
-        || before.plan().steps().stream()
-            .anyMatch(one -> one.vmid() == vmid && one.operation().destroysGuest())
+        || before.plan().destroysGuest(vmid)
         || (step.operation() instanceof Operation.Create create
             && create.restores()
             && Objects.equals(BackupName.owner(create.backup()), vmid));

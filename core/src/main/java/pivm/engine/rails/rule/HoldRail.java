@@ -37,7 +37,8 @@ public final class HoldRail implements RailRule {
       return List.of();
     }
     return List.of(
-        Verdict.blocked(Rail.HOLD, step.id(), before.subject(step), hold.finding())
+        before
+            .blocked(Rail.HOLD, step, hold.finding())
             .advising(
                 hold.awaitsResume()
                     ? Advice.command("if it was interrupted, finish it", "pivm resume")
@@ -53,8 +54,9 @@ public final class HoldRail implements RailRule {
     boolean byPerson =
         request.actor() instanceof Actor.Human && request.named().contains(step.vmid());
     return (hold.cause() == Hold.Cause.ROLLED_BACK || hold.cause() == Hold.Cause.UNHEALTHY)
-        && request.plan().steps().stream()
-            .filter(one -> one.vmid() == step.vmid())
+        && request
+            .plan()
+            .stepsOf(step.vmid())
             .anyMatch(one ->
                 one.operation() instanceof Operation.Rollback || (byPerson && one.restores()));
   }
@@ -65,9 +67,7 @@ public final class HoldRail implements RailRule {
         && request.actor() instanceof Actor.Human
         && request.named().contains(step.vmid())
         && (request.overrides().undone().contains(step.vmid())
-            || request.plan().steps().stream()
-                .filter(one -> one.vmid() == step.vmid())
-                .allMatch(HoldRail::keepsData));
+            || request.plan().stepsOf(step.vmid()).allMatch(HoldRail::keepsData));
   }
 
   private static boolean keepsData(Step step) {
@@ -92,8 +92,9 @@ public final class HoldRail implements RailRule {
   private static boolean keepsRollback(Step step, Hold hold, ReviewRequest request) {
     return hold.cause() == Hold.Cause.ROLLED_BACK
         && request.named().contains(step.vmid())
-        && request.plan().steps().stream()
-            .filter(one -> one.vmid() == step.vmid())
+        && request
+            .plan()
+            .stepsOf(step.vmid())
             .allMatch(one ->
                 one.operation() instanceof Operation.Start
                     || one.operation() instanceof Operation.TakeSnapshot

@@ -93,10 +93,10 @@ public final class ImportSizeRail implements RailRule {
 
   private static Verdict tooSmall(
       Step step, String key, String source, long size, ProjectedCluster before) {
-    return Verdict.blocked(
+    return before
+        .blocked(
             Rail.EXISTENCE,
-            step.id(),
-            before.subject(step),
+            step,
             "declares %s smaller than %s, and Proxmox can't shrink a disk".formatted(key, source))
         .advising("declare at least " + Math.ceilDiv(size, Size.GIB) + " GiB");
   }

@@ -3,7 +3,6 @@ package pivm.engine.rails.rule;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
@@ -32,8 +31,7 @@ record KeyPrivileges(List<RequiredPrivileges> requirements, List<String> rootOnl
     switch (step.operation()) {
       case Operation.Create create -> rights.add(create);
       case Operation.Configure configure -> {
-        ObservedGuest guest = before.inventory().guest(configure.vmid());
-        GuestConfig config = guest == null ? null : guest.config();
+        GuestConfig config = before.inventory().config(configure.vmid());
         boolean unprivileged = config == null || BooleanText.isOn(config.value("unprivileged"));
         configure
             .set()

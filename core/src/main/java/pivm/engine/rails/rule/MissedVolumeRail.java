@@ -34,10 +34,10 @@ public final class MissedVolumeRail implements RailRule {
       GuestDisk missed = other == null ? null : missed(other, step, before);
       if (other != null && missed != null) {
         return List.of(
-            Verdict.blocked(
+            before
+                .blocked(
                     Rail.PLAN,
-                    step.id(),
-                    before.subject(step),
+                    step,
                     "can't get a new volume on %s: it may be named like the missing %s, which is still %s of %s"
                         .formatted(
                             missed.storage(), missed.volume(), missed.key(), other.subject()))

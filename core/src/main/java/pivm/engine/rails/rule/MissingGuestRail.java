@@ -65,11 +65,8 @@ public final class MissingGuestRail implements RailRule {
     return trace == null
         ? List.of()
         : List.of(
-            Verdict.blocked(
-                    Rail.DECISION,
-                    step.id(),
-                    before.subject(step),
-                    "no longer exists (" + trace + ")")
+            before
+                .blocked(Rail.DECISION, step, "no longer exists (" + trace + ")")
                 .advising(choices(vmid, backup != null, before.request().plan().guests())));
   }
 

@@ -42,9 +42,10 @@ public final class MoveRail implements RailRule {
     // A new clone's route was checked with its creation, and it doesn't have to start where it
     // arrives.
     if (guest == null
-        || before.plan().steps().stream()
-            .anyMatch(
-                one -> one.vmid() == step.vmid() && one.operation() instanceof Operation.Clone)
+        || before
+            .plan()
+            .stepsOf(step.vmid())
+            .anyMatch(one -> one.operation() instanceof Operation.Clone)
         || before.inventory().guest(step.vmid()) == null
         || before.wasDestroyed(step.vmid())) {
       return List.of();

@@ -93,8 +93,8 @@ public final class NamingRail implements RailRule {
                 && !tags(configure.set().get("tags")).contains(AutoName.TAG));
     if (untags) {
       verdicts.add(
-          Verdict.blocked(
-                  Rail.NAMING, step.id(), before.subject(step), "must keep the tag " + AutoName.TAG)
+          before
+              .blocked(Rail.NAMING, step, "must keep the tag " + AutoName.TAG)
               .advising("don't remove it"));
     }
     return List.copyOf(verdicts);

@@ -24,10 +24,9 @@ public final class OutOfServiceRail implements RailRule {
       return List.of();
     }
     return List.of(
-        Verdict.blocked(
+        before.blocked(
             Rail.MAINTENANCE,
-            step.id(),
-            before.subject(step),
+            step,
             "is waiting for "
                 + node
                 + ", which is out of service. To bring it back: pivm node maintenance "
@@ -53,8 +52,9 @@ public final class OutOfServiceRail implements RailRule {
    */
   private static boolean restarts(Step start, ProjectedCluster before) {
     return before.request().background().interruptedRestarts().contains(start.vmid())
-        || before.plan().steps().stream()
-            .filter(step -> step.vmid() == start.vmid())
+        || before
+            .plan()
+            .stepsOf(start.vmid())
             .anyMatch(
                 step -> step.operation().stopsGuest() || step.effect() == ChangeEffect.RESTART);
   }

@@ -32,8 +32,8 @@ public final class PciRail implements RailRule {
       String conflict = conflict(device, others, before.node(step), before.inventory());
       if (conflict != null) {
         return List.of(
-            Verdict.blocked(
-                    Rail.PLAN, step.id(), before.subject(step), StartRail.refusal(step) + conflict)
+            before
+                .blocked(Rail.PLAN, step, StartRail.refusal(step) + conflict)
                 .advising("shut that down first, or remove " + device.key()));
       }
     }

@@ -61,8 +61,7 @@ final class PendingRemovals {
 
   /** All disks are destroyed with the guest, except those that are moved to another guest first. */
   private static boolean isDestroyed(Step step, ProjectedCluster before) {
-    List<Step> guestSteps =
-        before.plan().steps().stream().filter(one -> one.vmid() == step.vmid()).toList();
+    List<Step> guestSteps = before.plan().stepsOf(step.vmid()).toList();
     return guestSteps.stream().anyMatch(one -> one.operation().destroysGuest())
         && guestSteps.stream().noneMatch(one -> one.operation() instanceof Operation.HandOver);
   }

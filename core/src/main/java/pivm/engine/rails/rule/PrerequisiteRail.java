@@ -20,18 +20,14 @@ public final class PrerequisiteRail implements RailRule {
     }
     if (unmet.state() == Provision.State.BLOCKED) {
       return List.of(
-          Verdict.blocked(
-              Rail.PLAN,
-              step.id(),
-              before.subject(step),
-              "depends on " + unmet.by() + ", which is blocked"));
+          before.blocked(Rail.PLAN, step, "depends on " + unmet.by() + ", which is blocked"));
     }
     String node = unmet.what().scope();
     return List.of(
-        Verdict.blocked(
+        before
+            .blocked(
                 Rail.REBOOT,
-                step.id(),
-                before.subject(step),
+                step,
                 "waits for a reboot of " + node + ", which puts " + unmet.by() + " into effect")
             .advising(
                 Advice.of(

@@ -93,10 +93,9 @@ public final class QuorumRail implements RailRule {
       Step step, String node, ProjectedCluster before, List<Verdict> verdicts) {
     if (!before.inventory().online(node)) {
       verdicts.add(
-          Verdict.blocked(
+          before.blocked(
               Rail.QUORUM,
-              step.id(),
-              before.subject(step),
+              step,
               "can't be changed: the node "
                   + node
                   + (before.inventory().node(node) == null ? " is not known" : " is offline")));

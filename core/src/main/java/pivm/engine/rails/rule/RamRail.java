@@ -73,8 +73,9 @@ public final class RamRail implements RailRule {
 
   /** Returns the node that the guest will be on after the plan has run. */
   private static String home(Step step, ProjectedCluster before) {
-    return before.plan().steps().stream()
-        .filter(one -> one.vmid() == step.vmid())
+    return before
+        .plan()
+        .stepsOf(step.vmid())
         .map(Step::operation)
         .filter(Operation.Migrate.class::isInstance)
         .map(move -> ((Operation.Migrate) move).target())

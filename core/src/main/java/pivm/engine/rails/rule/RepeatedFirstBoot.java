@@ -33,8 +33,7 @@ final class RepeatedFirstBoot {
         || config == null
         || guest.template()
         || before.request().background().unbooted().contains(step.vmid())
-        || before.plan().steps().stream()
-            .anyMatch(one -> one.vmid() == step.vmid() && one.operation().makesGuest())) {
+        || before.plan().makesGuest(step.vmid())) {
       return List.of();
     }
     if (!CloudInitInstance.isChangedBy(change, config)) {

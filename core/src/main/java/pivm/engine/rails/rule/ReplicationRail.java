@@ -56,10 +56,9 @@ public final class ReplicationRail implements RailRule {
     return disks(state.guest(step.vmid()), state.inventory()).stream()
         .filter(disk -> keys.contains(disk.key()) && !(moves && known.contains(disk.key())))
         .map(disk ->
-            Verdict.blocked(
+            before.blocked(
                 Rail.REPLICATION,
-                step.id(),
-                before.subject(step),
+                step,
                 "is replicated to %s, and Proxmox can't replicate %s (%s), so it would %s; %s"
                     .formatted(
                         SpelledNumbers.list(jobs.stream().map(ReplicationJob::target).toList()),

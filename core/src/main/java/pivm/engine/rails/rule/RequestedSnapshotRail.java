@@ -32,11 +32,8 @@ public final class RequestedSnapshotRail implements RailRule {
       return List.of();
     }
     return List.of(
-        Verdict.blocked(
-                Rail.SNAPSHOT,
-                step.id(),
-                before.subject(step),
-                "can't be snapshotted: " + ability.reason())
+        before
+            .blocked(Rail.SNAPSHOT, step, "can't be snapshotted: " + ability.reason())
             .advising("make a backup instead: pivm guest backup " + step.vmid()));
   }
 }

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.Difference;
 import pivm.engine.model.plan.FieldChange;
@@ -65,8 +64,7 @@ final class RiskyReverts {
   }
 
   private static DestructiveAction action(Difference revert) {
-    var back =
-        new FieldChange(revert.field(), revert.actual(), revert.declared(), ChangeEffect.NONE, "");
+    var back = new FieldChange(revert.field(), revert.actual(), revert.declared());
     return new DestructiveAction(
             DestructiveAction.Kind.REVERT, "revert a manual change (" + back.text() + ")")
         .about(back.sentence());

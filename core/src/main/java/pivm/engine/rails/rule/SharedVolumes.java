@@ -90,17 +90,15 @@ public final class SharedVolumes {
                   : later.inUse(disk -> step.starts(guest) || opens(step.operation(), disk), runs);
         };
     if (used != null) {
-      return Verdict.blocked(
-              Rail.LOCK, step.id(), before.subject(step), "has to wait: " + used.use())
-          .advising(used.endUse());
+      return before.blocked(Rail.LOCK, step, "has to wait: " + used.use()).advising(used.endUse());
     }
     if (step.operation() instanceof Operation.TakeSnapshot take) {
       SharedDisks.Sharing taken = shared.taken(take.name());
       if (taken != null) {
-        return Verdict.blocked(
+        return before
+            .blocked(
                 Rail.SNAPSHOT,
-                step.id(),
-                before.subject(step),
+                step,
                 "can't get the snapshot " + take.name() + ": " + taken.namesake())
             .advising("choose another name");
       }
@@ -131,10 +129,10 @@ public final class SharedVolumes {
     return foreign(step, before)
         .filter(disk -> template || disk.key().equals(grown))
         .map(disk ->
-            Verdict.blocked(
+            before
+                .blocked(
                     Rail.DESTRUCTIVE,
-                    step.id(),
-                    before.subject(step),
+                    step,
                     "doesn't own its %s (%s), which Proxmox %s"
                         .formatted(
                             disk.key(),
@@ -172,9 +170,10 @@ public final class SharedVolumes {
         .filter(disk -> disk.isForeignTo(vmid))
         .filter(_ ->
             (before.inventory().guest(vmid) != null && !before.wasDestroyed(vmid))
-                || before.plan().steps().stream()
-                    .noneMatch(
-                        one -> one.vmid() == vmid && one.operation() instanceof Operation.Clone));
+                || before
+                    .plan()
+                    .stepsOf(vmid)
+                    .noneMatch(one -> one.operation() instanceof Operation.Clone));
   }
 
   private static @Nullable Verdict usedByAnother(Step step, ProjectedCluster before) {

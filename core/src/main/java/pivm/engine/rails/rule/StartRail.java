@@ -77,11 +77,8 @@ public final class StartRail implements RailRule {
 
   private static Verdict lacking(
       StartNeeds.Item item, PathCheck check, Step step, ProjectedCluster before) {
-    return Verdict.blocked(
-        Rail.PLAN,
-        step.id(),
-        before.subject(step),
-        "can't get its " + item.key() + ": " + check.fault(item));
+    return before.blocked(
+        Rail.PLAN, step, "can't get its " + item.key() + ": " + check.fault(item));
   }
 
   private static List<Verdict> files(
@@ -100,11 +97,8 @@ public final class StartRail implements RailRule {
         .filter(one ->
             one.cause() == GuestOutcome.Cause.ISO || one.cause() == GuestOutcome.Cause.SNIPPET)
         .map(one ->
-            Verdict.blocked(
-                    Rail.PLAN,
-                    step.id(),
-                    before.subject(step),
-                    "can't get its " + one.key() + ": " + one.reason())
+            before
+                .blocked(Rail.PLAN, step, "can't get its " + one.key() + ": " + one.reason())
                 .advising("put the file there, or name another one"))
         .toList();
   }
@@ -117,8 +111,8 @@ public final class StartRail implements RailRule {
     StartCheck.Finding obstacle = BackupStart.obstacle(guest, before.inventory());
     if (obstacle != null) {
       return List.of(
-          Verdict.blocked(
-                  Rail.PLAN, step.id(), before.subject(step), refusal(step) + obstacle.reason())
+          before
+              .blocked(Rail.PLAN, step, refusal(step) + obstacle.reason())
               .advising(obstacle.remedy()));
     }
     StartCheck.Finding doubt = BackupStart.missingBridge(guest, before.inventory());
@@ -154,9 +148,7 @@ public final class StartRail implements RailRule {
         && StartCheck.obstacle(before.inventory(), guest, ran, _ -> false) == null) {
       return List.of();
     }
-    boolean kept =
-        before.plan().steps().stream()
-            .noneMatch(one -> one.vmid() == step.vmid() && one.operation().makesGuest());
+    boolean kept = !before.plan().makesGuest(step.vmid());
     // The plan itself may provide the bridge or the file.
     StartCheck.Finding obstacle =
         StartCheck.obstacle(
@@ -175,10 +167,10 @@ public final class StartRail implements RailRule {
       return List.of();
     }
     return List.of(
-        Verdict.blocked(
+        before
+            .blocked(
                 Rail.PLAN,
-                step.id(),
-                before.subject(step),
+                step,
                 (now != null && now.running() ? "wouldn't start again: " : refusal(step))
                     + obstacle.reason())
             .advising(
@@ -189,11 +181,11 @@ public final class StartRail implements RailRule {
   }
 
   private static boolean inheritsStorages(Step step, ProjectedCluster before) {
-    return before.plan().steps().stream()
-        .anyMatch(one ->
-            one.vmid() == step.vmid()
-                && one.operation() instanceof Operation.Clone clone
-                && clone.storage() == null);
+    return before
+        .plan()
+        .stepsOf(step.vmid())
+        .anyMatch(
+            one -> one.operation() instanceof Operation.Clone clone && clone.storage() == null);
   }
 
   /** True for a missing volume that its owner's steps may create. */

@@ -73,8 +73,8 @@ public final class VersionRail implements RailRule {
             need.feature()
                 .missingOn(old.getFirst(), Objects.requireNonNull(versions.get(old.getFirst())));
         return List.of(
-            Verdict.blocked(
-                    Rail.VERSION, step.id(), before.subject(step), "can't be changed: " + reason)
+            before
+                .blocked(Rail.VERSION, step, "can't be changed: " + reason)
                 .advising(
                     "update "
                         + String.join(", ", old)
@@ -84,10 +84,10 @@ public final class VersionRail implements RailRule {
       UnreadPart unread = facts.unreadVersion(need.node());
       if (unread != null) {
         return List.of(
-            Verdict.blocked(
+            before
+                .blocked(
                     Rail.VERSION,
-                    step.id(),
-                    before.subject(step),
+                    step,
                     "can't be checked: the change needs Proxmox VE %s or later, and the %s couldn't be read (%s)"
                         .formatted(need.feature().since(), unread.subject(), unread.reason()))
                 .advising("try again"));
@@ -153,8 +153,7 @@ public final class VersionRail implements RailRule {
   }
 
   private static List<Need> chain(Operation.Resize resize, String node, Inventory inventory) {
-    ObservedGuest guest = inventory.guest(resize.vmid());
-    GuestConfig config = guest == null ? null : guest.config();
+    GuestConfig config = inventory.config(resize.vmid());
     if (config == null
         || GuestDisk.of(config).stream()
             .noneMatch(disk ->

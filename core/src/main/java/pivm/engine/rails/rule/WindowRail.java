@@ -28,7 +28,8 @@ public final class WindowRail implements RailRule {
     ReviewRequest request = before.request();
     if (step.effect() != ChangeEffect.PAUSE && putOff(step, request)) {
       return List.of(
-          Verdict.blocked(Rail.WINDOW, step.id(), before.subject(step), "needs a restart later")
+          before
+              .blocked(Rail.WINDOW, step, "needs a restart later")
               .advising(Advice.guest(": ", "reboot", step.vmid())));
     }
     DesiredGuest entry = request.entry(step.vmid());
@@ -50,10 +51,10 @@ public final class WindowRail implements RailRule {
               before.subject(step) + " may restart: the maintenance window is open"));
     }
     return List.of(
-        Verdict.blocked(
+        before
+            .blocked(
                 Rail.WINDOW,
-                step.id(),
-                before.subject(step),
+                step,
                 (step.effect() == ChangeEffect.PAUSE
                         ? "may only be paused for a snapshot"
                         : approved ? approvedWords(step, request) : "may only restart")
@@ -73,11 +74,10 @@ public final class WindowRail implements RailRule {
   /** The pull waits too, or each timer would start a run for it. */
   private static boolean updatesImageInWindow(Step step, ReviewRequest request) {
     return step.operation() instanceof ContainerImageOperation
-        && request.plan().steps().stream()
-            .anyMatch(one ->
-                one.vmid() == step.vmid()
-                    && one.operation() instanceof Work work
-                    && work.windowed());
+        && request
+            .plan()
+            .stepsOf(step.vmid())
+            .anyMatch(one -> one.operation() instanceof Work work && work.windowed());
   }
 
   static boolean putOff(Step step, ReviewRequest request) {

@@ -100,9 +100,7 @@ record StepClaims(Step step, ProjectedCluster before, Inventory listed) {
    */
   private long thinData(DiskData data, Storage storage) {
     boolean full = !new StorageSpace(listed).hasRoom(storage.id(), data.guest().node(), 1);
-    boolean live =
-        before.plan().steps().stream()
-            .anyMatch(one -> one.vmid() == step.vmid() && one.restoresLive());
+    boolean live = before.plan().stepsOf(step.vmid()).anyMatch(one -> one.restoresLive());
     return (full || live) && data.used() == null ? 0 : data.most();
   }
 
@@ -202,8 +200,9 @@ record StepClaims(Step step, ProjectedCluster before, Inventory listed) {
 
   /** Returns the size of the image that the plan imports as a disk; 0 if it is unknown. */
   private long importedSize(String key) {
-    return before.plan().steps().stream()
-        .filter(one -> one.vmid() == step.vmid())
+    return before
+        .plan()
+        .stepsOf(step.vmid())
         .flatMap(one -> Stream.ofNullable(file(ImportSizeRail.images(one).get(key))))
         .mapToLong(Storage.Volume::size)
         .sum();

@@ -14,7 +14,6 @@ import pivm.engine.kinds.keep.ProxmoxChange.Treatment;
 import pivm.engine.kinds.keep.SensitiveChanges;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.Notes;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Difference;
 import pivm.engine.model.plan.FieldChange;
@@ -138,7 +137,7 @@ public record KeptText(
     if (change.key().equals(Notes.KEY) || change.remark().equals(SensitiveChanges.NOTES)) {
       return "notes";
     }
-    var field = new FieldChange(one.field(), one.declared(), one.actual(), ChangeEffect.NONE, "");
+    var field = new FieldChange(one.field(), one.declared(), one.actual());
     return change.isConflict() && !FirewallDiff.has(field)
         ? "%s is %s in Proxmox and %s in the manifest"
             .formatted(

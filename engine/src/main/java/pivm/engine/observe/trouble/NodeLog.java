@@ -182,11 +182,9 @@ public record NodeLog(Proxmox proxmox, Inventory seen, @Nullable String user) {
     if (!missing.isEmpty()) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
-          List.of(
-              "Reading the log requires " + String.join(" and ", missing) + " on " + path + ".",
-              "A person grants that as root on a node: "
-                  + new GrantCommands(user, rights, null).command(path, missing)),
-          null);
+          "Reading the log requires " + String.join(" and ", missing) + " on " + path + ".",
+          "A person grants that as root on a node: "
+              + new GrantCommands(user, rights, null).command(path, missing));
     }
   }
 

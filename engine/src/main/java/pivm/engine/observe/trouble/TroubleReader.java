@@ -119,7 +119,7 @@ public record TroubleReader(
     var waiting = new WaitingKernels(proxmox, asRoot, store, now);
     List<Risk> troubles = new ArrayList<>();
     ParallelReads.mapSlow(
-            seen.nodes().keySet().stream().filter(seen::online).toList(),
+            seen.onlineNodes(),
             node -> {
               var reading = new NodeReading(proxmox, seen, node, unread::add);
               services.put(node, reading.failedServices());

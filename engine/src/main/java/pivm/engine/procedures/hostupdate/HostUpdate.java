@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -332,10 +331,7 @@ public final class HostUpdate {
     records.drained().values().forEach(drain -> running.addAll(drain.stopped()));
     Inventory detailed = observer.observe(ObservationRequest.of(running));
     if (!HostPlan.moves(manifest)) {
-      return observer.withHosting(
-          detailed,
-          running.stream().map(detailed::guest).filter(Objects::nonNull).toList(),
-          List.of());
+      return observer.withHosting(detailed, detailed.existing(running), List.of());
     }
     var nodes = new TreeSet<>(detailed.nodes().keySet());
     var needs = new PlanningNeeds(running, new TreeSet<>(), new TreeMap<>(), nodes);

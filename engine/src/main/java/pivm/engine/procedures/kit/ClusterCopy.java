@@ -264,10 +264,8 @@ final class ClusterCopy {
   private static PivmException unreadable(String why) {
     return new PivmException(
         ExitCode.FAILED,
-        List.of(
-            "The cluster can't be read: " + why + ".",
-            "No kit was written, and the earlier ones are kept. To find the cause: pivm doctor"),
-        null);
+        "The cluster can't be read: " + why + ".",
+        "No kit was written, and the earlier ones are kept. To find the cause: pivm doctor");
   }
 
   List<KitSummary.KeptStorage> storages() {

@@ -127,8 +127,7 @@ public record Kit(KitSummary summary, KitFiles files) {
   }
 
   private static PivmException refused(String problem, String next) {
-    return new PivmException(
-        ExitCode.FAILED, List.of(problem, next + " Nothing was changed."), null);
+    return new PivmException(ExitCode.FAILED, problem, next + " Nothing was changed.");
   }
 
   byte[] encrypt() {

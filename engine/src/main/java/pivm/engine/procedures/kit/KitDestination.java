@@ -29,10 +29,8 @@ public sealed interface KitDestination permits KitFolder, KitServer {
         || (server == null && text.matches("~.*|[^/]*:.*"))) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              JsonText.write(Json.of(text)) + " is not a place for kits.",
-              "Use /FOLDER, USER@HOST:FOLDER or ssh://USER@HOST:PORT/FOLDER, without any of \" \\ * ? %"),
-          null);
+          JsonText.write(Json.of(text)) + " is not a place for kits.",
+          "Use /FOLDER, USER@HOST:FOLDER or ssh://USER@HOST:PORT/FOLDER, without any of \" \\ * ? %");
     }
     return server == null ? new KitFolder(base.resolve(text).normalize()) : server;
   }

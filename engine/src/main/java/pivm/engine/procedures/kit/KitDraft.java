@@ -57,10 +57,8 @@ public final class KitDraft {
     if (key == null) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "A kit is encrypted for the offline key, and this machine knows none for the cluster.",
-              "If PIVM applies the manifests on another machine, write the kit there. Otherwise: pivm secret init"),
-          null);
+          "A kit is encrypted for the offline key, and this machine knows none for the cluster.",
+          "If PIVM applies the manifests on another machine, write the kit there. Otherwise: pivm secret init");
     }
     recipient = key.offline();
     Stream.of(List.of(ClusterKey.DOCUMENT), DOCUMENTS, GIT_DOCUMENTS)

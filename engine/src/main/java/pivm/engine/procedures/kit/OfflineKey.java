@@ -42,8 +42,8 @@ public final class OfflineKey {
     if (keys.isEmpty()) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(problem, "Use the key that pivm secret init printed. Nothing was changed."),
-          null);
+          problem,
+          "Use the key that pivm secret init printed. Nothing was changed.");
     }
     return keys;
   }

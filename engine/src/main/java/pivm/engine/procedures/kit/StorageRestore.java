@@ -72,16 +72,14 @@ record StorageRestore(Kit kit, Proxmox proxmox, String id, UnaryOperator<String>
     if (key != null) {
       throw new PivmException(
           ExitCode.BLOCKED,
-          List.of(
-              "The storage "
-                  + id
-                  + " has another encryption key than the kit, so the backups can't be read.",
-              "Keep a copy of /etc/pve/priv/storage/"
-                  + id
-                  + ".enc, then remove that key: pvesm set "
-                  + id
-                  + " --delete encryption-key"),
-          null);
+          "The storage "
+              + id
+              + " has another encryption key than the kit, so the backups can't be read.",
+          "Keep a copy of /etc/pve/priv/storage/"
+              + id
+              + ".enc, then remove that key: pvesm set "
+              + id
+              + " --delete encryption-key");
     }
     secrets.keySet().retainAll(Set.of(KEY, MASTER_KEY));
     send(ApiCall.put("/storage/" + id), Map.of("digest", present.text("digest", "")), secrets);

@@ -257,16 +257,7 @@ public final class DrainSteps {
 
   private String add(Stage stage, Set<String> after, Set<String> despite) {
     var operation = new DrainOperation.OfNode(node, purpose, stage);
-    return add(
-        new Step(
-            operation.stepId(),
-            new TreeSet<>(after),
-            operation,
-            node,
-            ChangeEffect.NONE,
-            0,
-            new TreeSet<>()),
-        despite);
+    return add(new Step(operation.stepId(), new TreeSet<>(after), operation, node), despite);
   }
 
   private String add(Step step, Set<String> despite) {

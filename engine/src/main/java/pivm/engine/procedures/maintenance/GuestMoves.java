@@ -22,7 +22,6 @@ import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.procedures.node.NodeSession;
@@ -138,7 +137,7 @@ record GuestMoves(NodeSession node, DrainSettings settings, Instant deadline) {
 
   /** Records a change for the guest's history. */
   void changing(String field, @Nullable String from, String to) {
-    context().changing(List.of(new FieldChange(field, from, to, ChangeEffect.NONE, "")));
+    context().changing(List.of(new FieldChange(field, from, to)));
   }
 
   /**

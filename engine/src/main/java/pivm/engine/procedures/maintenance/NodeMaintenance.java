@@ -406,15 +406,9 @@ public record NodeMaintenance(
       plan.lacksRoom(
           new FreeMemory(policy).withoutRoom(guests, known.drain(), inventory, parameters.now()));
       plan.restoresAutostart(
-          known.drain().autostart().stream()
-              .flatMap(vmid -> Stream.ofNullable(inventory.guest(vmid)))
-              .toList(),
-          known.drain().lent("onboot").keySet().stream()
-              .flatMap(vmid -> Stream.ofNullable(inventory.guest(vmid)))
-              .toList(),
-          known.drain().lent("startup").keySet().stream()
-              .flatMap(vmid -> Stream.ofNullable(inventory.guest(vmid)))
-              .toList());
+          inventory.existing(known.drain().autostart()),
+          inventory.existing(known.drain().lent("onboot").keySet()),
+          inventory.existing(known.drain().lent("startup").keySet()));
       result =
           plan.bringBack(
               exists && known.drain().maintenance(),

@@ -156,8 +156,7 @@ final class RebootPlan {
             new Evacuation(node, guests).vmids(move -> ReturningGuests.staysOff(node, move)));
     String id = MaintenanceOperation.stepId(node, true);
     var after = new TreeSet<>(opening == null ? Set.<String>of() : Set.of(opening.id()));
-    steps.add(
-        new Step(id, after, back, node, ChangeEffect.NONE, 0, new TreeSet<>()).following(last()));
+    steps.add(new Step(id, after, back, node).following(last()));
     steps.addAll(
         new DrainSteps(node, DrainOperation.Purpose.MAINTENANCE, inventory, parameters.declared())
             .back(id, guests));

@@ -90,8 +90,7 @@ public record ClusterPower(
   private PowerPlan plan(Inventory inventory, DesiredState entries, PowerTimes times) {
     String entry =
         inventory.rights().has("/", "Sys.Audit") ? new ClusterSwitches(proxmox).entryNode() : null;
-    String any =
-        inventory.nodes().keySet().stream().filter(inventory::online).findFirst().orElse("");
+    String any = inventory.firstOnlineNode();
     return new PowerPlan(inventory, entries, times, Objects.requireNonNullElse(entry, any));
   }
 

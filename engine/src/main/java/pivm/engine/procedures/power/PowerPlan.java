@@ -92,7 +92,7 @@ final class PowerPlan {
       Set<Integer> held) {
     Noout noout = ceph.noout();
     List<ObservedGuest> running = running(inventory);
-    List<String> online = inventory.nodes().keySet().stream().filter(inventory::online).toList();
+    List<String> online = inventory.onlineNodes();
     boolean ha = inventory.guests().values().stream().anyMatch(guest -> guest.ha() != null);
     boolean quorate = !Boolean.FALSE.equals(inventory.cluster().quorate());
     boolean disarm = ha && quorate && arming == Arming.ARMED;

@@ -148,15 +148,7 @@ public final class RehearsalPlanner {
         continue;
       }
       var removal = new RehearsalOperation.RemoveCopy(guest.type(), guest.vmid());
-      steps.add(
-          new Step(
-              "leftover/" + guest.vmid(),
-              new TreeSet<>(),
-              removal,
-              guest.node(),
-              ChangeEffect.NONE,
-              0,
-              new TreeSet<>()));
+      steps.add(new Step("leftover/" + guest.vmid(), new TreeSet<>(), removal, guest.node()));
       changes.add(
           new Change(
               RehearsalOperation.KIND,
@@ -391,7 +383,7 @@ public final class RehearsalPlanner {
   }
 
   private static FieldChange field(String path, String value) {
-    return new FieldChange(path, null, value, ChangeEffect.NONE, "");
+    return new FieldChange(path, null, value);
   }
 
   private RehearsalOperation.Member member(

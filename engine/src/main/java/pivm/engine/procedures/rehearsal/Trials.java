@@ -48,8 +48,7 @@ public record Trials(SortedMap<Integer, RehearsalOperation.Trial> byGuest, List<
     plan.steps().stream().filter(Step::onGuest).forEach(step -> vmids.add(step.vmid()));
     for (int vmid : vmids) {
       ObservedGuest guest = seen.guest(vmid);
-      List<Operation> operations =
-          plan.steps().stream().filter(step -> step.vmid() == vmid).map(Step::operation).toList();
+      List<Operation> operations = plan.stepsOf(vmid).map(Step::operation).toList();
       if (guest == null || operations.stream().anyMatch(Operation.Destroy.class::isInstance)) {
         untried.add(
             (guest == null

@@ -28,7 +28,6 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.MarkedNote;
-import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanBasis;
@@ -287,14 +286,6 @@ public final class VolumePlanner {
     }
     steps.addAll(chain.steps());
     changes.add(
-        new Change(
-            ObjectKind.GUESTS,
-            guest.asSubject(),
-            guest.node(),
-            ChangeAction.CHANGE,
-            "asked",
-            fields,
-            notes,
-            MarkedNote.prominent(notes)));
+        Change.of(guest, ChangeAction.CHANGE, "asked", fields, notes, MarkedNote.prominent(notes)));
   }
 }

@@ -68,7 +68,7 @@ public final class VolumeSurvey {
         PlanningNeeds.listed(places).ofGuests(owners.contains(0) ? new TreeSet<>() : owners);
     Inventory listed = observer.details(first, lists);
     this.listAgain = () -> observer.details(first, lists);
-    first.nodes().keySet().stream().filter(first::online).forEach(node -> readTasks(node, first));
+    first.onlineNodes().forEach(node -> readTasks(node, first));
     if (names.stream().allMatch(VolumeName::isBackup)) {
       this.inventory = listed;
     } else {

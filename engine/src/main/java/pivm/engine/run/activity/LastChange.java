@@ -13,7 +13,6 @@ import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.SentValueCheck;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 
 /**
@@ -260,7 +259,7 @@ public record LastChange(
     }
 
     private boolean same(@Nullable String sent, @Nullable String found) {
-      String shown = new FieldChange(field, null, found, ChangeEffect.NONE, "").to();
+      String shown = new FieldChange(field, null, found).to();
       return sent == null
           ? found == null
           : sent.startsWith("(")

@@ -12,7 +12,6 @@ import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.run.history.History;
 
@@ -88,7 +87,7 @@ public record OwnChange(
             .parameters()
             .forEach((key, setting) -> {
               if (setting instanceof Setting.Value(String text)) {
-                fields.put(key, new FieldChange(key, null, text, ChangeEffect.NONE, ""));
+                fields.put(key, new FieldChange(key, null, text));
               }
             });
       }

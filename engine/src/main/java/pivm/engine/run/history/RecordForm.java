@@ -7,7 +7,6 @@ import pivm.engine.migration.FormerJournals;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
@@ -118,8 +117,7 @@ final class RecordForm {
 
   private static FieldChange field(Json json) {
     Json.Obj form = json.asObject();
-    return new FieldChange(
-        form.text("path", ""), form.text("from"), form.text("to"), ChangeEffect.NONE, "");
+    return new FieldChange(form.text("path", ""), form.text("from"), form.text("to"));
   }
 
   private RecordForm() {}

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectRunChanges;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.reference.Link;
 import pivm.proxmox.ProxmoxException;
@@ -99,6 +98,6 @@ public final class DeletedPermissions {
   }
 
   private static FieldChange field(String path, @Nullable String value) {
-    return new FieldChange(path, value, null, ChangeEffect.NONE, "");
+    return new FieldChange(path, value, null);
   }
 }

@@ -53,8 +53,7 @@ final class RealmRules implements CollectionRules {
     return all.stream()
         .skip(1)
         .map(one ->
-            new Finding(
-                Finding.Severity.ERROR,
+            Finding.error(
                 one.place(),
                 AccessRows.REALMS.subject(one.id()),
                 "realm " + all.getFirst().id() + " is the default too; choose one"))

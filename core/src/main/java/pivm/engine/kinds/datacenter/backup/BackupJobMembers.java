@@ -68,8 +68,7 @@ public final class BackupJobMembers extends Membership {
             String other = job == null ? null : contradiction(job, guest);
             if (job != null && other != null) {
               faults.add(
-                  new Finding(
-                      Finding.Severity.ERROR,
+                  Finding.error(
                       guest.place(),
                       guest.subject(),
                       "backup_job is "

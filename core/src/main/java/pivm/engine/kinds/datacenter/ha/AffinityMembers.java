@@ -244,8 +244,7 @@ public final class AffinityMembers extends Membership {
   }
 
   private static Finding error(DesiredObject entry, String message) {
-    return new Finding(
-        Finding.Severity.ERROR, entry.place(), HaRows.RULES.subject(entry.id()), message);
+    return Finding.error(entry.place(), HaRows.RULES.subject(entry.id()), message);
   }
 
   /** Returns the command that takes all absent rules out of a guest's entry. */

@@ -109,8 +109,7 @@ final class ReplicatedGuests extends Ownership {
       String target = job.value("target");
       if (guest != null && declares(guest)) {
         found.add(
-            new Finding(
-                Finding.Severity.ERROR,
+            Finding.error(
                 guest.place(),
                 guest.subject(),
                 "it has replicate, and its replication job "
@@ -121,8 +120,7 @@ final class ReplicatedGuests extends Ownership {
       } else if (target != null && targets.putIfAbsent(vmid + " " + target, job.id()) != null) {
         String first = targets.get(vmid + " " + target);
         found.add(
-            new Finding(
-                Finding.Severity.ERROR,
+            Finding.error(
                 job.place(),
                 HaRows.REPLICATION_JOBS.subject(job.id()),
                 "the job "

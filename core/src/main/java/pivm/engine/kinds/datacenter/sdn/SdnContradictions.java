@@ -133,6 +133,6 @@ final class SdnContradictions {
   }
 
   private void error(ClusterCollection row, DesiredObject entry, String message) {
-    found.add(new Finding(Finding.Severity.ERROR, entry.place(), row.subject(entry.id()), message));
+    found.add(Finding.error(entry.place(), row.subject(entry.id()), message));
   }
 }

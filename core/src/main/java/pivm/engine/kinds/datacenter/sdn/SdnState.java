@@ -106,10 +106,7 @@ public record SdnState(ObjectReader reader) {
   /** Asks the nodes that are online. */
   public List<Fault> faults() {
     Inventory inventory = reader.inventory();
-    return reader
-        .each(
-            inventory.nodes().keySet().stream().filter(inventory::online).toList(), this::faultsOn)
-        .stream()
+    return reader.each(inventory.onlineNodes(), this::faultsOn).stream()
         .flatMap(List::stream)
         .toList();
   }

@@ -45,7 +45,7 @@ final class VnetSetUsers {
     List<RuleList> lists = new ArrayList<>();
     Stream.of(
             Stream.of(FirewallScope.CLUSTER),
-            inventory.nodes().keySet().stream().filter(inventory::online).map(FirewallScope::node),
+            inventory.onlineNodes().stream().map(FirewallScope::node),
             facts.objects().keySet().stream()
                 .filter(one -> !one.equals(vnet))
                 .map(FirewallScope::vnet))

@@ -104,15 +104,7 @@ public abstract class SystemShape extends ObjectShape implements CollectionRules
   /** The first online node stands for what all nodes share. */
   static NodeSystem system(String owner, ObjectReader reader) {
     Inventory inventory = reader.inventory();
-    return reader
-        .systems()
-        .of(
-            owner.isEmpty()
-                ? inventory.nodes().keySet().stream()
-                    .filter(inventory::online)
-                    .findFirst()
-                    .orElse("")
-                : owner);
+    return reader.systems().of(owner.isEmpty() ? inventory.firstOnlineNode() : owner);
   }
 
   /** Its row's path is just the node's name. */

@@ -38,7 +38,6 @@ import pivm.engine.model.manifest.read.ManifestContext;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.Plan;
@@ -221,8 +220,7 @@ public final class EntryUpdate {
     if (entry.origin() instanceof Origin.Image(ImageReference named, _)
         && runs != null
         && !named.equals(named.pinned() ? runs : runs.at(""))) {
-      fields.add(
-          new FieldChange(Origin.Image.FIELD, runs.brief(), named.brief(), ChangeEffect.NONE, ""));
+      fields.add(new FieldChange(Origin.Image.FIELD, runs.brief(), named.brief()));
     }
     fields.addAll(placement(entry));
     fields.removeIf(field -> !adopted.takes(GuestValues.field(field.path())));
@@ -233,18 +231,18 @@ public final class EntryUpdate {
   private List<FieldChange> placement(DesiredGuest entry) {
     List<FieldChange> fields = new ArrayList<>();
     if (!adopted.wanted().isAll() && entry.node() != null && !guest.node().equals(entry.node())) {
-      fields.add(new FieldChange("node", guest.node(), entry.node(), ChangeEffect.NONE, ""));
+      fields.add(new FieldChange("node", guest.node(), entry.node()));
     }
     if (entry.others() != DesiredGuest.Others.IGNORE) {
       String raw = adopted.completes() ? RawLines.undeclared(entry, guest) : null;
       if (raw != null) {
-        fields.add(new FieldChange(GuestConfig.RAW, raw, null, ChangeEffect.NONE, ""));
+        fields.add(new FieldChange(GuestConfig.RAW, raw, null));
       }
       if (entry.pool() == null && guest.pool() != null) {
-        fields.add(new FieldChange("pool", guest.pool(), null, ChangeEffect.NONE, ""));
+        fields.add(new FieldChange("pool", guest.pool(), null));
       }
       if (entry.ha() == null && guest.ha() != null) {
-        fields.add(new FieldChange("ha.state", guest.ha().state(), null, ChangeEffect.NONE, ""));
+        fields.add(new FieldChange("ha.state", guest.ha().state(), null));
       }
     }
     fields.removeIf(field -> entry.ignored().contains(FieldSelection.key(field.path())));
@@ -260,12 +258,12 @@ public final class EntryUpdate {
     }
     String pool = entry.pool();
     if (pool != null && !pool.equals(Objects.requireNonNullElse(guest.pool(), ""))) {
-      fields.add(new FieldChange("pool", guest.pool(), pool, ChangeEffect.NONE, ""));
+      fields.add(new FieldChange("pool", guest.pool(), pool));
     }
     if (guest.template()
         && Set.of(DesiredGuest.Power.RUNNING, DesiredGuest.Power.STOPPED).contains(entry.power())) {
       String declared = entry.power().name().toLowerCase(Locale.ROOT);
-      fields.add(new FieldChange(GuestValues.POWER, "template", declared, ChangeEffect.NONE, ""));
+      fields.add(new FieldChange(GuestValues.POWER, "template", declared));
     }
     var diff =
         new GuestDiff(
@@ -279,10 +277,10 @@ public final class EntryUpdate {
       String key = difference.key();
       if (difference instanceof KeyDifference.Impossible
           && entry.settings().get(key) instanceof Setting.Value(String declared)) {
-        fields.add(new FieldChange(key, config.next(key), declared, ChangeEffect.NONE, ""));
+        fields.add(new FieldChange(key, config.next(key), declared));
       } else if (key.equals(CLOUD_INIT)) {
         // There is no room for the drive that the entry asks for.
-        fields.add(new FieldChange(key, null, "enabled", ChangeEffect.NONE, ""));
+        fields.add(new FieldChange(key, null, "enabled"));
       }
     }
     return fields;

@@ -186,9 +186,7 @@ public final class FilePlanner {
         }
       }
       if (!nodes.isEmpty()) {
-        fields.add(
-            new FieldChange(
-                file.role().copy(), String.join(", ", nodes), file.path(), ChangeEffect.NONE, ""));
+        fields.add(new FieldChange(file.role().copy(), String.join(", ", nodes), file.path()));
       }
     }
     return fields;
@@ -307,8 +305,7 @@ public final class FilePlanner {
       if (RequestedEntry.isWhole(requested)
           || requested.has(path)
           || requested.has(file.role().planned())) {
-        fields.add(
-            new FieldChange(path, String.join(", ", faults), file.path(), ChangeEffect.NONE, ""));
+        fields.add(new FieldChange(path, String.join(", ", faults), file.path()));
         copy(file, storage, nodes);
       } else {
         fields.add(ManualChanges.kept(path, String.join(", ", faults), file.path()));
@@ -350,16 +347,9 @@ public final class FilePlanner {
                   List.of(),
                   List.of());
       boolean onlyFiles = plan.steps().isEmpty() && !chain.isEmpty();
-      return new Change(
-          was.kind(),
-          was.about(),
-          was.node(),
-          onlyFiles ? ChangeAction.CHANGE : was.action(),
-          onlyFiles ? "drift" : was.reason(),
-          Stream.concat(was.fields().stream(), fields.stream()).toList(),
-          Stream.concat(was.notes().stream(), notes.stream().map(MarkedNote::text)).toList(),
-          Stream.concat(was.marked().stream(), notes.stream()).toList(),
-          was.facts());
+      return (onlyFiles ? was.asDrift() : was)
+          .withFields(Stream.concat(was.fields().stream(), fields.stream()).toList())
+          .withNotes(notes.stream().map(MarkedNote::text).toList(), notes);
     }
   }
 }

@@ -61,12 +61,12 @@ public final class FirstSetup {
         && (guest.type() == GuestType.LXC || (config != null && GuestAgent.on(config)))) {
       chain.add(
           "health", new HealthOperation(guest.type(), guest.vmid(), health), ChangeEffect.NONE);
-      fields.add(new FieldChange("health", null, health.words(), ChangeEffect.NONE, ""));
+      fields.add(new FieldChange("health", null, health.words()));
     }
   }
 
   public static List<FieldChange> shown(GuestSetup setup) {
-    return List.of(new FieldChange("setup", null, words(setup), ChangeEffect.NONE, ""));
+    return List.of(new FieldChange("setup", null, words(setup)));
   }
 
   private static String unseen(GuestType type, @Nullable GuestConfig config) {

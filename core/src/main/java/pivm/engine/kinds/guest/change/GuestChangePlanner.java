@@ -27,7 +27,6 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.DueWork;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.MarkedNote;
-import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Step;
@@ -358,7 +357,7 @@ public final class GuestChangePlanner {
         WithheldValues.startAnyway(chain);
       } else {
         String from = observed.power() == PowerState.SUSPENDED ? "suspended" : "stopped";
-        fields.add(new FieldChange("power", from, "running", ChangeEffect.NONE, ""));
+        fields.add(new FieldChange("power", from, "running"));
       }
     }
   }
@@ -451,15 +450,7 @@ public final class GuestChangePlanner {
           case START, STOP, TEMPLATE -> "power";
           case CHANGE, RESTART, CREATE, DESTROY, GONE -> "drift";
         };
-    return new Change(
-        ObjectKind.GUESTS,
-        observed.asSubject(),
-        observed.node(),
-        action,
-        reason,
-        fields,
-        notes,
-        marked);
+    return Change.of(observed, action, reason, fields, notes, marked);
   }
 
   private @Nullable UnreadPart unseenPower() {

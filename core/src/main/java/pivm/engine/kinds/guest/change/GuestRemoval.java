@@ -16,7 +16,6 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.proxmox.config.DiskValue;
 import pivm.proxmox.config.GuestConfig;
@@ -51,10 +50,8 @@ public final class GuestRemoval {
     }
     chain.add("destroy", new Operation.Destroy(guest.type(), guest.vmid()), ChangeEffect.NONE);
     Change change =
-        new Change(
-            ObjectKind.GUESTS,
-            observed.asSubject(),
-            observed.node(),
+        Change.of(
+            observed,
             ChangeAction.DESTROY,
             "absent",
             disks(observed),
@@ -82,7 +79,7 @@ public final class GuestRemoval {
               && key.holdsVolume()
               && owned(key, text)
               && !GuestDisk.read(observed.type(), name, text).isForeignTo(observed.vmid())) {
-            disks.add(new FieldChange(name, text, null, ChangeEffect.NONE, ""));
+            disks.add(new FieldChange(name, text, null));
           }
         });
     return disks;

@@ -48,7 +48,7 @@ final class HaRules {
             0,
             // All rules share a file.
             Set.of("ha"));
-        fields.add(new FieldChange("ha.rules", null, name, ChangeEffect.NONE, ""));
+        fields.add(new FieldChange("ha.rules", null, name));
       }
     }
   }

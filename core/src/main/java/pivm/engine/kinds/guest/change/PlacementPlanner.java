@@ -179,14 +179,14 @@ public final class PlacementPlanner {
         "pool",
         new Operation.SetPool(desired.type(), desired.vmid(), wanted, present),
         ChangeEffect.NONE);
-    fields.add(new FieldChange("pool", present, wanted, ChangeEffect.NONE, ""));
+    fields.add(new FieldChange("pool", present, wanted));
   }
 
   private void ha(HighAvailability wanted, @Nullable HaResource present) {
     if (wanted.equals(HighAvailability.NONE)) {
       if (present != null) {
         chain.add("ha", new Operation.RemoveHa(desired.type(), desired.vmid()), ChangeEffect.NONE);
-        fields.add(new FieldChange("ha.state", present.state(), null, ChangeEffect.NONE, ""));
+        fields.add(new FieldChange("ha.state", present.state(), null));
       }
       return;
     }
@@ -226,9 +226,7 @@ public final class PlacementPlanner {
 
   private void field(String path, @Nullable Object from, @Nullable Object to) {
     if (to != null && !Objects.equals(from, to)) {
-      fields.add(
-          new FieldChange(
-              path, from == null ? null : from.toString(), to.toString(), ChangeEffect.NONE, ""));
+      fields.add(new FieldChange(path, from == null ? null : from.toString(), to.toString()));
     }
   }
 }

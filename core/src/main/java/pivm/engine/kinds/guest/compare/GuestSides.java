@@ -347,21 +347,14 @@ public final class GuestSides {
     List<String> parts = new ArrayList<>(parts(name, named));
     String size = name + "." + GuestValues.SIZE;
     if (declared.containsKey(name + "." + GuestValues.STORAGE) && parts.remove(size)) {
-      values.differs(
-          new FieldChange(
-              size, size(actual.get(size)), size(declared.get(size)), ChangeEffect.NONE, ""));
+      values.differs(new FieldChange(size, size(actual.get(size)), size(declared.get(size))));
     } else if (parts.isEmpty()) {
       parts.add(name);
     }
     if (!parts.isEmpty()) {
       values.differs(
           guest.asSubject(),
-          new FieldChange(
-              name,
-              config.next(name),
-              Setting.values(entry.settings()).get(name),
-              ChangeEffect.NONE,
-              ""),
+          new FieldChange(name, config.next(name), Setting.values(entry.settings()).get(name)),
           parts,
           Handling.CORRECTED);
     }
@@ -412,10 +405,7 @@ public final class GuestSides {
 
   private void differs(String field, @Nullable String from, @Nullable String to, String path) {
     values.differs(
-        guest.asSubject(),
-        new FieldChange(field, from, to, ChangeEffect.NONE, ""),
-        List.of(path),
-        Handling.CORRECTED);
+        guest.asSubject(), new FieldChange(field, from, to), List.of(path), Handling.CORRECTED);
   }
 
   private void undeclared(String key, String field) {

@@ -93,9 +93,7 @@ public final class GuestValues {
       return requested;
     }
     Set<String> keys = new HashSet<>();
-    change.fields().stream()
-        .filter(field -> field.effect() != ChangeEffect.REPORTED)
-        .forEach(field -> keys.add(field(FieldSelection.key(field.path()))));
+    change.planned().forEach(field -> keys.add(field(FieldSelection.key(field.path()))));
     if (change.fields().stream().anyMatch(GuestValues::changesCloudInitDrive)) {
       keys.add(CLOUD_INIT);
     }

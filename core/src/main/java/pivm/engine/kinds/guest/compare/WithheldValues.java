@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.TreeSet;
 import pivm.engine.model.boot.CloudInitInstance;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.GuestFileOperation;
@@ -93,8 +92,7 @@ public final class WithheldValues {
       List<DesiredGuest> entries, Inventory inventory, PlanOptions options) {
     var vmids = new TreeSet<>(options.asked());
     for (DesiredGuest entry : entries) {
-      ObservedGuest guest = inventory.guest(entry.vmid());
-      GuestConfig config = guest == null ? null : guest.config();
+      GuestConfig config = inventory.config(entry.vmid());
       if (config != null && !cards(entry, config, inventory, options.before()).isEmpty()) {
         vmids.add(entry.vmid());
       }

@@ -277,7 +277,7 @@ final class ClonePlanner {
         (origin.linked() ? "linked clone of " : "clone of ")
             + origin.source()
             + (snapshot() == null ? "" : " at its snapshot " + snapshot());
-    fields.add(new FieldChange("template", null, description, ChangeEffect.NONE, ""));
+    fields.add(new FieldChange("template", null, description));
     String passing = route != null ? notes : notes == null && snapshot() != null ? "" : null;
     applyDeclaration(chain, storage, passing, fields, obstacles);
   }

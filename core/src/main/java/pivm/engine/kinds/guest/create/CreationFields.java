@@ -6,7 +6,6 @@ import java.util.Map;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 
 /** Lists the fields that a plan shows for a new guest. */
@@ -38,7 +37,7 @@ final class CreationFields {
   }
 
   private static FieldChange field(String path, String to) {
-    return new FieldChange(path, null, to, ChangeEffect.NONE, "");
+    return new FieldChange(path, null, to);
   }
 
   private CreationFields() {}

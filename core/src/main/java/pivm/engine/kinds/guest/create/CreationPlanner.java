@@ -441,7 +441,7 @@ public final class CreationPlanner {
           "template",
           new Operation.ConvertToTemplate(guest.type(), guest.vmid()),
           ChangeEffect.NONE);
-      fields.add(new FieldChange("template", null, "1", ChangeEffect.NONE, ""));
+      fields.add(new FieldChange("template", null, "1"));
     }
     if (starts(guest)) {
       CloudInitSetup.plan(guest, predicted.config(), inventory, chain, obstacles);
@@ -459,7 +459,7 @@ public final class CreationPlanner {
           memory,
           Set.of());
       if (guest.power() == Power.RUNNING) {
-        fields.add(new FieldChange("power", null, "running", ChangeEffect.NONE, ""));
+        fields.add(new FieldChange("power", null, "running"));
         promised.merge(chain.node(), memory, Long::sum);
       }
       FirstSetup.plan(guest, predicted.config(), chain, fields, obstacles);

@@ -66,8 +66,7 @@ final class GuestConsistencyCheck {
   private static SortedMap<String, String> afterRestart(
       GuestConfig predicted, GuestPlan plan, DesiredGuest guest, Inventory inventory) {
     var values = new TreeMap<>(predicted.values());
-    ObservedGuest now = inventory.guest(guest.vmid());
-    GuestConfig config = now == null ? null : now.config();
+    GuestConfig config = inventory.config(guest.vmid());
     if (config != null) {
       config.pending().keySet().stream()
           .filter(key -> !guest.settings().containsKey(key))

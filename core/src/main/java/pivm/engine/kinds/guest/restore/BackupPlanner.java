@@ -16,7 +16,6 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.settings.RailPolicy;
@@ -62,15 +61,11 @@ public record BackupPlanner(@Nullable String storage, @Nullable String note, Rai
           "it doesn't contain " + SpelledNumbers.list(lacking) + ", which Proxmox doesn't back up");
     }
     var change =
-        new Change(
-            ObjectKind.GUESTS,
-            guest.asSubject(),
-            guest.node(),
+        Change.of(
+            guest,
             ChangeAction.CHANGE,
             "asked",
-            List.of(
-                new FieldChange(
-                    "backup", null, "to " + operation.storage(), ChangeEffect.NONE, "")),
+            List.of(new FieldChange("backup", null, "to " + operation.storage())),
             notes);
     return Planner.assemble(
         List.of(change),

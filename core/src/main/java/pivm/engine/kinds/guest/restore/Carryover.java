@@ -18,7 +18,6 @@ import pivm.engine.model.operation.ReattachOperation;
 import pivm.engine.model.operation.ReattachOperation.Reattach;
 import pivm.engine.model.operation.ReattachOperation.RenewReplica;
 import pivm.engine.model.operation.RequiredPrivileges;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.restore.RightsAfterDestruction;
 import pivm.engine.text.SpelledNumbers;
@@ -117,7 +116,7 @@ final class Carryover {
             .filter(step -> ha || !isStartOrLater(step, steps))
             .forEach(step -> after.add(step.id()));
       }
-      var step = new Step(id, after, operation, next.node(), ChangeEffect.NONE, 0, new TreeSet<>());
+      var step = new Step(id, after, operation, next.node());
       if (firewall) {
         all.replaceAll(one -> startsGuest(one) ? one.withAfter(with(one.after(), id)) : one);
       }

@@ -134,7 +134,7 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
             found.node(),
             ChangeAction.CREATE,
             "asked",
-            List.of(new FieldChange("backup", null, backup, ChangeEffect.NONE, "")),
+            List.of(new FieldChange("backup", null, backup)),
             notes(
                 guestCopy,
                 shared,

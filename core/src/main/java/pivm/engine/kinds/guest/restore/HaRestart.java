@@ -86,8 +86,7 @@ public final class HaRestart {
     Change whole =
         change.fields().stream().anyMatch(field -> field.path().equals(GuestValues.POWER))
             ? change
-            : change.with(
-                new FieldChange(GuestValues.POWER, "stopped", "running", ChangeEffect.NONE, ""));
+            : change.with(new FieldChange(GuestValues.POWER, "stopped", "running"));
     return whole.withMomentary(
         failed ? "HA has given up on it, so its HA resource is disabled first" : null);
   }

@@ -118,7 +118,7 @@ public record RebuildPlanner(
                 chain,
                 subject,
                 ChangeAction.CREATE,
-                new FieldChange("disks", null, "those that survived", ChangeEffect.NONE, ""),
+                new FieldChange("disks", null, "those that survived"),
                 inventory));
       } else {
         plans.add(
@@ -128,16 +128,12 @@ public record RebuildPlanner(
                 one.pool()));
       }
     }
-    start.stream()
-        .map(inventory::guest)
-        .filter(Objects::nonNull)
+    inventory
+        .existing(start)
         .forEach(guest -> plans.add(start(guest, desired.guest(guest.vmid()), inventory)));
     protect.forEach(vmid ->
         plans.add(protection(vmid, inventory.subject(vmid, desired.guest(vmid)), inventory)));
-    clear.stream()
-        .map(inventory::guest)
-        .filter(Objects::nonNull)
-        .forEach(guest -> plans.add(clearance(guest, inventory)));
+    inventory.existing(clear).forEach(guest -> plans.add(clearance(guest, inventory)));
     for (Edit edit : edits) {
       ObservedGuest guest = inventory.guest(edit.operation().vmid());
       if (guest != null) {
@@ -154,7 +150,7 @@ public record RebuildPlanner(
         chain,
         guest.asSubject(),
         ChangeAction.CHANGE,
-        new FieldChange(edit.field(), null, edit.value(), ChangeEffect.NONE, ""),
+        new FieldChange(edit.field(), null, edit.value()),
         inventory);
   }
 
@@ -166,7 +162,7 @@ public record RebuildPlanner(
         chain,
         guest.asSubject(),
         ChangeAction.CHANGE,
-        new FieldChange("restore", "unfinished", null, ChangeEffect.NONE, ""),
+        new FieldChange("restore", "unfinished", null),
         inventory);
   }
 
@@ -227,7 +223,7 @@ public record RebuildPlanner(
         chain,
         subject,
         ChangeAction.CHANGE,
-        new FieldChange("backups", null, "protected", ChangeEffect.NONE, ""),
+        new FieldChange("backups", null, "protected"),
         inventory);
   }
 

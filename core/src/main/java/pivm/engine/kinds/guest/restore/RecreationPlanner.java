@@ -179,13 +179,7 @@ public final class RecreationPlanner {
                   .collect(Collectors.joining("; ")));
     }
     if (!creation.obstacles().isEmpty()) {
-      return Planner.assemble(
-          List.of(),
-          List.of(),
-          creation.obstacles(),
-          creation.unknown(),
-          new TreeMap<>(),
-          List.of());
+      return Planner.refused(creation.obstacles(), creation.unknown());
     }
     for (String disk : own.keySet()) {
       if (keeper != null && dataDisks.containsKey(disk)) {
@@ -370,8 +364,7 @@ public final class RecreationPlanner {
   }
 
   private Plan refused(Obstacle obstacle) {
-    return Planner.assemble(
-        List.of(), List.of(), List.of(obstacle), inventory.unknown(), new TreeMap<>(), List.of());
+    return Planner.refused(List.of(obstacle), inventory.unknown());
   }
 
   /** True if the guest runs, or is owed a start. */
@@ -521,18 +514,7 @@ public final class RecreationPlanner {
               : step.operation();
       SortedSet<String> after = new TreeSet<>(step.after());
       after.addAll(before);
-      steps.add(
-          new Step(
-              step.id(),
-              after,
-              operation,
-              step.node(),
-              step.effect(),
-              step.memory(),
-              step.lanes(),
-              step.stage(),
-              step.despite(),
-              step.reliance()));
+      steps.add(step.with(operation).withAfter(after));
       predecessors.add(step.id());
     }
     String node = creationSteps.getLast().node();

@@ -407,7 +407,7 @@ public record RestorePlanner(
     if (replaced != null) {
       fields.addAll(lostDisks(replaced, restore, notes));
     }
-    fields.add(new FieldChange("backup", null, backup, ChangeEffect.NONE, ""));
+    fields.add(new FieldChange("backup", null, backup));
     String power =
         choices.isLive()
             ? RUNS_AT_ONCE
@@ -495,8 +495,7 @@ public record RestorePlanner(
   }
 
   private static Plan refused(Obstacle obstacle, Inventory inventory) {
-    return Planner.assemble(
-        List.of(), List.of(), List.of(obstacle), inventory.unknown(), new TreeMap<>(), List.of());
+    return Planner.refused(List.of(obstacle), inventory.unknown());
   }
 
   static TreeMap<String, Setting> parameters(

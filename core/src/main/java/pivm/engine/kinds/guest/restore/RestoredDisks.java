@@ -228,9 +228,8 @@ record RestoredDisks(SortedMap<String, Setting> parameters, Map<String, String> 
   /** A guest that has only lost its configuration has newer data than any backup. */
   static Optional<String> surviving(int vmid, Inventory inventory) {
     List<String> disks =
-        inventory.storages().values().stream()
-            .flatMap(storage -> storage.volumes().values().stream())
-            .flatMap(held -> held.values().stream())
+        inventory
+            .volumes()
             .filter(one -> one.isDiskOf(vmid))
             .map(Storage.Volume::id)
             .distinct()

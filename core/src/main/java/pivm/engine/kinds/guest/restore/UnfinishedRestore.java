@@ -25,7 +25,6 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.model.plan.Planner;
@@ -114,8 +113,7 @@ public record UnfinishedRestore(
       var disks = DataDisks.all(keeper);
       boolean emptied = !disks.keySet().removeIf(key -> guest.value(key) != null);
       KeeperSteps.giveBack(chain, guest.type(), keeper.vmid(), vmid, disks.keySet(), emptied);
-      disks.forEach((key, disk) ->
-          fields.add(new FieldChange(key, null, disk.volume(), ChangeEffect.NONE, "")));
+      disks.forEach((key, disk) -> fields.add(new FieldChange(key, null, disk.volume())));
       notes.add(KeeperSteps.note(keeper, disks.keySet()));
       basis.put(keeper.vmid(), GuestBasis.of(keeper.vmid(), keeper));
     }
@@ -136,18 +134,10 @@ public record UnfinishedRestore(
       chain.add(name, operation, ChangeEffect.NONE, start ? guest.maxMemory() : 0, Set.of());
       fields.add(
           start
-              ? new FieldChange("power", "stopped", "running", ChangeEffect.NONE, "")
-              : new FieldChange(name, null, "completed", ChangeEffect.NONE, ""));
+              ? new FieldChange("power", "stopped", "running")
+              : new FieldChange(name, null, "completed"));
     }
-    var change =
-        new Change(
-            ObjectKind.GUESTS,
-            guest.asSubject(),
-            guest.node(),
-            ChangeAction.CHANGE,
-            "asked",
-            fields,
-            notes);
+    var change = Change.of(guest, ChangeAction.CHANGE, "asked", fields, notes);
     return Planner.assemble(
         chain.isEmpty() ? List.of() : List.of(change),
         chain.steps(),

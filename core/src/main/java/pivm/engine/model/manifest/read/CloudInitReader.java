@@ -63,7 +63,7 @@ final class CloudInitReader {
       return;
     }
     if (!(value instanceof JsonTree.Obj object)) {
-      findings.error(value.start(), "cloud_init is " + value.describe() + "; it must be an object");
+      findings.wrong(value, "cloud_init", "it must be an object");
       return;
     }
     var members = check.read(object, SchemaFields.CLOUD_INIT, "cloud_init.");

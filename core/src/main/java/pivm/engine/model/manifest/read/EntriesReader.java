@@ -47,8 +47,7 @@ final class EntriesReader {
         entry(entry, shared, found);
         found.setSubject("");
       } else {
-        found.error(
-            element.start(), "an entry is " + element.describe() + "; it must be an object");
+        found.wrong(element, "an entry", "it must be an object");
       }
     }
   }

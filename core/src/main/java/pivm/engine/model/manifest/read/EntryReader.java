@@ -295,12 +295,7 @@ final class EntryReader {
   }
 
   private void notAnObject(JsonTree.Member member) {
-    findings.error(
-        member.value().start(),
-        member.name()
-            + " is "
-            + member.value().describe()
-            + "; it must be an object: {\"KEY\": VALUE}");
+    findings.wrong(member.value(), member.name(), "it must be an object: {\"KEY\": VALUE}");
   }
 
   private <E extends Enum<E>> E choice(String field, E usual) {

@@ -103,10 +103,7 @@ public record EntryRow(
         case JsonTree.Obj object ->
             new MemberCheck(findings).read(object, this::unknown).values().forEach(this::one);
         case JsonTree.Null _ -> {}
-        default ->
-            findings.error(
-                value.start(),
-                "except is " + value.describe() + "; write {\"VMID\": {\"FIELD\": VALUE}}");
+        default -> findings.wrong(value, "except", "write {\"VMID\": {\"FIELD\": VALUE}}");
       }
     }
 
@@ -132,13 +129,10 @@ public record EntryRow(
           exceptions.put(vmid, new EntryLayer(object.start(), object.end(), false, fields));
         }
         default ->
-            findings.error(
-                member.value().start(),
-                "except."
-                    + vmid
-                    + " is "
-                    + member.value().describe()
-                    + "; write {\"FIELD\": VALUE}, or null to skip this VMID");
+            findings.wrong(
+                member.value(),
+                "except." + vmid,
+                "write {\"FIELD\": VALUE}, or null to skip this VMID");
       }
     }
   }

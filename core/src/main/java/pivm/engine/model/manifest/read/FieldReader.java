@@ -36,9 +36,7 @@ public final class FieldReader {
   }
 
   private void wrong(JsonTree.Member member, String instead) {
-    JsonTree value = member.value();
-    findings.error(
-        value.start(), prefix + member.name() + " is " + value.describe() + "; " + instead);
+    findings.wrong(member.value(), prefix + member.name(), instead);
   }
 
   public @Nullable String choice(JsonTree.@Nullable Member member) {

@@ -10,6 +10,7 @@ import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.row.VmidText;
+import pivm.engine.text.JsonTree;
 
 /** Collects the errors and warnings for one file. */
 public final class Findings implements VmidText.Listener {
@@ -89,6 +90,15 @@ public final class Findings implements VmidText.Listener {
     }
   }
 
+  /**
+   * Reports a value that isn't allowed: {@code health is a list; write ...}.
+   *
+   * @param what the value's name, or its role
+   */
+  public void wrong(JsonTree value, String what, String instead) {
+    error(value.start(), what + " is " + value.describe() + "; " + instead);
+  }
+
   public void warning(int offset, String message) {
     add(offset, finding(Finding.Severity.WARNING, offset, message));
   }
@@ -143,8 +153,7 @@ public final class Findings implements VmidText.Listener {
       return all;
     }
     var more =
-        new Finding(
-            Finding.Severity.ERROR,
+        Finding.error(
             all.getLast().place(),
             "",
             "only the first "

@@ -41,9 +41,7 @@ final class FirewallLines {
 
   static List<JsonTree.Text> texts(JsonTree list, Findings findings) {
     if (!(list instanceof JsonTree.Arr lines)) {
-      findings.error(
-          list.start(),
-          "this is " + list.describe() + "; write a list with one string for each line");
+      findings.wrong(list, "this", "write a list with one string for each line");
       return List.of();
     }
     List<JsonTree.Text> texts = new ArrayList<>();
@@ -51,8 +49,7 @@ final class FirewallLines {
       if (line instanceof JsonTree.Text text) {
         texts.add(text);
       } else {
-        findings.error(
-            line.start(), "this is " + line.describe() + "; write the line as one string");
+        findings.wrong(line, "this", "write the line as one string");
       }
     }
     return List.copyOf(texts);

@@ -37,8 +37,7 @@ public final class FirewallManifest {
 
   private static DesiredFirewall read(JsonTree tree, Findings findings) {
     if (!(tree instanceof JsonTree.Obj top)) {
-      findings.error(
-          tree.start(), "the manifest is " + tree.describe() + "; write {\"rules\": [...]}");
+      findings.wrong(tree, "the manifest", "write {\"rules\": [...]}");
       return DesiredFirewall.NONE;
     }
     var owners = new LinkedHashMap<FirewallScope, DeclaredFirewall>();

@@ -97,9 +97,7 @@ final class FirewallSections {
     if (section.value() instanceof JsonTree.Obj object) {
       return new MemberCheck(findings).read(object, refusal).values();
     }
-    findings.error(
-        section.value().start(),
-        section.name() + " is " + section.value().describe() + "; write {\"NAME\": ...}");
+    findings.wrong(section.value(), section.name(), "write {\"NAME\": ...}");
     return List.of();
   }
 

@@ -26,9 +26,7 @@ final class HaReader {
     if (member.value() instanceof JsonTree.Obj object) {
       return read(object);
     }
-    findings.error(
-        member.value().start(),
-        "ha is " + member.value().describe() + "; it must be an object: {\"KEY\": VALUE}");
+    findings.wrong(member.value(), "ha", "it must be an object: {\"KEY\": VALUE}");
     return null;
   }
 

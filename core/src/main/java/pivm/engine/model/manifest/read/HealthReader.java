@@ -22,9 +22,7 @@ final class HealthReader {
       return null;
     }
     if (!(member.value() instanceof JsonTree.Obj object)) {
-      findings.error(
-          member.value().start(),
-          "health is " + member.value().describe() + "; write {\"tcp\": 443}");
+      findings.wrong(member.value(), "health", "write {\"tcp\": 443}");
       return null;
     }
     var members = new MemberCheck(findings).read(object, SchemaFields.HEALTH, "health.");

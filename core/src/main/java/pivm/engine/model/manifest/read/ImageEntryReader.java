@@ -139,11 +139,10 @@ final class ImageEntryReader {
     }
     ImageSource.Local local = ImageSource.Local.of(url);
     if (local != null && !local.isPlain()) {
-      found.error(
-          value.start(),
-          "url is "
-              + value.describe()
-              + "; write a relative path without .. or hidden names, such as file:build/web.qcow2; for files outside the manifest folder, set proxmox_iso_sync.FILES_DIR");
+      found.wrong(
+          value,
+          "url",
+          "write a relative path without .. or hidden names, such as file:build/web.qcow2; for files outside the manifest folder, set proxmox_iso_sync.FILES_DIR");
     }
     return local == null ? new ImageSource.Address(url) : local;
   }

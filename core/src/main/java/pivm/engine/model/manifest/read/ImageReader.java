@@ -52,11 +52,10 @@ public final class ImageReader {
       case JsonTree.Arr list -> entries(list);
       case JsonTree.Obj object -> object(object);
       default ->
-          found.error(
-              tree.start(),
-              "the manifest is "
-                  + tree.describe()
-                  + "; it must be a list of images, or {\"storage\": \"local\", \"images\": […]}");
+          found.wrong(
+              tree,
+              "the manifest",
+              "it must be a list of images, or {\"storage\": \"local\", \"images\": […]}");
     }
   }
 
@@ -79,8 +78,7 @@ public final class ImageReader {
     } else if (list.value() instanceof JsonTree.Arr array) {
       entries(array);
     } else {
-      found.error(
-          list.value().start(), "images is " + list.value().describe() + "; it must be a list");
+      found.wrong(list.value(), "images", "it must be a list");
     }
   }
 
@@ -105,8 +103,7 @@ public final class ImageReader {
         }
         found.setSubject("");
       } else {
-        found.error(
-            element.start(), "an entry is " + element.describe() + "; it must be an object");
+        found.wrong(element, "an entry", "it must be an object");
       }
     }
   }

@@ -68,8 +68,7 @@ public final class ManifestReader {
       tree = JsonTreeReader.read(source.text());
     } catch (JsonTreeReader.Malformed malformed) {
       findings.add(
-          new Finding(
-              Finding.Severity.ERROR,
+          Finding.error(
               new Place(source.file(), malformed.line(), malformed.column()),
               "",
               "the manifest " + malformed.getMessage()));
@@ -86,11 +85,10 @@ public final class ManifestReader {
     } else if (tree instanceof JsonTree.Obj object) {
       object(object, found);
     } else {
-      found.error(
-          tree.start(),
-          "the manifest is "
-              + tree.describe()
-              + "; it must be a list of guests, or {\"defaults\": {…}, \"guests\": […]}");
+      found.wrong(
+          tree,
+          "the manifest",
+          "it must be a list of guests, or {\"defaults\": {…}, \"guests\": […]}");
     }
   }
 
@@ -113,8 +111,7 @@ public final class ManifestReader {
     } else if (list.value() instanceof JsonTree.Arr array) {
       entries.read(array, shared, found);
     } else {
-      found.error(
-          list.value().start(), "guests is " + list.value().describe() + "; it must be a list");
+      found.wrong(list.value(), "guests", "it must be a list");
     }
   }
 }

@@ -58,12 +58,10 @@ public final class NetworkReader {
       }
       case JsonTree.Obj object -> object(object);
       default ->
-          found.error(
-              tree.start(),
-              "the manifest is "
-                  + tree.describe()
-                  + "; write {\"nodes\": {\"NODE\": […]}}, or a list of interfaces for a single"
-                  + " node");
+          found.wrong(
+              tree,
+              "the manifest",
+              "write {\"nodes\": {\"NODE\": […]}}, or a list of interfaces for a single" + " node");
     }
   }
 
@@ -82,9 +80,7 @@ public final class NetworkReader {
     } else if (member.value() instanceof JsonTree.Obj map) {
       new MemberCheck(found).read(map, NetworkReader::notANode).values().forEach(this::node);
     } else {
-      found.error(
-          member.value().start(),
-          "nodes is " + member.value().describe() + "; it must be an object: {\"NODE\": […]}");
+      found.wrong(member.value(), "nodes", "it must be an object: {\"NODE\": […]}");
     }
   }
 
@@ -109,12 +105,10 @@ public final class NetworkReader {
           default -> null;
         };
     if (read == null) {
-      found.error(
-          member.value().start(),
-          node
-              + " is "
-              + member.value().describe()
-              + "; it must be a list of interfaces, or {\"interfaces\": […], \"dns\": {…}, \"hosts\":"
+      found.wrong(
+          member.value(),
+          node,
+          "it must be a list of interfaces, or {\"interfaces\": […], \"dns\": {…}, \"hosts\":"
               + " […]}");
     } else if (node.equals("*")) {
       common = read;
@@ -129,8 +123,7 @@ public final class NetworkReader {
       for (String key : List.of("cidr", "cidr6")) {
         if (one.set().containsKey(key)) {
           found.add(
-              new Finding(
-                  Finding.Severity.ERROR,
+              Finding.error(
                   one.place(),
                   one.name() + " on every node",
                   key
@@ -147,8 +140,7 @@ public final class NetworkReader {
     if (list != null && list.value() instanceof JsonTree.Arr array) {
       interfaces = interfaces(array, where);
     } else if (list != null) {
-      found.error(
-          list.value().start(), "interfaces is " + list.value().describe() + "; it must be a list");
+      found.wrong(list.value(), "interfaces", "it must be a list");
     }
     return new DesiredNetwork.OfNode(
         place(object),
@@ -162,8 +154,7 @@ public final class NetworkReader {
     Map<String, Place> names = new HashMap<>();
     for (JsonTree element : list.elements()) {
       if (!(element instanceof JsonTree.Obj entry)) {
-        found.error(
-            element.start(), "an interface is " + element.describe() + "; it must be an object");
+        found.wrong(element, "an interface", "it must be an object");
         continue;
       }
       JsonTree.Member name = entry.find("iface");
@@ -190,8 +181,7 @@ public final class NetworkReader {
       return null;
     }
     if (!(member.value() instanceof JsonTree.Obj object)) {
-      found.error(
-          member.value().start(), "dns is " + member.value().describe() + "; it must be an object");
+      found.wrong(member.value(), "dns", "it must be an object");
       return null;
     }
     found.setSubject("dns" + where);
@@ -230,8 +220,7 @@ public final class NetworkReader {
       return hosts;
     }
     if (!(member.value() instanceof JsonTree.Arr list)) {
-      found.error(
-          member.value().start(), "hosts is " + member.value().describe() + "; it must be a list");
+      found.wrong(member.value(), "hosts", "it must be a list");
       return hosts;
     }
     found.setSubject("hosts" + where);
@@ -252,9 +241,7 @@ public final class NetworkReader {
 
   private DesiredNetwork.@Nullable Host host(JsonTree element) {
     if (!(element instanceof JsonTree.Obj entry)) {
-      found.error(
-          element.start(),
-          "an entry is " + element.describe() + "; write {\"address\": …, \"names\": […]}");
+      found.wrong(element, "an entry", "write {\"address\": …, \"names\": […]}");
       return null;
     }
     var members = new MemberCheck(found).read(entry, NetworkFields.HOST, "");

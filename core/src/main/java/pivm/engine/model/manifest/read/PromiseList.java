@@ -41,9 +41,7 @@ public final class PromiseList {
       return List.of();
     }
     if (!(list.value() instanceof JsonTree.Arr all)) {
-      findings.error(
-          list.value().start(),
-          "promises is " + list.value().describe() + "; write a list of sentences");
+      findings.wrong(list.value(), "promises", "write a list of sentences");
       return List.of();
     }
     List<String> valid = new ArrayList<>();
@@ -53,9 +51,7 @@ public final class PromiseList {
           parser.apply(text.value()).forEach(warning -> findings.warning(promise.start(), warning));
           valid.add(text.value());
         } else {
-          findings.error(
-              promise.start(),
-              "a promise is " + promise.describe() + "; write a sentence in quotes");
+          findings.wrong(promise, "a promise", "write a sentence in quotes");
         }
       } catch (IllegalArgumentException wrong) {
         findings.error(promise.start(), String.valueOf(wrong.getMessage()));

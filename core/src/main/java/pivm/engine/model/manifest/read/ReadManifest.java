@@ -62,8 +62,7 @@ public record ReadManifest<T>(T value, List<Finding> findings, List<Finding> dou
                     .map(one -> "write " + one + " to declare nothing")
                     .orElse("delete the file to declare nothing");
       }
-      return new ReadManifest<>(
-          none.get(), List.of(new Finding(Finding.Severity.ERROR, place, "", message)));
+      return new ReadManifest<>(none.get(), List.of(Finding.error(place, "", message)));
     }
     var found = new Findings(new SourceText(file, text));
     T value = reader.apply(tree, found);

@@ -19,9 +19,7 @@ final class SetupReader {
       return null;
     }
     if (!(member.value() instanceof JsonTree.Obj object)) {
-      findings.error(
-          member.value().start(),
-          "setup is " + member.value().describe() + "; write {\"packages\": [\"NAME\"]}");
+      findings.wrong(member.value(), "setup", "write {\"packages\": [\"NAME\"]}");
       return null;
     }
     var members = new MemberCheck(findings).read(object, SchemaFields.SETUP, "setup.");

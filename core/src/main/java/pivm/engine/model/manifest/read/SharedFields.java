@@ -42,9 +42,7 @@ public record SharedFields(
       return Map.of();
     }
     if (!(member.value() instanceof JsonTree.Obj object)) {
-      findings.error(
-          member.value().start(),
-          "profiles is " + member.value().describe() + "; write {\"NAME\": {\"FIELD\": VALUE}}");
+      findings.wrong(member.value(), "profiles", "write {\"NAME\": {\"FIELD\": VALUE}}");
       return Map.of();
     }
     var profiles = new LinkedHashMap<String, EntryLayer>();
@@ -87,7 +85,7 @@ public record SharedFields(
     JsonTree value = member.value();
     findings.within(member.start(), value.end(), name.replace("profiles.", "profile "));
     if (!(value instanceof JsonTree.Obj object)) {
-      findings.error(value.start(), name + " is " + value.describe() + "; it must be an object");
+      findings.wrong(value, name, "it must be an object");
       return EntryLayer.NONE;
     }
     SequencedMap<String, JsonTree.Member> fields =
@@ -114,9 +112,7 @@ public record SharedFields(
     } catch (IllegalArgumentException wrong) {
       // This error isn't reported here, because the message below explains it better.
     }
-    findings.error(
-        value.start(),
-        "defaults.storage is " + value.describe() + "; write STORAGE or STORAGE:GIB");
+    findings.wrong(value, "defaults.storage", "write STORAGE or STORAGE:GIB");
     return null;
   }
 

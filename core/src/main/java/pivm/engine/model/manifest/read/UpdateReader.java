@@ -47,8 +47,7 @@ public final class UpdateReader {
   private static Map<String, JsonTree.Member> members(
       JsonTree tree, SchemaFields table, Findings found) {
     if (!(tree instanceof JsonTree.Obj object)) {
-      found.error(
-          tree.start(), "the manifest is " + tree.describe() + "; it must be an object: {…}");
+      found.wrong(tree, "the manifest", "it must be an object: {…}");
       return Map.of();
     }
     return new MemberCheck(found).read(object, table.names(), "$schema");

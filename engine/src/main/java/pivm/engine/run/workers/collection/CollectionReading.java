@@ -155,8 +155,7 @@ public final class CollectionReading implements ObjectReader {
     if (nodes == null || inventory().rights().everything()) {
       return call(call);
     }
-    List<String> online =
-        inventory().nodes().keySet().stream().filter(inventory()::online).toList();
+    List<String> online = inventory().onlineNodes();
     return ofRoot
         .computeIfAbsent(call, _ -> Optional.ofNullable(nodes.asRoot(call, online)))
         .orElseGet(() -> call(call));

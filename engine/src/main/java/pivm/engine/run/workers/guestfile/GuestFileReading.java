@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import pivm.engine.kinds.guest.change.FilePlanner;
 import pivm.engine.model.inventory.HostingFacts;
 import pivm.engine.model.inventory.Inventory;
@@ -60,8 +59,7 @@ public record GuestFileReading(
   /** Reads the raw lines of those guests that are containers. */
   public GuestFileFacts rawLines(Collection<Integer> vmids) {
     List<ObservedGuest> containers =
-        vmids.stream()
-            .flatMap(vmid -> Stream.ofNullable(inventory.guest(vmid)))
+        inventory.existing(vmids).stream()
             .filter(one ->
                 one.type() == GuestType.LXC && one.config() != null && inventory.online(one.node()))
             .toList();

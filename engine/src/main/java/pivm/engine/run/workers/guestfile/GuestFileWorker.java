@@ -10,7 +10,6 @@ import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.GuestFile;
 import pivm.engine.model.manifest.read.ManifestContext;
 import pivm.engine.model.operation.GuestFileOperation;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.ConfigReading;
@@ -105,12 +104,7 @@ public record GuestFileWorker(NodeShell shell, ManifestContext.NamedFiles folder
     }
     context.changing(
         List.of(
-            new FieldChange(
-                GuestConfig.RAW,
-                RawLines.text(present),
-                RawLines.text(set.lines()),
-                ChangeEffect.NONE,
-                "")));
+            new FieldChange(GuestConfig.RAW, RawLines.text(present), RawLines.text(set.lines()))));
     String problem = "Proxmox didn't keep them";
     try {
       SnippetShell.output(

@@ -15,7 +15,6 @@ import pivm.engine.kinds.image.ImagePlanner;
 import pivm.engine.kinds.image.ImageRecord;
 import pivm.engine.kinds.image.OfferedFile;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.Node;
 import pivm.engine.model.manifest.DesiredImage;
 import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.DesiredState;
@@ -131,12 +130,7 @@ public final class ImageKind implements KindObserver {
 
   private Map<DesiredImage, ImageObservation.Source> sources(
       Inventory inventory, SourceCatalog.Known known) throws InterruptedException {
-    String node =
-        inventory.nodes().values().stream()
-            .filter(Node::online)
-            .map(Node::name)
-            .findFirst()
-            .orElse(null);
+    String node = inventory.onlineNodes().stream().findFirst().orElse(null);
     var sources = new SourceCatalog(new SourceReader(web), local, proxmox, node, known);
     List<DesiredImage> images =
         declared.images().stream()

@@ -102,8 +102,7 @@ public final class ContainerImages implements OperationWorker {
     for (DesiredGuest entry : entries) {
       if (entry.origin() instanceof Origin.Image(ImageReference image, _)
           && entry.power() != DesiredGuest.Power.ABSENT) {
-        ObservedGuest guest = inventory.guest(entry.vmid());
-        GuestConfig config = guest == null ? null : guest.config();
+        GuestConfig config = inventory.config(entry.vmid());
         String arch =
             config == null ? Setting.values(entry.settings()).get("arch") : config.value("arch");
         String architecture = "arm64".equals(arch) ? "arm64" : "amd64";

@@ -9,7 +9,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.ImageReference;
@@ -126,8 +125,7 @@ record PulledArchives(Store store, RootRecords roots, Supplier<DesiredState> dec
     }
     Set<String> used = new TreeSet<>();
     for (int vmid : vmids) {
-      ObservedGuest guest = read.guest(vmid);
-      GuestConfig config = guest == null ? null : guest.config();
+      GuestConfig config = read.config(vmid);
       if (config == null) {
         return null;
       }

@@ -19,7 +19,6 @@ import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.operation.ContainerImageOperation.PullImage;
 import pivm.engine.model.operation.ContainerImageOperation.ReplaceRoot;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.Wait;
@@ -364,13 +363,7 @@ final class RootReplacement {
 
   private WorkEnd keep(Exchange exchange) {
     context.changing(
-        List.of(
-            new FieldChange(
-                Origin.Image.FIELD,
-                name(exchange.old()),
-                name(exchange.next()),
-                ChangeEffect.NONE,
-                "")));
+        List.of(new FieldChange(Origin.Image.FIELD, name(exchange.old()), name(exchange.next()))));
     records.tried(work);
     records.replaced(work.vmid(), exchange.old(), container.config());
     deleteOlder();

@@ -85,9 +85,7 @@ final class SdnTransaction {
       lock.send(write.operation().call());
       write.operation().following().forEach(lock::send);
     }
-    reader.inventory().nodes().keySet().stream()
-        .filter(reader.inventory()::online)
-        .forEach(node -> FrrFile.dryRun(node, context.proxmox()::call));
+    reader.inventory().onlineNodes().forEach(node -> FrrFile.dryRun(node, context.proxmox()::call));
     SdnResults.Baseline before = results.before(guests, commit.changing());
     List<String> unready =
         new SdnState(reader).unreadyNodes(editedNodes(reader.inventory())::contains);
