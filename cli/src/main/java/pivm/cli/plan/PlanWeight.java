@@ -61,8 +61,7 @@ enum PlanWeight {
   private static boolean disturbs(Step step) {
     return step.effect() == ChangeEffect.RESTART
         || step.effect() == ChangeEffect.PAUSE
-        || step.operation() instanceof Operation.Shutdown
-        || step.operation() instanceof Operation.Stop
+        || step.operation().stopsGuest()
         || (step.operation() instanceof Work work
             && work.description().destroys().stream().anyMatch(one -> !one.kind().ofAssistants()));
   }

@@ -168,7 +168,7 @@ public record RestoreProgress(Owed owed, UnfinishedRestore begun, Iterable<Run> 
 
   /** True if the guest runs after the operation. */
   private static boolean starts(Operation done) {
-    return done.startsGuest() || done instanceof Operation.Reboot;
+    return done.startsGuest() || done.power().boots();
   }
 
   /** True if a later run has configured, started or stopped the guest. */

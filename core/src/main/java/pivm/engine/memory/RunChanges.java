@@ -18,6 +18,7 @@ import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.access.DeletedPermissions;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.CallFacts;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.GuestFileOperation;
@@ -272,28 +273,11 @@ public record RunChanges(
           any |= done;
         }
         case Operation.Reboot _ -> restarted = true;
-        case Operation.TakeSnapshot _,
-            Operation.DeleteSnapshot _,
-            Operation.Backup _,
-            Operation.RemoveBackup _,
-            Operation.RegenerateCloudInit _ -> {}
-        case Operation.Configure _,
-            Operation.SetDiskOptions _,
-            Operation.Resize _,
-            Operation.MoveDisk _,
-            Operation.HandOver _,
-            Operation.DeleteVolume _,
-            Operation.Rollback _,
-            Operation.Start _,
-            Operation.Shutdown _,
-            Operation.Stop _,
-            Operation.Migrate _,
-            Operation.ConvertToTemplate _,
-            Operation.SetPool _,
-            Operation.SetHa _,
-            Operation.RemoveHa _,
-            Operation.JoinHaRule _ ->
+        default -> {
+          if (!call.facts().has(CallFacts.Trait.NOTHING_TO_UNDO)) {
             changed(call, changed, step);
+          }
+        }
       }
     }
 

@@ -104,7 +104,7 @@ public final class UndoRemainders {
       }
       Operation sent = step.intents().getLast().operation();
       GuestRunChanges changed = changes.guests().get(guest.vmid());
-      boolean restarts = sent instanceof Operation.Reboot || RestartSteps.begins(step.step(), sent);
+      boolean restarts = sent.power().restarts() || RestartSteps.begins(step.step(), sent);
       // A restart that only put a change into effect isn't worth a line.
       UndoRemainder one =
           restarts && (changed == null || !changed.canBeUndone())

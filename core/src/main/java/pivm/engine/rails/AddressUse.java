@@ -159,12 +159,11 @@ public final class AddressUse {
     return operations(vmid)
         .anyMatch(one ->
             switch (one) {
-              case Operation.Start _, Operation.Reboot _ -> true;
               case Operation.SetHa ha -> ha.starts();
               case Operation.Create create -> create.restoresLive();
               case Operation.Rollback back ->
                   snapshot(back).filter(Snapshot::withMemory).isPresent();
-              default -> false;
+              default -> one.power().boots();
             });
   }
 

@@ -29,7 +29,7 @@ public record MemoryEffect(String node, @Nullable Long bytes, long total, @Nulla
     }
     return switch (step.operation()) {
       case Work work when work.has(Trait.STARTS_GUEST) -> start(step, guest, node, 0);
-      case Operation.Shutdown _, Operation.Stop _ -> stop(step, guest, node, before);
+      case Operation.Call call when call.stopsGuest() -> stop(step, guest, node, before);
       case Operation.Reboot _ -> reboot(step, guest, node);
 
       case Operation.Configure configure -> configure(step, configure, guest, node);
@@ -53,8 +53,8 @@ public record MemoryEffect(String node, @Nullable Long bytes, long total, @Nulla
   /** True if the step's memory is a limit for a guest that stays on its node. */
   public static boolean grants(Step step) {
     return switch (step.operation()) {
-      case Operation.Start _, Operation.SetHa _, Operation.Configure _, Operation.Reboot _ -> true;
-      default -> false;
+      case Operation.SetHa _, Operation.Configure _ -> true;
+      default -> step.operation().power().boots();
     };
   }
 

@@ -342,7 +342,7 @@ public final class ProjectedCluster {
 
   private static ProjectedGuest withMemory(Step step, ProjectedGuest guest, ObservedGuest after) {
     return switch (step.operation()) {
-      case Operation.Start _, Operation.Reboot _ -> guest.started();
+      case Operation.Call call when call.power().boots() -> guest.started();
       case Operation.Rollback _ when after.config() != null ->
           guest.withMemory(guest.current(), GuestMemory.next(after));
       case Operation.SetHa ha when ha.starts() -> guest.started();

@@ -18,6 +18,7 @@ import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.SecretVariables;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.CallFacts;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.SentValueCheck;
 import pivm.engine.model.plan.PlanBasis;
@@ -196,35 +197,19 @@ final class BasisTracker {
   /** Returns true if the operation may have set the key to this value. */
   private static boolean explains(Operation.Call operation, String key, @Nullable String value) {
     return switch (operation) {
-      case Operation.Create _, Operation.Clone _, Operation.Rollback _ -> true;
       case Operation.Configure configure ->
           explains(configure, key, value)
               || (key.equals(Variables.KEY)
                   && !configure.set().containsKey(key)
                   && SecretVariables.haveArrived(configure.set(), value)
                   && SecretVariables.areIn(configure.set()));
-      case Operation.Resize resize -> key.equals(resize.disk());
-      case Operation.SetDiskOptions options -> key.equals(options.disk());
-      case Operation.MoveDisk move -> key.equals(move.disk()) || unused(key);
-      case Operation.HandOver handOver -> key.equals(handOver.disk()) || key.equals("boot");
+
       case Operation.DeleteVolume delete -> key.equals(delete.key()) && value == null;
-      case Operation.Migrate _ -> disk(key);
-      case Operation.ConvertToTemplate _ -> key.equals("template") || disk(key);
-      case Operation.RegenerateCloudInit _ -> disk(key);
-      case Operation.Start _, Operation.Reboot _ ->
-          key.equals("vmgenid") || key.equals("vmstate") || key.equals("ostype") || unused(key);
-      // A disk that was pending removal disappears when the guest stops.
-      case Operation.Shutdown _, Operation.Stop _ -> unused(key);
-      case Operation.TakeSnapshot _,
-          Operation.DeleteSnapshot _,
-          Operation.Backup _,
-          Operation.RemoveBackup _,
-          Operation.Destroy _,
-          Operation.SetPool _,
-          Operation.SetHa _,
-          Operation.RemoveHa _,
-          Operation.JoinHaRule _ ->
-          false;
+      case Operation.RegenerateCloudInit _ -> key.matches(CallFacts.DISKS);
+      case Operation.DeleteSnapshot _ -> false;
+      default ->
+          key.matches(operation.facts().changedFields())
+              || (operation.power().boots() && key.matches("vmgenid|vmstate|ostype"));
     };
   }
 
@@ -252,12 +237,6 @@ final class BasisTracker {
 
   private static boolean unused(String key) {
     return key.startsWith("unused");
-  }
-
-  private static boolean disk(String key) {
-    return unused(key)
-        || key.equals("rootfs")
-        || key.matches("(mp|scsi|virtio|sata|ide|efidisk|tpmstate)\\d+");
   }
 
   /**
@@ -329,9 +308,9 @@ final class BasisTracker {
   private static @Nullable PowerState powerAfter(
       Operation.Call operation, @Nullable ObservedGuest before) {
     return switch (operation) {
-      case Operation.Start _, Operation.Reboot _ -> PowerState.RUNNING;
-      case Operation.Stop _, Operation.Shutdown _, Operation.ConvertToTemplate _ ->
-          PowerState.STOPPED;
+      case Operation.Call call when call.power().boots() -> PowerState.RUNNING;
+      case Operation.Call call when call.stopsGuest() -> PowerState.STOPPED;
+      case Operation.ConvertToTemplate _ -> PowerState.STOPPED;
       case Operation.Create _, Operation.Clone _, Operation.Rollback _, Operation.SetHa _ -> null;
       default -> before == null ? null : before.power();
     };

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.operation.CallFacts;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.PowerEffect;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.model.plan.RestartSteps;
@@ -224,10 +226,7 @@ final class CallRunner {
   }
 
   private static boolean removes(Operation operation) {
-    return switch (operation) {
-      case Operation.Shutdown _, Operation.Stop _, Operation.Destroy _ -> true;
-      default -> false;
-    };
+    return operation.stopsGuest() || operation instanceof Operation.Destroy;
   }
 
   private StepAttempt.@Nullable End askRails(
@@ -280,13 +279,9 @@ final class CallRunner {
 
   private static boolean minds(Operation.Call operation, ObservedGuest guest) {
     String lock = guest.lock();
-    return switch (operation) {
-      case Operation.SetPool _, Operation.SetHa _, Operation.RemoveHa _, Operation.JoinHaRule _ ->
-          false;
-      // A hibernated VM has a "suspended" lock; starting the VM resumes it.
-      case Operation.Start _ -> lock != null && !lock.equals("suspended");
-      default -> lock != null;
-    };
+    // A hibernated VM has a "suspended" lock; starting the VM resumes it.
+    boolean resumes = operation.power() == PowerEffect.START && "suspended".equals(lock);
+    return lock != null && !resumes && !operation.facts().has(CallFacts.Trait.IGNORES_LOCK);
   }
 
   private StepAttempt unreadable(StepAttempts attempts, ProxmoxException readFailure) {

@@ -10,6 +10,7 @@ import pivm.engine.RefusalAdvice;
 import pivm.engine.memory.HaRuleChanges;
 import pivm.engine.memory.observed.RollbackValues;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.operation.CallFacts;
 import pivm.engine.model.operation.CallFields;
 import pivm.engine.model.operation.ConntrackState;
 import pivm.engine.model.operation.Operation;
@@ -18,7 +19,6 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.VersionReading;
-import pivm.engine.run.follow.HaWatch;
 import pivm.engine.run.follow.Postcondition;
 import pivm.engine.run.follow.SentCall;
 import pivm.engine.run.follow.TaskEnd;
@@ -242,7 +242,9 @@ final class CallSender {
     Upid upid = pendingCall.flight().upid();
     ObservedGuest before = pendingCall.before();
     return upid == null
-        ? before != null && before.ha() != null && HaWatch.acts(pendingCall.operation())
+        ? before != null
+            && before.ha() != null
+            && pendingCall.operation().facts().has(CallFacts.Trait.ASKS_HA)
         : TaskTypes.onlyAsksHa(upid.type());
   }
 

@@ -1,5 +1,10 @@
 package pivm.engine.memory.observed;
 
+import static pivm.engine.model.operation.CallFacts.ANY;
+import static pivm.engine.model.operation.CallFacts.DISKS;
+import static pivm.engine.model.operation.CallFacts.POWER;
+import static pivm.engine.model.operation.CallFacts.UNUSED;
+
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -16,13 +21,9 @@ import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.DrainOperation;
-import pivm.engine.model.operation.FileSystemGrowth;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.GuestFileOperation;
-import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.HostOperation;
-import pivm.engine.model.operation.ImageOperation;
-import pivm.engine.model.operation.LockRemoval;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.operation.ObjectOperation;
@@ -32,7 +33,6 @@ import pivm.engine.model.operation.PowerOperation;
 import pivm.engine.model.operation.ReattachOperation;
 import pivm.engine.model.operation.RebuildOperation;
 import pivm.engine.model.operation.RehearsalOperation;
-import pivm.engine.model.operation.ReplicationRun;
 import pivm.engine.model.operation.SetupHandOver;
 import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.operation.SetupSeal;
@@ -45,11 +45,6 @@ import pivm.proxmox.config.GuestConfig;
 
 /** The differences that an operation may cause, including those that Proxmox adds by itself. */
 final class OperationEffects {
-  private static final String ANY = ".+";
-  private static final String UNUSED = "unused\\d+";
-  private static final String DISKS =
-      "rootfs|(ide|sata|scsi|virtio|efidisk|tpmstate|mp|unused)\\d+";
-  private static final String POWER = "power|ha\\.state";
 
   private OperationEffects() {}
 
@@ -68,7 +63,7 @@ final class OperationEffects {
           whole(vmid)
               .and((_, field) -> field.to() == null)
               .or(naming(vmid).and((_, field) -> !isAddition(field)));
-      case Operation.Rollback _ -> guest(vmid, ANY);
+
       case Operation.Configure set ->
           guest(
               vmid,
@@ -80,25 +75,12 @@ final class OperationEffects {
                               ? "|boot|" + UNUSED
                               : key.equals("ostype") ? "|machine" : ""))
                   .collect(Collectors.joining("|")));
-      case Operation.Resize resize -> guest(vmid, resize.disk());
-      case Operation.SetDiskOptions options -> guest(vmid, options.disk());
-      case Operation.MoveDisk move -> guest(vmid, move.disk() + "|" + UNUSED);
-      case Operation.DeleteVolume delete -> guest(vmid, delete.key());
+
       case Operation.HandOver move -> guest(vmid, DISKS + "|boot").or(guest(move.to(), DISKS));
-      case Operation.Start _, Operation.Shutdown _, Operation.Stop _, Operation.Reboot _ ->
-          guest(vmid, POWER + "|" + UNUSED);
-      case Operation.Migrate _ -> move(vmid);
-      case Operation.ConvertToTemplate _ -> guest(vmid, "template|" + DISKS);
-      case Operation.SetPool _ -> guest(vmid, "pool");
       case Operation.SetHa _, Operation.RemoveHa _, Operation.JoinHaRule _ ->
-          guest(vmid, "ha\\..+" + (call instanceof Operation.RemoveHa ? "" : "|power|node"))
+          guest(vmid, call.facts().changedFields())
               .or(naming(vmid).and(kind(HaRows.RULES.word(), "")));
-      case Operation.DeleteSnapshot _ -> guest(vmid, UNUSED);
-      case Operation.TakeSnapshot _,
-          Operation.Backup _,
-          Operation.RemoveBackup _,
-          Operation.RegenerateCloudInit _ ->
-          (_, _) -> false;
+      default -> guest(vmid, call.facts().changedFields());
     };
   }
 
@@ -140,21 +122,15 @@ final class OperationEffects {
       case PatchOperation _ -> guest(vmid, POWER);
       case VolumeDeletion deletion ->
           (_, field) -> field.to() == null && deletion.volume().equals(field.from());
-      case DrainOperation.OfGuest _ -> move(vmid);
+      case DrainOperation.OfGuest _ -> guest(vmid, "node|" + POWER + "|" + DISKS);
       case HostOperation.Archive _, HostOperation.Upgrade _ -> (_, _) -> false;
       case DrainOperation _, HostOperation _, MaintenanceOperation _, PowerOperation _ ->
           (key, field) -> key.isGuest() && field.name().matches("node|" + POWER);
       case RehearsalOperation.Rehearse rehearsal ->
           (key, _) -> rehearsal.members().stream().anyMatch(one -> one.copy() == key.vmid());
       case RehearsalOperation.RemoveCopy removal -> whole(removal.copy());
-      case NetworkOperation _,
-          GuestFileOperation _,
-          FileSystemGrowth _,
-          HealthOperation _,
-          ImageOperation _,
-          LockRemoval _,
-          ReplicationRun _ ->
-          (_, _) -> false;
+      // Other work explains nothing, so what it changes is reported as somebody else's.
+      default -> (_, _) -> false;
     };
   }
 
@@ -177,10 +153,6 @@ final class OperationEffects {
             kind(write.kind().word(), "")
                 .and((_, field) ->
                     field.name().equals("default") && write.values().containsKey("default")));
-  }
-
-  private static BiPredicate<ObjectKey, Field> move(int vmid) {
-    return guest(vmid, "node|" + POWER + "|" + DISKS);
   }
 
   private static BiPredicate<ObjectKey, Field> guest(int vmid, String fields) {

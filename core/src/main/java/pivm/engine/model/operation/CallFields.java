@@ -66,8 +66,9 @@ public final class CallFields {
       }
       case Operation.HandOver handOver -> add(handOver.disk(), next(handOver.disk()), null);
       case Operation.DeleteVolume delete -> add(delete.key(), next(delete.key()), null);
-      case Operation.Start _ -> switched("running", "started");
-      case Operation.Shutdown _, Operation.Stop _ -> switched("stopped", "stopped");
+      case Operation.Call _ when call.power() == PowerEffect.START ->
+          switched("running", "started");
+      case Operation.Call _ when call.stopsGuest() -> switched("stopped", "stopped");
       case Operation.Migrate migrate -> {
         add("node", before.node(), migrate.target());
         migrate.carried(before.config()).stream()
@@ -82,16 +83,7 @@ public final class CallFields {
           resource.forEach((name, value) -> add("ha." + name, value, null));
       case Operation.JoinHaRule join -> add("ha.rules", null, join.rule());
       case Operation.Rollback rollback -> add("snapshot", null, rollback.name());
-      case Operation.SetDiskOptions _,
-          Operation.Create _,
-          Operation.Clone _,
-          Operation.TakeSnapshot _,
-          Operation.DeleteSnapshot _,
-          Operation.Backup _,
-          Operation.RemoveBackup _,
-          Operation.Reboot _,
-          Operation.Destroy _,
-          Operation.RegenerateCloudInit _ -> {}
+      default -> {}
     }
   }
 

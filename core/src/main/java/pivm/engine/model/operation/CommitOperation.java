@@ -2,7 +2,6 @@ package pivm.engine.model.operation;
 
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,6 +21,7 @@ import pivm.proxmox.command.NodeCommand;
  * @param bridges the nodes that have each affected bridge afterwards
  * @param changing the guests that the same plan changes; this step doesn't check their health
  */
+@JournalName("commit-objects")
 public record CommitOperation(
     ObjectKind kind,
     List<Write> writes,
@@ -30,9 +30,6 @@ public record CommitOperation(
     @Fingerprint.Omitted SortedMap<String, List<String>> bridges,
     @Fingerprint.Omitted List<Integer> changing)
     implements Transaction {
-  /** The operation's name in journals. This name must never change. */
-  static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of("commit-objects", CommitOperation.class);
 
   /**
    * The change of one object.

@@ -2,7 +2,6 @@ package pivm.engine.model.operation;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -30,16 +29,6 @@ public sealed interface ContainerImageOperation extends Work {
    */
   int FIRST_TEMPORARY_VMID = 999_000_000;
 
-  /** The operation names used in journals. They must never change. */
-  Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of(
-          "pull-container-image",
-          PullImage.class,
-          "mark-container-image",
-          MarkImage.class,
-          "replace-root",
-          ReplaceRoot.class);
-
   @Override
   default ObjectKind kind() {
     return KIND;
@@ -56,6 +45,7 @@ public sealed interface ContainerImageOperation extends Work {
   }
 
   /** Pulls a pinned image to a storage, unless it is there. */
+  @JournalName("pull-container-image")
   record PullImage(int vmid, ImageReference image, String storage, String architecture)
       implements ContainerImageOperation {
     public String archive() {
@@ -102,6 +92,7 @@ public sealed interface ContainerImageOperation extends Work {
    *
    * @param declared the entry's values for the keys that Proxmox overwrites with the image's
    */
+  @JournalName("mark-container-image")
   record MarkImage(int vmid, ImageReference image, SortedMap<String, String> declared)
       implements ContainerImageOperation {
     @Override
@@ -126,6 +117,7 @@ public sealed interface ContainerImageOperation extends Work {
    * @param failures how often this image has failed here, so that each attempt needs its own
    *     approval
    */
+  @JournalName("replace-root")
   record ReplaceRoot(
       int vmid,
       @Nullable ImageReference from,

@@ -17,10 +17,6 @@ import pivm.proxmox.schema.ProxmoxVersion;
  */
 public sealed interface DrainOperation extends Work {
 
-  /** The names of the operations in journals. These names must never change. */
-  Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of("drain-guest", OfGuest.class, "drain-stage", OfNode.class);
-
   String node();
 
   Purpose purpose();
@@ -90,6 +86,7 @@ public sealed interface DrainOperation extends Work {
    *     if unknown. The step chooses another target if this one has filled up
    * @param restarts true if the guest is a container that restarts in order to move
    */
+  @JournalName("drain-guest")
   record OfGuest(
       String node,
       Purpose purpose,
@@ -173,6 +170,7 @@ public sealed interface DrainOperation extends Work {
     }
   }
 
+  @JournalName("drain-stage")
   record OfNode(String node, Purpose purpose, Stage stage) implements DrainOperation {
 
     public String stepId() {

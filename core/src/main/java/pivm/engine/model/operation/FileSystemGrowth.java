@@ -1,7 +1,6 @@
 package pivm.engine.model.operation;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
@@ -14,13 +13,10 @@ import pivm.proxmox.GuestType;
  *
  * @param disk the config key of the disk that has grown
  */
+@JournalName("grow-file-system")
 public record FileSystemGrowth(int vmid, String disk) implements Work {
   public static final ObjectKind KIND =
       new ObjectKind("file_system", "file system", "guest", ObjectKind.CreationVerb.CREATED, false);
-
-  /** The operation names used in journals. They must never change. */
-  public static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of("grow-file-system", FileSystemGrowth.class);
 
   @Override
   public GuestType type() {

@@ -2,7 +2,6 @@ package pivm.engine.model.operation;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,6 +35,7 @@ import pivm.proxmox.command.NodeCommand;
  * @param handWritten the file's text, if Proxmox drops some of its lines when it rewrites it;
  *     otherwise null
  */
+@JournalName("change-firewall")
 public record FirewallOperation(
     FirewallScope scope,
     GuestType type,
@@ -53,10 +53,6 @@ public record FirewallOperation(
 
   /** Part of the message of a step that has failed, and left some of its writes. */
   public static final String NOT_AS_PLANNED = " isn't as planned: ";
-
-  /** The operation's name in journals. This name must never change. */
-  static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of("change-firewall", FirewallOperation.class);
 
   /**
    * The options of the cluster and its nodes that only log, or whose effect is among a plan's

@@ -2,7 +2,6 @@ package pivm.engine.model.operation;
 
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
@@ -21,9 +20,6 @@ public sealed interface GuestFileOperation extends Work {
   ObjectKind KIND =
       new ObjectKind("guest-files", "guest file", "guest", ObjectKind.CreationVerb.CREATED, false);
 
-  Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of("put-guest-file", PutFile.class, "set-raw-lines", SetRawLines.class);
-
   @Override
   default ObjectKind kind() {
     return KIND;
@@ -40,6 +36,7 @@ public sealed interface GuestFileOperation extends Work {
    * @param hostname fills the file's placeholder
    * @param nodes the nodes to write on; one is enough for a shared storage
    */
+  @JournalName("put-guest-file")
   record PutFile(
       GuestType type,
       int vmid,
@@ -107,6 +104,7 @@ public sealed interface GuestFileOperation extends Work {
    * @param lxc the lines; journals hide the passwords in a member of this name
    * @param before the digest of the lines that the plan replaces; null for a new container
    */
+  @JournalName("set-raw-lines")
   record SetRawLines(int vmid, String lxc, @Nullable String before) implements GuestFileOperation {
     public static final String STEP = "raw-lines";
 

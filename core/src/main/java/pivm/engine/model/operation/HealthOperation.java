@@ -1,7 +1,6 @@
 package pivm.engine.model.operation;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
@@ -14,16 +13,10 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeCommand;
 
 /** Waits until a guest passes its health checks. This operation doesn't change anything. */
+@JournalName("await-health")
 public record HealthOperation(GuestType type, int vmid, GuestHealth health) implements Work {
   public static final ObjectKind KIND =
       new ObjectKind("health", "health check", "guest", ObjectKind.CreationVerb.CREATED, false);
-
-  /**
-   * The names of the operations in journals. These names must never change, because existing
-   * journals contain them.
-   */
-  public static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of("await-health", HealthOperation.class);
 
   @Override
   public ObjectKind kind() {

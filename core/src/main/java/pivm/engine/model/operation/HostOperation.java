@@ -1,7 +1,6 @@
 package pivm.engine.model.operation;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -17,23 +16,6 @@ import pivm.engine.model.plan.UndoRemainder;
 public sealed interface HostOperation extends Work {
   ObjectKind KIND =
       new ObjectKind("hosts", "node", "host_updates", ObjectKind.CreationVerb.CREATED, true);
-
-  /**
-   * The names of the operations in journals. These names must never change, because existing
-   * journals contain them.
-   */
-  Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of(
-          "archive-node",
-          Archive.class,
-          "upgrade-node",
-          Upgrade.class,
-          "drain-node",
-          Drain.class,
-          "reboot-node",
-          Reboot.class,
-          "undrain-node",
-          Undrain.class);
 
   String node();
 
@@ -126,6 +108,7 @@ public sealed interface HostOperation extends Work {
    * @param ahead the remaining nodes of the run, starting with this one
    * @param windowed true if it may only start in the maintenance window
    */
+  @JournalName("archive-node")
   record Archive(String node, List<String> ahead, boolean windowed) implements HostOperation {
     public Archive {
       ahead = List.copyOf(ahead);
@@ -148,6 +131,7 @@ public sealed interface HostOperation extends Work {
    * @param minFreeMib free space required on {@code /}; {@code /boot} needs a quarter of that
    * @param timeout time limit in minutes
    */
+  @JournalName("upgrade-node")
   record Upgrade(String node, boolean securityOnly, List<String> hold, int minFreeMib, int timeout)
       implements HostOperation {
     public Upgrade {
@@ -171,6 +155,7 @@ public sealed interface HostOperation extends Work {
    * @param shutDown guests that are shut down instead of moved; null for none
    * @param loses the kept snapshots that the moves delete; null for none
    */
+  @JournalName("drain-node")
   record Drain(
       String node,
       String mode,
@@ -214,6 +199,7 @@ public sealed interface HostOperation extends Work {
    * @param windowed true if it may only start in the maintenance window; a drained node restarts in
    *     any case
    */
+  @JournalName("reboot-node")
   record Reboot(
       String node,
       boolean always,
@@ -248,6 +234,7 @@ public sealed interface HostOperation extends Work {
    * @param healthChecks commands to run on the node; it is healthy if they exit with 0
    * @param timeout time limit in minutes
    */
+  @JournalName("undrain-node")
   record Undrain(String node, String mode, List<String> healthChecks, int timeout)
       implements HostOperation {
     public Undrain {

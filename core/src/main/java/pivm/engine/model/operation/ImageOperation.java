@@ -2,7 +2,6 @@ package pivm.engine.model.operation;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
@@ -17,23 +16,6 @@ import pivm.engine.model.plan.UndoRemainder;
 public sealed interface ImageOperation extends Work {
   ObjectKind KIND =
       new ObjectKind("images", "image", "image", ObjectKind.CreationVerb.FETCHED, false);
-
-  /**
-   * The names of the operations in journals. These names must never change, because existing
-   * journals contain them.
-   */
-  Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of(
-          "download-image",
-          Download.class,
-          "download-template",
-          Template.class,
-          "pull-image",
-          Pull.class,
-          "upload-image",
-          Transfer.class,
-          "delete-image",
-          Delete.class);
 
   /** The storage of the file. */
   String storage();
@@ -147,6 +129,7 @@ public sealed interface ImageOperation extends Work {
   }
 
   /** The node downloads the file, and decompresses it if necessary. */
+  @JournalName("download-image")
   record Download(String storage, String content, String filename, Origin origin) implements Fetch {
     @Override
     public List<String> commands(String node) {
@@ -169,6 +152,7 @@ public sealed interface ImageOperation extends Work {
   }
 
   /** The node downloads a template from Proxmox's template catalog. */
+  @JournalName("download-template")
   record Template(String storage, String filename, Origin origin) implements Fetch {
     @Override
     public String content() {
@@ -182,6 +166,7 @@ public sealed interface ImageOperation extends Work {
   }
 
   /** The node downloads an image from a registry. */
+  @JournalName("pull-image")
   record Pull(String storage, String filename, Origin origin) implements Fetch {
     @Override
     public String content() {
@@ -208,6 +193,7 @@ public sealed interface ImageOperation extends Work {
    * @param replaces true to delete the existing file first, since the source's content has changed
    * @param agreed true if the manifest approves this
    */
+  @JournalName("upload-image")
   record Transfer(
       String storage,
       String content,
@@ -244,6 +230,7 @@ public sealed interface ImageOperation extends Work {
    *
    * @param agreed true if the manifest approves this
    */
+  @JournalName("delete-image")
   record Delete(String storage, String volume, boolean agreed) implements ImageOperation {
 
     @Override

@@ -1,7 +1,6 @@
 package pivm.engine.model.operation;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
@@ -11,13 +10,10 @@ import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.GuestType;
 
 /** Removes the lock that a dead task has left on a guest. Proxmox only lets root do that. */
+@JournalName("remove-lock")
 public record LockRemoval(GuestType type, int vmid, String lock) implements Work {
   public static final ObjectKind KIND =
       new ObjectKind("locks", "lock", "guest", ObjectKind.CreationVerb.CREATED, false);
-
-  /** The operation names used in journals. They must never change. */
-  public static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of("remove-lock", LockRemoval.class);
 
   public List<String> command() {
     return List.of(

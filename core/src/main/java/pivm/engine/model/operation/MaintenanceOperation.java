@@ -3,7 +3,6 @@ package pivm.engine.model.operation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,18 +22,6 @@ import pivm.proxmox.GuestType;
 public sealed interface MaintenanceOperation extends Work {
   ObjectKind KIND =
       new ObjectKind("maintenance", "node", "maintenance", ObjectKind.CreationVerb.CREATED, true);
-
-  /** The names of the operations in journals. These names must never change. */
-  Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of(
-          "empty-node",
-          Empty.class,
-          "bring-back-node",
-          BringBack.class,
-          "prepare-node-reboot",
-          PrepareReboot.class,
-          "reboot-empty-node",
-          Reboot.class);
 
   String node();
 
@@ -116,6 +103,7 @@ public sealed interface MaintenanceOperation extends Work {
    * @param windowed true if it may only start in the maintenance window
    * @param foreseen null if nothing is foreseen
    */
+  @JournalName("empty-node")
   record Empty(
       String node,
       @Fingerprint.Omitted String reason,
@@ -206,6 +194,7 @@ public sealed interface MaintenanceOperation extends Work {
    * @param stayOff guests that were shut down, and that the user has chosen not to start; null for
    *     none
    */
+  @JournalName("bring-back-node")
   record BringBack(
       String node,
       SortedMap<String, String> sources,
@@ -264,6 +253,7 @@ public sealed interface MaintenanceOperation extends Work {
    *
    * @param timeout the time limit in minutes
    */
+  @JournalName("prepare-node-reboot")
   record PrepareReboot(String node, int timeout) implements MaintenanceOperation {
     @Override
     public WorkDescription description() {
@@ -283,6 +273,7 @@ public sealed interface MaintenanceOperation extends Work {
    * @param healthChecks commands to run on the node; it is healthy if they exit with 0
    * @param timeout the time limit in minutes
    */
+  @JournalName("reboot-empty-node")
   record Reboot(String node, List<String> healthChecks, int timeout)
       implements MaintenanceOperation {
     public Reboot {

@@ -1,7 +1,6 @@
 package pivm.engine.model.operation;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
@@ -16,21 +15,6 @@ import pivm.proxmox.command.NodeCommand;
 public sealed interface NetworkOperation extends Work {
   ObjectKind KIND =
       new ObjectKind("network", "node network", "network", ObjectKind.CreationVerb.CREATED, true);
-
-  /**
-   * The names of the operations in journals. These names must never change, because existing
-   * journals contain them.
-   */
-  Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of(
-          "stage-network",
-          Stage.class,
-          "restage-network",
-          Restage.class,
-          "apply-network",
-          Apply.class,
-          "write-network",
-          Write.class);
 
   String node();
 
@@ -82,6 +66,7 @@ public sealed interface NetworkOperation extends Work {
    *     PIVM wrote earlier
    * @param basis fingerprint of the interfaces that the calls are based on
    */
+  @JournalName("stage-network")
   record Stage(String node, List<ApiCall> calls, String basis) implements NetworkOperation {
     public Stage {
       calls = List.copyOf(calls);
@@ -101,6 +86,7 @@ public sealed interface NetworkOperation extends Work {
    *
    * @param basis fingerprint of the interfaces when the plan was made
    */
+  @JournalName("restage-network")
   record Restage(String node, String basis) implements NetworkOperation {
     @Override
     public boolean needsShell() {
@@ -122,6 +108,7 @@ public sealed interface NetworkOperation extends Work {
    * @param keep true to confirm automatically once the node answers over a new connection;
    *     otherwise a user confirms
    */
+  @JournalName("apply-network")
   record Apply(String node, @Fingerprint.Omitted int seconds, @Fingerprint.Omitted boolean keep)
       implements NetworkOperation {
 
@@ -141,6 +128,7 @@ public sealed interface NetworkOperation extends Work {
    *
    * @param what {@code dns} or {@code hosts}
    */
+  @JournalName("write-network")
   record Write(String node, String what, ApiCall call) implements NetworkOperation {
     public boolean isOfDns() {
       return what.equals("dns");

@@ -33,6 +33,7 @@ import pivm.proxmox.command.NodeCommand;
  * @param risks the consequences that a person has to approve
  * @param following the calls after the first, if one call can't make the change
  */
+@JournalName("write-object")
 public record ObjectOperation(
     ObjectKind kind,
     String id,
@@ -44,13 +45,6 @@ public record ObjectOperation(
     List<Risk> risks,
     List<ApiCall> following)
     implements Work {
-
-  /**
-   * The operation's name in journals. This name must never change, because existing journals
-   * contain it.
-   */
-  static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of("write-object", ObjectOperation.class);
 
   /** The call of an object that Proxmox has no API for. It is never sent. */
   public static final ApiCall NO_CALL = ApiCall.get("/");

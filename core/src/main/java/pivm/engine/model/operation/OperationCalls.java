@@ -13,7 +13,8 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.ApiHistory;
 
 /**
- * Converts operations to API calls. Paths and parameters are from the API schema of Proxmox VE 9.2.
+ * Converts operations to API calls, and builds those with many parameters. Paths and parameters are
+ * from the API schema of Proxmox VE 9.2.
  */
 public final class OperationCalls {
 
@@ -36,158 +37,165 @@ public final class OperationCalls {
    *     current config
    */
   public ApiCall of(Operation.Call operation, String node, @Nullable String digest) {
-    String all = "/nodes/" + node + "/" + operation.type().apiName();
-    String guest = all + "/" + operation.vmid();
-    return switch (operation) {
-      case Operation.Create create ->
-          settings(
-              ApiCall.post(all).with("vmid", create.vmid()), create.vmid(), create.parameters());
-      case Operation.Clone clone -> clone(all, clone);
-      case Operation.Configure configure -> configure(guest, configure, digest);
-      case Operation.SetDiskOptions unresolved ->
-          throw new IllegalArgumentException(
-              "the volume of " + unresolved.disk() + " is not known yet");
-      case Operation.Resize resize ->
-          withDigest(
-              ApiCall.put(guest + "/resize")
-                  .with("disk", resize.disk())
-                  .with("size", resizeText(resize.bytes())),
-              digest);
-      case Operation.MoveDisk move -> withDigest(moveDisk(guest, move), digest);
-      case Operation.HandOver handOver -> handOver(guest, handOver);
-      case Operation.DeleteVolume delete ->
-          withDigest(ApiCall.put(guest + "/config").with("delete", delete.key()), digest);
-      case Operation.TakeSnapshot take ->
-          ApiCall.post(guest + "/snapshot")
-              .with("snapname", take.name())
-              .with("description", take.description());
-      case Operation.DeleteSnapshot delete ->
-          withFlag(ApiCall.delete(guest + "/snapshot/" + delete.name()), "force", delete.force());
-      case Operation.Rollback rollback ->
-          ApiCall.post(guest + "/snapshot/" + rollback.name() + "/rollback");
-      case Operation.Backup backup -> backup(node, backup);
-      case Operation.RemoveBackup remove -> removeBackup(node, remove);
-      case Operation.Start _ -> ApiCall.post(guest + "/status/start");
-      case Operation.Shutdown shutdown ->
-          ApiCall.post(guest + "/status/shutdown").with("timeout", shutdown.timeoutSeconds());
-      case Operation.Stop _ -> ApiCall.post(guest + "/status/stop");
-      case Operation.Reboot reboot ->
-          ApiCall.post(guest + "/status/reboot").with("timeout", reboot.timeoutSeconds());
-      case Operation.Migrate migrate -> migrate(guest, migrate);
-      case Operation.ConvertToTemplate _ -> ApiCall.post(guest + "/template");
-      case Operation.Destroy destroy ->
-          ApiCall.delete(guest)
-              .with("purge", destroy.purges())
-              .with("destroy-unreferenced-disks", false);
-      case Operation.SetPool pool -> pool(pool);
-      case Operation.SetHa ha -> ha(ha);
-      case Operation.RemoveHa remove ->
-          ApiCall.delete("/cluster/ha/resources/" + serviceId(remove.type(), remove.vmid()));
-      case Operation.JoinHaRule join ->
-          ApiCall.put("/cluster/ha/rules/" + join.rule())
-              .with("type", join.ruleType())
-              .with("resources", String.join(",", join.services()));
-      case Operation.RegenerateCloudInit _ -> ApiCall.put(guest + "/cloudinit");
-    };
+    return operation
+        .facts()
+        .sentTo(new Destination(operation.type(), operation.vmid(), node, digest, secrets));
   }
 
-  private static ApiCall handOver(String guest, Operation.HandOver handOver) {
-    boolean vm = handOver.type() == GuestType.QEMU;
-    return ApiCall.post(guest + (vm ? "/move_disk" : "/move_volume"))
-        .with(vm ? "disk" : "volume", handOver.disk())
-        .with("target-vmid", handOver.to())
-        .with(vm ? "target-disk" : "target-volume", handOver.disk());
-  }
-
-  private static ApiCall backup(String node, Operation.Backup backup) {
-    ApiCall call =
-        ApiCall.post("/nodes/" + node + "/vzdump")
-            .with("vmid", backup.vmid())
-            .with("storage", backup.storage())
-            .with("mode", backup.mode())
-            .with("compress", "zstd")
-            .with("protected", true)
-            .with("remove", false)
-            .with("notes-template", backup.notes());
-    if (backup.options() != null) {
-      for (var option : backup.options().entrySet()) {
-        call = call.with(option.getKey(), option.getValue());
-      }
+  /** The guest that a call goes to. Paths are relative to the guest's own. */
+  record Destination(
+      GuestType type, int vmid, String node, @Nullable String digest, SecretReader secrets) {
+    private String all() {
+      return "/nodes/" + node + "/" + type.apiName();
     }
-    return call;
-  }
 
-  private static ApiCall removeBackup(String node, Operation.RemoveBackup remove) {
-    String storage = remove.volume().substring(0, remove.volume().indexOf(':'));
-    String volume = "/nodes/" + node + "/storage/" + storage + "/content/" + remove.volume();
-    return remove.release() ? ApiCall.put(volume).with("protected", false) : ApiCall.delete(volume);
-  }
-
-  private static ApiCall clone(String all, Operation.Clone clone) {
-    ApiCall call =
-        ApiCall.post(all + "/" + clone.source() + "/clone")
-            .with("newid", clone.vmid())
-            .with("full", clone.full())
-            .with(clone.type() == GuestType.QEMU ? "name" : "hostname", clone.name());
-    call = clone.target() == null ? call : call.with("target", clone.target());
-    call = clone.storage() == null ? call : call.with("storage", clone.storage());
-    call = clone.format() == null ? call : call.with("format", clone.format());
-    call = clone.snapshot() == null ? call : call.with("snapname", clone.snapshot());
-    call = clone.description() == null ? call : call.with("description", clone.description());
-    return clone.pool() == null ? call : call.with("pool", clone.pool());
-  }
-
-  /**
-   * A VM's config is changed in a task, because the change may allocate disks. Proxmox has no such
-   * asynchronous call for containers.
-   */
-  private ApiCall configure(String guest, Operation.Configure configure, @Nullable String digest) {
-    String path = guest + "/config";
-    ApiCall call = configure.type() == GuestType.QEMU ? ApiCall.post(path) : ApiCall.put(path);
-    call = settings(call, configure.vmid(), configure.set());
-    if (!configure.delete().isEmpty()) {
-      call = call.with("delete", String.join(",", configure.delete()));
+    ApiCall post(String path) {
+      return ApiCall.post(all() + "/" + vmid + path);
     }
-    if (!configure.revert().isEmpty()) {
-      call = call.with("revert", String.join(",", configure.revert()));
-    }
-    return withDigest(call, digest);
-  }
 
-  private static ApiCall moveDisk(String guest, Operation.MoveDisk move) {
-    if (move.type() == GuestType.QEMU) {
+    ApiCall put(String path) {
+      return ApiCall.put(all() + "/" + vmid + path);
+    }
+
+    ApiCall delete(String path) {
+      return ApiCall.delete(all() + "/" + vmid + path);
+    }
+
+    ApiCall withDigest(ApiCall call) {
+      return digest == null ? call : call.with("digest", digest);
+    }
+
+    ApiCall create(Operation.Create create) {
+      return settings(ApiCall.post(all()).with("vmid", vmid), create.parameters());
+    }
+
+    ApiCall resize(Operation.Resize resize) {
+      return withDigest(
+          put("/resize").with("disk", resize.disk()).with("size", resizeText(resize.bytes())));
+    }
+
+    ApiCall deleteSnapshot(Operation.DeleteSnapshot snapshot) {
+      ApiCall call = delete("/snapshot/" + snapshot.name());
+      return snapshot.force() ? call.with("force", true) : call;
+    }
+
+    ApiCall handOver(Operation.HandOver handOver) {
+      boolean vm = handOver.type() == GuestType.QEMU;
+      return post(vm ? "/move_disk" : "/move_volume")
+          .with(vm ? "disk" : "volume", handOver.disk())
+          .with("target-vmid", handOver.to())
+          .with(vm ? "target-disk" : "target-volume", handOver.disk());
+    }
+
+    ApiCall backup(Operation.Backup backup) {
       ApiCall call =
-          ApiCall.post(guest + "/move_disk")
-              .with("disk", move.disk())
-              .with("storage", move.storage())
-              .with("delete", false);
-      return move.format() == null ? call : call.with("format", move.format());
-    }
-    return ApiCall.post(guest + "/move_volume")
-        .with("volume", move.disk())
-        .with("storage", move.storage())
-        .with("delete", false);
-  }
-
-  private static ApiCall migrate(String guest, Operation.Migrate migrate) {
-    ApiCall call = ApiCall.post(guest + "/migrate").with("target", migrate.target());
-    if (!migrate.storages().isEmpty()) {
-      call =
-          call.with(
-              migrate.type() == GuestType.QEMU ? "targetstorage" : "target-storage",
-              migrate.storages().entrySet().stream()
-                  .map(one -> one.getKey() + ":" + one.getValue())
-                  .collect(Collectors.joining(",")));
-    }
-    if (!migrate.running()) {
+          ApiCall.post("/nodes/" + node + "/vzdump")
+              .with("vmid", backup.vmid())
+              .with("storage", backup.storage())
+              .with("mode", backup.mode())
+              .with("compress", "zstd")
+              .with("protected", true)
+              .with("remove", false)
+              .with("notes-template", backup.notes());
+      if (backup.options() != null) {
+        for (var option : backup.options().entrySet()) {
+          call = call.with(option.getKey(), option.getValue());
+        }
+      }
       return call;
     }
-    return migrate.type() == GuestType.QEMU
-        ? call.with("online", true).with("with-local-disks", true)
-        : call.with("restart", true);
+
+    ApiCall removeBackup(Operation.RemoveBackup remove) {
+      String volume =
+          "/nodes/" + node + "/storage/" + remove.storage() + "/content/" + remove.volume();
+      return remove.release()
+          ? ApiCall.put(volume).with("protected", false)
+          : ApiCall.delete(volume);
+    }
+
+    ApiCall copy(Operation.Clone clone) {
+      ApiCall call =
+          ApiCall.post(all() + "/" + clone.source() + "/clone")
+              .with("newid", clone.vmid())
+              .with("full", clone.full())
+              .with(clone.type() == GuestType.QEMU ? "name" : "hostname", clone.name());
+      call = clone.target() == null ? call : call.with("target", clone.target());
+      call = clone.storage() == null ? call : call.with("storage", clone.storage());
+      call = clone.format() == null ? call : call.with("format", clone.format());
+      call = clone.snapshot() == null ? call : call.with("snapname", clone.snapshot());
+      call = clone.description() == null ? call : call.with("description", clone.description());
+      return clone.pool() == null ? call : call.with("pool", clone.pool());
+    }
+
+    /**
+     * A VM's config is changed in a task, because the change may allocate disks. Proxmox has no
+     * such asynchronous call for containers.
+     */
+    ApiCall configure(Operation.Configure configure) {
+      ApiCall call = configure.type() == GuestType.QEMU ? post("/config") : put("/config");
+      call = settings(call, configure.set());
+      if (!configure.delete().isEmpty()) {
+        call = call.with("delete", String.join(",", configure.delete()));
+      }
+      if (!configure.revert().isEmpty()) {
+        call = call.with("revert", String.join(",", configure.revert()));
+      }
+      return withDigest(call);
+    }
+
+    ApiCall moveDisk(Operation.MoveDisk move) {
+      if (move.type() == GuestType.QEMU) {
+        ApiCall call =
+            post("/move_disk")
+                .with("disk", move.disk())
+                .with("storage", move.storage())
+                .with("delete", false);
+        return withDigest(move.format() == null ? call : call.with("format", move.format()));
+      }
+      return withDigest(
+          post("/move_volume")
+              .with("volume", move.disk())
+              .with("storage", move.storage())
+              .with("delete", false));
+    }
+
+    ApiCall migrate(Operation.Migrate migrate) {
+      ApiCall call = post("/migrate").with("target", migrate.target());
+      if (!migrate.storages().isEmpty()) {
+        call =
+            call.with(
+                migrate.type() == GuestType.QEMU ? "targetstorage" : "target-storage",
+                migrate.storages().entrySet().stream()
+                    .map(one -> one.getKey() + ":" + one.getValue())
+                    .collect(Collectors.joining(",")));
+      }
+      if (!migrate.running()) {
+        return call;
+      }
+      return migrate.type() == GuestType.QEMU
+          ? call.with("online", true).with("with-local-disks", true)
+          : call.with("restart", true);
+    }
+
+    private ApiCall settings(ApiCall call, Map<String, Setting> settings) {
+      ApiCall more = call;
+      for (var entry : settings.entrySet()) {
+        more =
+            switch (entry.getValue()) {
+              case Setting.Value(String text) ->
+                  more.with(entry.getKey(), ApiHistory.portable(entry.getKey(), text));
+              // The sender puts these into env, together with the secrets that the container keeps.
+              case Setting.Secret _ when SecretVariables.isKey(entry.getKey()) -> more;
+              case Setting.Secret(SecretReference reference) ->
+                  more.withSecret(entry.getKey(), secrets.read(reference, vmid, entry.getKey()));
+              case Setting.Unset _ -> more;
+            };
+      }
+      return more;
+    }
   }
 
-  private static ApiCall pool(Operation.SetPool move) {
+  static ApiCall pool(Operation.SetPool move) {
     return move.pool() == null
         ? ApiCall.put("/pools")
             .with("poolid", String.valueOf(move.from()))
@@ -219,31 +227,6 @@ public final class OperationCalls {
   /** Returns the id of a guest as an HA resource: {@code vm:100} or {@code ct:200}. */
   public static String serviceId(GuestType type, int vmid) {
     return (type == GuestType.QEMU ? "vm:" : "ct:") + vmid;
-  }
-
-  private ApiCall settings(ApiCall call, int vmid, Map<String, Setting> settings) {
-    ApiCall more = call;
-    for (var entry : settings.entrySet()) {
-      more =
-          switch (entry.getValue()) {
-            case Setting.Value(String text) ->
-                more.with(entry.getKey(), ApiHistory.portable(entry.getKey(), text));
-            // The sender puts these into env, together with the secrets that the container keeps.
-            case Setting.Secret _ when SecretVariables.isKey(entry.getKey()) -> more;
-            case Setting.Secret(SecretReference reference) ->
-                more.withSecret(entry.getKey(), secrets.read(reference, vmid, entry.getKey()));
-            case Setting.Unset _ -> more;
-          };
-    }
-    return more;
-  }
-
-  private static ApiCall withDigest(ApiCall call, @Nullable String digest) {
-    return digest == null ? call : call.with("digest", digest);
-  }
-
-  private static ApiCall withFlag(ApiCall call, String name, boolean flag) {
-    return flag ? call.with(name, true) : call;
   }
 
   /**

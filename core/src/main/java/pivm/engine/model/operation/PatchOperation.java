@@ -3,7 +3,6 @@ package pivm.engine.model.operation;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Subject;
@@ -23,21 +22,6 @@ public sealed interface PatchOperation extends Work {
   /** Updates of containers and VMs are configured in the same manifest. */
   ObjectKind VM_KIND =
       new ObjectKind("vms", "VM", KIND.entry(), ObjectKind.CreationVerb.CREATED, false);
-
-  /**
-   * The names under which the journal records these operations. They must never change, because
-   * existing journals contain them.
-   */
-  Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of(
-          "upgrade-container",
-          Upgrade.class,
-          "reboot-upgraded-container",
-          RebootIfRequired.class,
-          "upgrade-vm",
-          UpgradeVm.class,
-          "reboot-upgraded-vm",
-          RebootVmIfRequired.class);
 
   /**
    * The time allowed for a container to shut down when it is restarted after an upgrade. The
@@ -216,12 +200,15 @@ public sealed interface PatchOperation extends Work {
   }
 
   /** The upgrade of a container. */
+  @JournalName("upgrade-container")
   record Upgrade(int vmid, String manager, boolean starts, Terms terms) implements Upgrading {}
 
   /** The restart of a container. */
+  @JournalName("reboot-upgraded-container")
   record RebootIfRequired(int vmid, Terms terms) implements Restarting {}
 
   /** Upgrades a VM's packages through its guest agent. */
+  @JournalName("upgrade-vm")
   record UpgradeVm(int vmid, String manager, boolean starts, Terms terms) implements Upgrading {
     @Override
     public GuestType type() {
@@ -230,6 +217,7 @@ public sealed interface PatchOperation extends Work {
   }
 
   /** The restart of a VM. */
+  @JournalName("reboot-upgraded-vm")
   record RebootVmIfRequired(int vmid, Terms terms) implements Restarting {
     @Override
     public GuestType type() {

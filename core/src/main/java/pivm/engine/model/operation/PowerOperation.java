@@ -2,7 +2,6 @@ package pivm.engine.model.operation;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,19 +21,6 @@ import pivm.proxmox.GuestType;
 public sealed interface PowerOperation extends Work {
   ObjectKind KIND =
       new ObjectKind("power", "cluster", "cluster_power", ObjectKind.CreationVerb.CREATED, false);
-
-  /**
-   * The names of the operations in journals. They must never change, because existing journals
-   * contain them.
-   */
-  Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of(
-          "begin-cluster-shutdown", BeginShutdown.class,
-          "cluster-guest-off", GuestOff.class,
-          "power-off-nodes", NodesOff.class,
-          "await-ceph", AwaitCeph.class,
-          "cluster-guest-on", GuestOn.class,
-          "end-cluster-start", EndStart.class);
 
   /** The cluster's name, or the node's name for a standalone node. */
   String cluster();
@@ -156,6 +142,7 @@ public sealed interface PowerOperation extends Work {
    * @param noout true if Ceph's {@code noout} flag is going to be set
    * @param unattended true if the user approved the shutdown on the command line
    */
+  @JournalName("begin-cluster-shutdown")
   record BeginShutdown(
       String cluster,
       List<Integer> guests,
@@ -167,6 +154,7 @@ public sealed interface PowerOperation extends Work {
       implements PowerOperation {}
 
   /** Shuts a guest down, and powers it off if it doesn't stop in time. */
+  @JournalName("cluster-guest-off")
   record GuestOff(String cluster, GuestType type, int guest, int timeoutSeconds)
       implements PowerOperation {}
 
@@ -178,10 +166,12 @@ public sealed interface PowerOperation extends Work {
    * @param last nodes with Ceph's monitors, and then the nodes that PIVM depends on
    * @param ha true if HA has to release its watchdogs first
    */
+  @JournalName("power-off-nodes")
   record NodesOff(String cluster, List<String> first, List<String> last, boolean ha, boolean noout)
       implements PowerOperation {}
 
   /** Waits until all of Ceph's data is available. */
+  @JournalName("await-ceph")
   record AwaitCeph(String cluster) implements PowerOperation {}
 
   /**
@@ -191,6 +181,7 @@ public sealed interface PowerOperation extends Work {
    * @param health the health check to wait for afterwards; null if the guest has none, or no other
    *     guest waits for it
    */
+  @JournalName("cluster-guest-on")
   record GuestOn(String cluster, GuestType type, int guest, int delay, @Nullable GuestHealth health)
       implements PowerOperation {}
 
@@ -200,6 +191,7 @@ public sealed interface PowerOperation extends Work {
    * @param open the guests that remain recorded as still to be started, unless this run has started
    *     them
    */
+  @JournalName("end-cluster-start")
   record EndStart(String cluster, boolean arm, boolean noout, List<Integer> open)
       implements PowerOperation {}
 }

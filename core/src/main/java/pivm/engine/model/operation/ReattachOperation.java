@@ -3,7 +3,6 @@ package pivm.engine.model.operation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
@@ -21,10 +20,6 @@ public sealed interface ReattachOperation extends Work {
 
   ObjectKind KIND =
       new ObjectKind("attachments", "attachment", "guest", ObjectKind.CreationVerb.CREATED, false);
-
-  /** The operation names used in journals. They must never change. */
-  Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of("reattach", Reattach.class, "renew-replica", RenewReplica.class);
 
   /** The name of its step. */
   String step();
@@ -59,6 +54,7 @@ public sealed interface ReattachOperation extends Work {
   }
 
   /** Puts back attachments that share a step, such as all parts of the firewall. */
+  @JournalName("reattach")
   record Reattach(GuestType type, int vmid, List<GuestAttachment> attachments)
       implements ReattachOperation {
 
@@ -148,6 +144,7 @@ public sealed interface ReattachOperation extends Work {
    * @param job is created if it doesn't exist
    * @param stale the volumes of the old replica on the job's target
    */
+  @JournalName("renew-replica")
   record RenewReplica(
       GuestType type, int vmid, GuestAttachment job, List<String> stale, Means means)
       implements ReattachOperation {

@@ -1,7 +1,6 @@
 package pivm.engine.model.operation;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,18 +22,6 @@ import pivm.proxmox.command.NodeCommand;
 public sealed interface RebuildOperation extends Work {
   ObjectKind KIND =
       new ObjectKind("rebuild", "guest", "guest", ObjectKind.CreationVerb.CREATED, false);
-
-  /** The operation names used in journals. They must never change. */
-  Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of(
-          "register-guest",
-          Register.class,
-          "protect-backups",
-          ProtectBackups.class,
-          "clear-remnant",
-          ClearRemnant.class,
-          "attach-disks",
-          Attach.class);
 
   @Override
   default ObjectKind kind() {
@@ -62,6 +49,7 @@ public sealed interface RebuildOperation extends Work {
    * @param folder has the files on the manager's machine; they may hold secrets, which no journal
    *     may get
    */
+  @JournalName("register-guest")
   record Register(GuestType type, int vmid, String folder, @Nullable String pool)
       implements RebuildOperation {
     /** The configuration's path in the cluster file system. */
@@ -104,6 +92,7 @@ public sealed interface RebuildOperation extends Work {
    *
    * @param settings the disks, and what the restore has left out because of them
    */
+  @JournalName("attach-disks")
   record Attach(GuestType type, int vmid, SortedMap<String, String> settings)
       implements RebuildOperation {
     public Operation.Configure call() {
@@ -143,6 +132,7 @@ public sealed interface RebuildOperation extends Work {
    * Waits for a restore that was cut off, and frees the VMID if that has only left a placeholder
    * without disks.
    */
+  @JournalName("clear-remnant")
   record ClearRemnant(GuestType type, int vmid) implements RebuildOperation {
     @Override
     public WorkDescription description() {
@@ -167,6 +157,7 @@ public sealed interface RebuildOperation extends Work {
   }
 
   /** Keeps backup jobs from pruning the backups of a guest that didn't come back. */
+  @JournalName("protect-backups")
   record ProtectBackups(GuestType type, int vmid, List<String> volumes)
       implements RebuildOperation {
     public ProtectBackups {

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -23,13 +22,6 @@ public sealed interface RehearsalOperation extends Work {
 
   ObjectKind KIND =
       new ObjectKind("rehearsals", "rehearsal", "guest", ObjectKind.CreationVerb.REHEARSED, false);
-
-  /**
-   * The names of the operations in journals. They must never change, because existing journals
-   * contain them.
-   */
-  Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of("rehearse", Rehearse.class, "remove-copy", RemoveCopy.class);
 
   @Override
   default ObjectKind kind() {
@@ -96,6 +88,7 @@ public sealed interface RehearsalOperation extends Work {
    * @param storage the storage for the copies' disks; null to use the storages that the backups
    *     name
    */
+  @JournalName("rehearse")
   record Rehearse(List<Member> members, @Nullable String storage) implements RehearsalOperation {
     public Rehearse {
       members = List.copyOf(members);
@@ -168,6 +161,7 @@ public sealed interface RehearsalOperation extends Work {
   }
 
   /** Removes a copy left by an interrupted rehearsal. */
+  @JournalName("remove-copy")
   record RemoveCopy(GuestType type, int copy) implements RehearsalOperation {
     @Override
     public Subject asSubject() {

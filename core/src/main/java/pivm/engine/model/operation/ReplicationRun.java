@@ -1,7 +1,6 @@
 package pivm.engine.model.operation;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
@@ -12,14 +11,11 @@ import pivm.proxmox.GuestType;
  * Starts a guest's replication jobs and waits for them. After a rollback, the replicas still hold
  * the discarded data, and Proxmox deletes no snapshot until the jobs have run.
  */
+@JournalName("run-replication")
 public record ReplicationRun(GuestType type, int vmid, List<String> jobs) implements Work {
 
   public static final ObjectKind KIND =
       new ObjectKind("replication", "replication", "guest", ObjectKind.CreationVerb.CREATED, false);
-
-  /** The operation names used in journals. They must never change. */
-  public static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of("run-replication", ReplicationRun.class);
 
   public static final String PRIVILEGE = "VM.Replicate";
 

@@ -20,6 +20,11 @@ public record RequiredPrivileges(List<String> paths, List<String> privileges, St
     return new RequiredPrivileges(List.of(path), Arrays.asList(anyOf), purpose);
   }
 
+  /** Returns what it takes to allocate or free space on a storage. */
+  public static RequiredPrivileges toUse(String storage, String purpose) {
+    return on("/storage/" + storage, purpose, "Datastore.AllocateSpace");
+  }
+
   /** Returns what a node's restart needs. Proxmox won't even say that there is no Ceph for less. */
   static List<RequiredPrivileges> toRestart(String node) {
     return List.of(

@@ -13,6 +13,7 @@ import pivm.engine.model.inventory.SetupSnippet;
  * @param digest the digest of the planned script's text; a script with a different digest is not
  *     used
  */
+@JournalName("hand-over-setup")
 public record SetupHandOver(
     int vmid, String storage, List<String> packages, @Nullable String script, String digest)
     implements CloudInitWork {

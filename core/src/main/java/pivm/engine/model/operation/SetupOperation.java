@@ -2,7 +2,6 @@ package pivm.engine.model.operation;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
@@ -25,6 +24,7 @@ import pivm.proxmox.GuestType;
  * @param again true if a user requested the setup explicitly, in which case the guest may already
  *     be in use
  */
+@JournalName("set-up-container")
 public record SetupOperation(
     GuestType type,
     int vmid,
@@ -35,21 +35,6 @@ public record SetupOperation(
     implements Work {
   public static final ObjectKind KIND =
       new ObjectKind("setup", "setup", "guest", ObjectKind.CreationVerb.CREATED, false);
-
-  /**
-   * The names of the operations in journals. The first name dates from when only containers were
-   * supported, but it is now used for both guest types.
-   */
-  public static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of(
-          "set-up-container",
-          SetupOperation.class,
-          "hand-over-setup",
-          SetupHandOver.class,
-          "take-back-setup",
-          SetupTakeBack.class,
-          "seal-template",
-          SetupSeal.class);
 
   public SetupOperation {
     packages = List.copyOf(packages);

@@ -11,6 +11,7 @@ import pivm.proxmox.GuestType;
  * Removes the machine id and the ssh host keys from a guest that is about to become a template. It
  * fails unless the guest's latest setup has succeeded.
  */
+@JournalName("seal-template")
 public record SetupSeal(GuestType type, int vmid) implements Work {
   @Override
   public ObjectKind kind() {

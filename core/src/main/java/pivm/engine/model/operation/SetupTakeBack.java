@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Removes the {@code cicustom} setting that an interrupted setup left in a VM's configuration. */
+@JournalName("take-back-setup")
 public record SetupTakeBack(int vmid) implements CloudInitWork {
 
   @Override

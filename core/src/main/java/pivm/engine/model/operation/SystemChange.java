@@ -1,20 +1,17 @@
 package pivm.engine.model.operation;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.ObjectKind;
 
 /** Changes one node's own system, with a way back on the node. */
+@JournalName("change-node-system")
 public record SystemChange(String node, List<CommitOperation.Write> writes) implements Transaction {
   public static final ObjectKind KIND =
       new ObjectKind(
           "node-system", "node system", "node_system", ObjectKind.CreationVerb.CREATED, false);
-
-  static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of("change-node-system", SystemChange.class);
 
   public SystemChange {
     writes = List.copyOf(writes);

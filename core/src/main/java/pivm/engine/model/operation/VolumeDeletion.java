@@ -1,7 +1,6 @@
 package pivm.engine.model.operation;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
@@ -22,6 +21,7 @@ import pivm.proxmox.command.NodeCommand;
  * @param guarded true if the backup's protection is removed first
  * @param shared true if all nodes have the same volume
  */
+@JournalName("free-volume")
 public record VolumeDeletion(
     String volume,
     String key,
@@ -34,10 +34,6 @@ public record VolumeDeletion(
     implements Work {
   public static final ObjectKind KIND =
       new ObjectKind(Address.VOLUMES, "volume", "guest", ObjectKind.CreationVerb.CREATED, false);
-
-  /** The operation's name in journals. It must never change. */
-  static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of("free-volume", VolumeDeletion.class);
 
   /** What a backup means to its guest. */
   public enum Rank {

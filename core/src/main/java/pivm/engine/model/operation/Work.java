@@ -1,8 +1,6 @@
 package pivm.engine.model.operation;
 
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
@@ -103,34 +101,6 @@ public sealed interface Work extends Operation
    * secrets.
    */
   List<String> commands(String node);
-
-  /** Returns the operation types of all kinds, keyed by the names that journals use for them. */
-  static Map<String, Class<? extends Record>> journalWords() {
-    var words = new HashMap<String, Class<? extends Record>>();
-    words.putAll(CommitOperation.JOURNAL_WORDS);
-    words.putAll(ContainerImageOperation.JOURNAL_WORDS);
-    words.putAll(DrainOperation.JOURNAL_WORDS);
-    words.putAll(FileSystemGrowth.JOURNAL_WORDS);
-    words.putAll(FirewallOperation.JOURNAL_WORDS);
-    words.putAll(GuestFileOperation.JOURNAL_WORDS);
-    words.putAll(HealthOperation.JOURNAL_WORDS);
-    words.putAll(HostOperation.JOURNAL_WORDS);
-    words.putAll(ImageOperation.JOURNAL_WORDS);
-    words.putAll(LockRemoval.JOURNAL_WORDS);
-    words.putAll(MaintenanceOperation.JOURNAL_WORDS);
-    words.putAll(NetworkOperation.JOURNAL_WORDS);
-    words.putAll(ObjectOperation.JOURNAL_WORDS);
-    words.putAll(PatchOperation.JOURNAL_WORDS);
-    words.putAll(ReattachOperation.JOURNAL_WORDS);
-    words.putAll(RebuildOperation.JOURNAL_WORDS);
-    words.putAll(RehearsalOperation.JOURNAL_WORDS);
-    words.putAll(ReplicationRun.JOURNAL_WORDS);
-    words.putAll(PowerOperation.JOURNAL_WORDS);
-    words.putAll(SetupOperation.JOURNAL_WORDS);
-    words.putAll(SystemChange.JOURNAL_WORDS);
-    words.putAll(VolumeDeletion.JOURNAL_WORDS);
-    return words;
-  }
 
   /**
    * Returns the records that are flattened in journals: their members are written alongside the

@@ -37,7 +37,7 @@ public final class InterruptedGuests {
       case Operation.Create create -> create.overwrites();
       case Operation.SetHa ha -> ha.stops();
       case Work work -> work.has(WorkDescription.Trait.RESTARTS_GUEST);
-      default -> Downtime.begins(step.operation()) || step.effect() == ChangeEffect.PAUSE;
+      default -> step.operation().power().beginsDowntime() || step.effect() == ChangeEffect.PAUSE;
     };
   }
 

@@ -1,16 +1,20 @@
 package pivm.engine.model.plan;
 
 import java.lang.reflect.RecordComponent;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import pivm.engine.model.operation.JournalName;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.operation.Work;
 
 /** The names of operations and their components in journals and fingerprints. */
 public final class JournalNames {
   /** All types of operations, by their stored names. */
-  public static final Map<String, Class<? extends Record>> OPERATIONS = operations();
+  public static final Map<String, Class<? extends Record>> OPERATIONS =
+      records(Operation.class)
+          .distinct()
+          .collect(Collectors.toUnmodifiableMap(JournalNames::nameOf, type -> type));
 
   /**
    * The stored names that differ from the names of components, by {@code component} or {@code
@@ -20,16 +24,10 @@ public final class JournalNames {
       Map.of(
           "Create.parameters", "set", "timeoutSeconds", "timeout", "node", "on", "address", "url");
 
-  private static final Map<Class<?>, String> WORDS = new HashMap<>();
-
-  static {
-    OPERATIONS.forEach((word, type) -> WORDS.put(type, word));
-  }
-
   private JournalNames() {}
 
   public static String of(Operation operation) {
-    return Objects.requireNonNull(WORDS.get(operation.getClass()), "no name in journals");
+    return nameOf(operation.getClass());
   }
 
   static String of(RecordComponent component) {
@@ -39,9 +37,15 @@ public final class JournalNames {
         COMPONENTS.getOrDefault(name, name));
   }
 
-  private static Map<String, Class<? extends Record>> operations() {
-    var words = new HashMap<>(Operation.Call.JOURNAL_WORDS);
-    words.putAll(Work.journalWords());
-    return Map.copyOf(words);
+  private static String nameOf(Class<?> type) {
+    return Objects.requireNonNull(
+            type.getAnnotation(JournalName.class), () -> type + " has no @JournalName")
+        .value();
+  }
+
+  private static Stream<Class<? extends Record>> records(Class<?> type) {
+    return type.isRecord()
+        ? Stream.of(type.asSubclass(Record.class))
+        : Stream.of(type.getPermittedSubclasses()).flatMap(JournalNames::records);
   }
 }

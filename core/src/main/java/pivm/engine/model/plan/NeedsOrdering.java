@@ -48,7 +48,7 @@ public final class NeedsOrdering {
       if (starts(step)) {
         starting.add(step.vmid());
       }
-      if (stops(step)) {
+      if (step.operation().stopsGuest()) {
         down.putIfAbsent(step.vmid(), step.id());
       }
       step.after().forEach(before -> follow(before, step.id()));
@@ -77,14 +77,8 @@ public final class NeedsOrdering {
     PlanBasis before = basis.get(step.vmid());
     boolean off = before != null && !before.power().equals(PowerState.RUNNING.name());
     return (off && step.startsByHa(null))
-        || step.operation() instanceof Operation.Start
-        || step.operation() instanceof Operation.Reboot
+        || step.operation().power().boots()
         || step.operation() instanceof PatchOperation.Restarting;
-  }
-
-  private static boolean stops(Step step) {
-    return step.operation() instanceof Operation.Shutdown
-        || step.operation() instanceof Operation.Stop;
   }
 
   private static boolean hasCycle(List<Step> steps) {
@@ -111,7 +105,7 @@ public final class NeedsOrdering {
           .filter(Objects::nonNull)
           .forEach(first::add);
     }
-    if (stops(step) || step.operation() instanceof Operation.Reboot) {
+    if (step.operation().stopsGuest() || step.operation() instanceof Operation.Reboot) {
       order.neededByUpTo(step.vmid(), lastNeeding).stream()
           .map(down::get)
           .filter(Objects::nonNull)

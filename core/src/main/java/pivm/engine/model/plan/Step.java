@@ -103,8 +103,7 @@ public record Step(
 
   /** True if the step may start or restart its guest. */
   public boolean boots() {
-    return operation instanceof Operation.Start
-        || operation instanceof Operation.Reboot
+    return operation.power().boots()
         || has(WorkDescription.Trait.STARTS_GUEST)
         || has(WorkDescription.Trait.RESTARTS_GUEST);
   }

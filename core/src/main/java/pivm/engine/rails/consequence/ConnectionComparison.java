@@ -49,7 +49,7 @@ public final class ConnectionComparison implements ClusterComparison {
       case NetworkOperation.Stage stage -> NodeAddressEffects.any(stage.calls());
       case NetworkOperation.Restage _ -> true;
       case ObjectOperation write -> SdnEffects.changesLayout(write);
-      case Operation.Reboot _, Operation.Start _ -> {
+      case Operation.Call call when call.power().boots() -> {
         ObservedGuest guest = before.guest(step.vmid());
         yield guest != null
             && guest.config() != null

@@ -21,6 +21,7 @@ import pivm.engine.model.inventory.HaManager;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.CallFacts;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
@@ -369,13 +370,10 @@ public final class Consequences {
           Operation.RemoveHa _,
           Operation.JoinHaRule _,
           Operation.Destroy _,
-          Operation.Migrate _,
-          Operation.Start _,
-          Operation.Shutdown _,
-          Operation.Stop _,
           Operation.Rollback _,
           ReattachOperation _ ->
           true;
+      case Operation.Call call -> call.facts().has(CallFacts.Trait.ASKS_HA);
       default -> false;
     };
   }

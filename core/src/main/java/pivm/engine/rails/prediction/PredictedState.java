@@ -196,10 +196,7 @@ public final class PredictedState {
       case Operation.DeleteSnapshot delete ->
           change(vmid, guest -> snapshotDeleted(guest, delete.name()));
       case Operation.Rollback rollback -> change(vmid, guest -> rolledBack(guest, rollback.name()));
-      case Operation.Reboot _ -> power(vmid, PowerState.RUNNING);
-      case Operation.Start _ -> change(vmid, guest -> guest.request(PowerState.RUNNING));
-      case Operation.Shutdown _, Operation.Stop _ ->
-          change(vmid, guest -> guest.request(PowerState.STOPPED));
+
       case Operation.Migrate migrate -> migrated(migrate);
       case Operation.ConvertToTemplate _ -> change(vmid, guest -> guest.template = true);
       case Operation.SetPool move -> change(vmid, guest -> guest.pool = move.pool());
@@ -218,9 +215,24 @@ public final class PredictedState {
                   cluster =
                       cluster.withHaMember(
                           join.rule(), OperationCalls.serviceId(join.type(), vmid)));
-      // PIVM's own backups are protected, so they don't affect what jobs keep.
-      case Operation.Backup _, Operation.RemoveBackup _, Operation.RegenerateCloudInit _ ->
-          Set.of();
+      default -> declared(call);
+    };
+  }
+
+  /**
+   * Predicts a call from its own facts. PIVM's backups change nothing: they are protected, so they
+   * don't affect what jobs keep.
+   */
+  private Set<Integer> declared(Operation.Call call) {
+    int vmid = call.vmid();
+    return switch (call.power()) {
+      case START -> change(vmid, guest -> guest.request(PowerState.RUNNING));
+      case STOP -> change(vmid, guest -> guest.request(PowerState.STOPPED));
+      case REBOOT -> power(vmid, PowerState.RUNNING);
+      case NONE, INTERRUPTION ->
+          call.facts().changedFields().isEmpty()
+              ? Set.of()
+              : change(vmid, guest -> guest.config = null);
     };
   }
 

@@ -92,52 +92,29 @@ public final class DestructiveActions {
                   .about(before.isRestored(step)));
       case Operation.Create create when create.overwrites() ->
           List.of(new DestructiveAction(Kind.DESTROY, "restore from a backup", true));
-      case Operation.Stop _ -> running ? one(Kind.STOP, "power off immediately") : List.of();
+      case Operation.Call call when call.stopsGuest() && !running -> List.of();
       case Operation.Shutdown _ ->
-          !running
-              ? List.of()
-              : before.startsAgain(step)
-                  ? obvious(
-                      Kind.RESTART,
-                      before.isRestored(step)
-                              || before.later(step).anyMatch(one -> one.operation().destroysGuest())
-                          ? "shut down"
-                          : "restart",
-                      forced(step.operation(), before))
-                  : obvious(Kind.SHUTDOWN, "shut down", forced(step.operation(), before));
+          before.startsAgain(step)
+              ? obvious(
+                  Kind.RESTART,
+                  before.isRestored(step)
+                          || before.later(step).anyMatch(one -> one.operation().destroysGuest())
+                      ? "shut down"
+                      : "restart",
+                  forced(step.operation(), before))
+              : obvious(Kind.SHUTDOWN, "shut down", forced(step.operation(), before));
       case Operation.Reboot _ ->
           running ? obvious(Kind.RESTART, "restart", forced(step.operation(), before)) : List.of();
       case Operation.Rollback rollback -> List.of(rollingBack(rollback, before));
       case Operation.DeleteSnapshot delete -> SnapshotActions.deleting(delete, before);
       case Operation.RemoveBackup remove -> SnapshotActions.deleting(remove, before);
       case Operation.TakeSnapshot take -> SnapshotActions.taking(take, before);
-      case Operation.DeleteVolume delete ->
-          one(Kind.DELETE_VOLUME, "delete the volume " + delete.key());
-      case Operation.ConvertToTemplate _ -> one(Kind.TEMPLATE, "make a template");
-      case Operation.Migrate migrate ->
-          migrate.type() == GuestType.LXC && migrate.running()
-              ? one(Kind.RESTART, "restart on " + migrate.target())
-              : List.of();
-      case Operation.SetHa ha ->
-          running && ha.stops()
-              ? one(Kind.SHUTDOWN, "shut down, by HA" + forced(ha, before))
-              : List.of();
+      case Operation.SetHa ha when running && ha.stops() ->
+          one(Kind.SHUTDOWN, "shut down, by HA" + forced(ha, before));
 
       case Operation.Configure configure -> configure(configure, before);
       case Work work -> work.description().destroys();
-      case Operation.Create _,
-          Operation.Clone _,
-          Operation.SetDiskOptions _,
-          Operation.SetPool _,
-          Operation.Resize _,
-          Operation.MoveDisk _,
-          Operation.HandOver _,
-          Operation.Backup _,
-          Operation.Start _,
-          Operation.RemoveHa _,
-          Operation.JoinHaRule _,
-          Operation.RegenerateCloudInit _ ->
-          List.of();
+      case Operation.Call call -> call.facts().destroys();
     };
   }
 

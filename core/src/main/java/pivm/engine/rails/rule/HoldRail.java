@@ -1,6 +1,7 @@
 package pivm.engine.rails.rule;
 
 import java.util.List;
+import pivm.engine.model.operation.CallFacts;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Step;
@@ -71,21 +72,8 @@ public final class HoldRail implements RailRule {
   }
 
   private static boolean keepsData(Step step) {
-    return switch (step.operation()) {
-      case Operation.Start _,
-          Operation.Shutdown _,
-          Operation.Stop _,
-          Operation.Reboot _,
-          Operation.Configure _,
-          Operation.SetHa _,
-          Operation.JoinHaRule _,
-          Operation.SetPool _,
-          Operation.HandOver _,
-          Operation.TakeSnapshot _,
-          Operation.DeleteSnapshot _ ->
-          true;
-      default -> false;
-    };
+    return step.operation() instanceof Operation.Call call
+        && call.facts().has(CallFacts.Trait.KEEPS_DATA);
   }
 
   /** Starting the guest, or taking or deleting a snapshot on request, doesn't revert a rollback. */

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.HaManager;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.operation.CallFacts;
 import pivm.engine.model.operation.LockRemoval;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.OperationCalls;
@@ -59,8 +60,9 @@ public final class LockRail implements RailRule {
   private static boolean asksHa(Step step, ProjectedCluster before) {
     boolean asks =
         switch (step.operation()) {
-          case Operation.Start _, Operation.Shutdown _, Operation.Stop _ -> true;
+          case Operation.Migrate _ -> false;
           case Operation.SetHa set -> set.exists() && !"disabled".equals(set.ha().state());
+          case Operation.Call call -> call.facts().has(CallFacts.Trait.ASKS_HA);
           default -> false;
         };
     ObservedGuest then = asks ? before.predicted(step.vmid()) : null;

@@ -8,7 +8,6 @@ import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.DestructiveAction;
-import pivm.engine.model.plan.Downtime;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.ProjectedCluster;
@@ -42,7 +41,7 @@ final class MovedPartners {
     if (step.operation() instanceof Operation.Migrate move) {
       for (ObservedGuest partner : before.partners(move)) {
         Step along = step(step, partner, move.target());
-        if (Downtime.begins(along.operation())) {
+        if (along.operation().power().beginsDowntime()) {
           actions.add(
               new DestructiveAction(
                       DestructiveAction.Kind.RESTART_PARTNER,

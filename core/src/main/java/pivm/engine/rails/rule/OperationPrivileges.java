@@ -33,10 +33,10 @@ import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * The privileges needed for each operation, except those for config keys ({@link KeyPrivileges}).
- * They are taken from the permissions in Proxmox VE 9.2's API schema and, where the schema only
- * describes the permissions in prose, from qemu-server (src/PVE/API2/Qemu.pm) and pve-container
- * (src/PVE/API2/LXC.pm, src/PVE/LXC.pm).
+ * The privileges that a step needs: its operation's own, and those that depend on the cluster. For
+ * config keys, see {@link KeyPrivileges}. They are taken from the permissions in Proxmox VE 9.2's
+ * API schema and, where the schema only describes the permissions in prose, from qemu-server
+ * (src/PVE/API2/Qemu.pm) and pve-container (src/PVE/API2/LXC.pm, src/PVE/LXC.pm).
  */
 final class OperationPrivileges {
   private static final String SPACE = "Datastore.AllocateSpace";
@@ -52,59 +52,21 @@ final class OperationPrivileges {
 
   static List<RequiredPrivileges> of(Step step, ProjectedCluster before) {
     List<RequiredPrivileges> all = new ArrayList<>();
-    String guest = "/vms/" + step.vmid();
     switch (step.operation()) {
       case Operation.Create create -> create(create, all);
       case Operation.Clone clone -> clone(clone, before, all);
       case Operation.Configure _ -> {}
-      case Operation.DeleteVolume delete ->
-          all.add(Operation.DeleteVolume.privilege(delete.type(), delete.vmid()));
-      case Operation.Resize _, Operation.SetDiskOptions _ ->
-          all.add(RequiredPrivileges.on(guest, "change its disks", "VM.Config.Disk"));
-      case Operation.MoveDisk move -> moveDisks(guest, move.storage(), all);
       case Operation.HandOver handOver -> {
-        all.add(RequiredPrivileges.on(guest, "hand over its disks", "VM.Config.Disk"));
-        all.add(RequiredPrivileges.on("/vms/" + handOver.to(), "give it a disk", "VM.Config.Disk"));
+        all.addAll(handOver.facts().privileges());
         Stream.ofNullable(before.inventory().guest(step.vmid()))
             // A VM takes a volume without it (qemu-server, src/PVE/API2/Qemu.pm move_vm_disk).
             .filter(_ -> handOver.type() == GuestType.LXC)
             .flatMap(giver -> GuestDisk.of(giver).stream())
             .filter(disk -> disk.key().equals(handOver.disk()) && disk.storage() != null)
             .forEach(disk ->
-                all.add(
-                    RequiredPrivileges.on(
-                        "/storage/" + disk.storage(), "hand over a disk there", SPACE)));
+                all.add(RequiredPrivileges.toUse(disk.storage(), "hand over a disk there")));
       }
-      case Operation.TakeSnapshot _, Operation.DeleteSnapshot _ ->
-          all.add(RequiredPrivileges.on(guest, "take and remove its snapshots", "VM.Snapshot"));
-      case Operation.Rollback _ ->
-          all.add(
-              RequiredPrivileges.on(guest, "roll it back", "VM.Snapshot", "VM.Snapshot.Rollback"));
-      case Operation.Backup backup -> {
-        all.add(RequiredPrivileges.on(guest, "back it up", "VM.Backup"));
-        all.add(RequiredPrivileges.on("/storage/" + backup.storage(), "put a backup there", SPACE));
-      }
-      case Operation.RemoveBackup remove -> {
-        String storage = remove.volume().substring(0, remove.volume().indexOf(':'));
-        all.add(RequiredPrivileges.on(guest, "remove its backups", "VM.Backup"));
-        all.add(RequiredPrivileges.on("/storage/" + storage, "remove a backup there", SPACE));
-      }
-      case Operation.Start _, Operation.Shutdown _, Operation.Stop _, Operation.Reboot _ ->
-          all.add(RequiredPrivileges.on(guest, "start and stop it", "VM.PowerMgmt"));
-      case Operation.Migrate move -> {
-        all.add(RequiredPrivileges.on(guest, "move it", "VM.Migrate"));
-        move.storages().values().forEach(storage -> moveDisks(guest, storage, all));
-      }
-      case Operation.ConvertToTemplate _ ->
-          all.add(RequiredPrivileges.on(guest, "make it a template", "VM.Allocate"));
-      case Operation.Destroy _ ->
-          all.add(RequiredPrivileges.on(guest, "destroy it", "VM.Allocate"));
-      case Operation.SetPool pool -> pool(pool, guest, all);
-      case Operation.SetHa _, Operation.RemoveHa _, Operation.JoinHaRule _ ->
-          all.add(RequiredPrivileges.on("/", "change HA resources and rules", "Sys.Console"));
-      case Operation.RegenerateCloudInit _ ->
-          all.add(
-              RequiredPrivileges.on(guest, "write its cloud-init drive", "VM.Config.Cloudinit"));
+      case Operation.Call call -> all.addAll(call.facts().privileges());
       case FirewallOperation rules when rules.scope().level() == FirewallScope.Level.VNET ->
           all.add(rules.inZone(zone(rules.scope().id(), before)));
       case Work work ->
@@ -190,8 +152,7 @@ final class OperationPrivileges {
       all.add(RequiredPrivileges.on("/vms/" + owner, "read its backups", "VM.Backup"));
     }
     if (parameters.containsKey("storage")) {
-      all.add(
-          RequiredPrivileges.on("/storage/" + parameters.get("storage"), "put disks there", SPACE));
+      all.add(RequiredPrivileges.toUse(parameters.get("storage"), "put disks there"));
     }
   }
 
@@ -214,7 +175,7 @@ final class OperationPrivileges {
         GuestDisk.read(GuestType.LXC, "rootfs", config.values().getOrDefault("rootfs", ""))
             .storage();
     if (storage != null) {
-      all.add(RequiredPrivileges.on("/storage/" + storage, "put a disk there", SPACE));
+      all.add(RequiredPrivileges.toUse(storage, "put a disk there"));
     }
   }
 
@@ -246,20 +207,9 @@ final class OperationPrivileges {
     }
   }
 
-  private static void pool(Operation.SetPool pool, String guest, List<RequiredPrivileges> all) {
-    for (String name : new String[] {pool.pool(), pool.from()}) {
-      if (name != null) {
-        all.add(RequiredPrivileges.on("/pool/" + name, "change its members", "Pool.Allocate"));
-      }
-    }
-    all.add(
-        new RequiredPrivileges(
-            List.of(guest), List.of("VM.Allocate", "Permissions.Modify"), "put it in a pool"));
-  }
-
   private static void space(SortedSet<String> storages, List<RequiredPrivileges> all) {
     for (String storage : storages) {
-      all.add(RequiredPrivileges.on("/storage/" + storage, "put disks there", SPACE));
+      all.add(RequiredPrivileges.toUse(storage, "put disks there"));
     }
   }
 
@@ -298,10 +248,5 @@ final class OperationPrivileges {
     }
     FirewallState state = before.inventory().firewall();
     return state == null ? null : state.sdn().layout().zoneOf(vnet);
-  }
-
-  private static void moveDisks(String guest, String storage, List<RequiredPrivileges> all) {
-    all.add(RequiredPrivileges.on(guest, "move its disks", "VM.Config.Disk"));
-    all.add(RequiredPrivileges.on("/storage/" + storage, "put a disk there", SPACE));
   }
 }

@@ -15,7 +15,6 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.PendingChange.Removal;
 import pivm.engine.rails.ProjectedCluster;
-import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -49,9 +48,9 @@ final class PendingRemovals {
   private static boolean activates(Step step, ObservedGuest guest) {
     boolean running = guest.power() != PowerState.STOPPED;
     return switch (step.operation()) {
-      case Operation.Stop _, Operation.Shutdown _, Operation.Reboot _, Operation.Rollback _ ->
-          running;
-      case Operation.Migrate migrate -> migrate.running() && migrate.type() == GuestType.LXC;
+      case Operation.Call call when call.stopsGuest() -> running;
+      case Operation.Reboot _, Operation.Rollback _ -> running;
+      case Operation.Migrate migrate -> migrate.power().restarts();
       case Operation.SetHa ha -> running ? ha.stops() : ha.starts();
       case Operation.Start _ -> !running;
       case Work work -> work.has(Trait.STARTS_GUEST) || (running && work.has(Trait.RESTARTS_GUEST));

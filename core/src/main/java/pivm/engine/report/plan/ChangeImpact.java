@@ -10,7 +10,6 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.report.plan.PlanReport.StepLine;
-import pivm.proxmox.GuestType;
 
 /**
  * Describes how a change affects the users of a guest or other object, using one word and a symbol.
@@ -187,13 +186,8 @@ public enum ChangeImpact {
     return change.fields().stream().anyMatch(field -> field.effect() == effect);
   }
 
-  /** Migrating a running container restarts it; a VM keeps running. */
   private static boolean restarts(Operation operation) {
-    return switch (operation) {
-      case Operation.Reboot _ -> true;
-      case Work work -> work.has(Trait.RESTARTS_NODE);
-      case Operation.Migrate move -> move.running() && move.type() == GuestType.LXC;
-      default -> false;
-    };
+    return operation.power().restarts()
+        || (operation instanceof Work work && work.has(Trait.RESTARTS_NODE));
   }
 }

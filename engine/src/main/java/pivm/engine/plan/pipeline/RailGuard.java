@@ -209,11 +209,8 @@ final class RailGuard implements StepGuard {
     for (Step step : reviewed.plan().steps()) {
       if (finished.contains(step.id())) {
         switch (step.operation()) {
-          case Operation.Shutdown _,
-              Operation.Stop _,
-              Operation.Destroy _,
-              Operation.Migrate _,
-              Operation.Configure _ ->
+          case Operation.Call call when call.stopsGuest() -> freed.add(step.vmid());
+          case Operation.Destroy _, Operation.Migrate _, Operation.Configure _ ->
               freed.add(step.vmid());
           default -> {}
         }

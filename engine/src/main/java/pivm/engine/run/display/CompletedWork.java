@@ -180,7 +180,7 @@ public final class CompletedWork {
 
   /** The guests of a drain only appear among the changes with the steps that succeeded. */
   private static boolean isOfDrain(StepId step) {
-    return DrainOperation.JOURNAL_WORDS.containsKey(step.action());
+    return step.is(DrainOperation.OfGuest.class) || step.is(DrainOperation.OfNode.class);
   }
 
   /** Returns the nodes whose drain or return wasn't finished. */

@@ -9,7 +9,6 @@ import pivm.engine.model.operation.FileSystemGrowth;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
-import pivm.engine.model.plan.Downtime;
 import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.text.SpelledNumbers;
 import pivm.engine.text.SpelledTime;
@@ -42,7 +41,7 @@ final class ResultText {
         return word;
       }
     }
-    boolean down = any(done, Downtime::begins);
+    boolean down = any(done, one -> one.power().beginsDowntime());
     if (any(done, Operation.Start.class::isInstance)) {
       return down ? "restarted" : "started";
     }
@@ -59,13 +58,9 @@ final class ResultText {
 
   private static String word(Operation operation) {
     return switch (operation) {
-      case Operation.Rollback back -> "rolled back to " + back.name();
-      case Operation.Migrate move -> "moved to " + move.target();
-      case Operation.ConvertToTemplate _ -> "made a template";
-      case Operation.Reboot _ -> "restarted";
       case Operation.Backup backup when isRequestedBackup(backup) -> "backed up";
+      case Operation.Call call -> call.facts().result();
       case Work work -> work.description().done();
-      default -> "";
     };
   }
 
@@ -73,7 +68,7 @@ final class ResultText {
   static boolean isNotable(List<Operation> done) {
     return any(done, Operation::destroysGuest)
         || any(done, ResultText::isRequestedBackup)
-        || any(done, Downtime::begins);
+        || any(done, one -> one.power().beginsDowntime());
   }
 
   /**
@@ -119,11 +114,6 @@ final class ResultText {
     return restorable
         ? "; to restore it: pivm guest restore " + vmid
         : "; an administrator can restore it";
-  }
-
-  /** A VM keeps running while it is moved, whereas a container is restarted. */
-  static boolean keepsRunning(Operation.Migrate move) {
-    return move.running() && move.type() == GuestType.QEMU;
   }
 
   private static boolean any(List<Operation> done, Predicate<Operation> predicate) {

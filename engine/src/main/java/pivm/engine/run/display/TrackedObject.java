@@ -19,7 +19,6 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.operation.SystemChange;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.model.plan.Downtime;
 import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepId;
@@ -104,19 +103,19 @@ final class TrackedObject {
     begun = true;
     Step step = steps.get(start.step());
     String doing =
-        step == null ? id.action() : CurrentAction.of(step.operation()) + usual(step.operation());
+        step == null ? id.action() : step.operation().activity() + usual(step.operation());
     running.put(
         start.step(), new Running(item.name(), PrintableText.line(doing), null, "", start.at()));
     destroying |= step != null && step.operation().destroysGuest();
     // Only an intact guest is started again.
     destroying &= step == null || !RestartSteps.startsAgain(step);
-    if (step != null && down == null && Downtime.begins(step.operation())) {
+    if (step != null && down == null && step.operation().power().beginsDowntime()) {
       down = start.at();
     }
   }
 
   private String usual(Operation operation) {
-    return lastDown == null || !Downtime.begins(operation)
+    return lastDown == null || !operation.power().beginsDowntime()
         ? ""
         : ", last time for " + SpelledTime.passed(lastDown);
   }
@@ -160,7 +159,7 @@ final class TrackedObject {
     // The log names the archive of a backup that fails, too.
     CreatedBackup made = backups.get(step.id());
     backup = made == null || made.named() == null ? backup : made;
-    if (down != null && Downtime.ends(step.operation())) {
+    if (down != null && step.operation().power().endsDowntime()) {
       wasDown = Duration.between(down, at);
     }
   }
@@ -283,7 +282,14 @@ final class TrackedObject {
 
   private RunSummary.Line left(StepResult result) {
     Step step = steps.get(result.step());
-    String during = step == null ? "" : " while " + CurrentAction.ofFailed(step.operation());
+    // A move that went wrong promises nothing about its guest.
+    String during =
+        step == null
+            ? ""
+            : " while "
+                + (step.operation() instanceof Operation.Migrate move
+                    ? "moving to " + move.target()
+                    : step.operation().activity());
     String word =
         switch (result.status()) {
           case FAILED -> "failed" + during;

@@ -39,14 +39,6 @@ public final class HaWatch {
     this.limits = limits;
   }
 
-  /** Returns true if this operation is carried out by HA when the guest is an HA resource. */
-  public static boolean acts(Operation.Call operation) {
-    return switch (operation) {
-      case Operation.Start _, Operation.Shutdown _, Operation.Stop _, Operation.Migrate _ -> true;
-      default -> false;
-    };
-  }
-
   /**
    * Waits for the result.
    *
@@ -156,7 +148,7 @@ public final class HaWatch {
   /** A failed start alone isn't final, since HA tries again, also on another node. */
   private String startError(SentCall flight, Consumer<String> log) {
     List<String> types =
-        TaskTypes.of(flight.operation()).stream()
+        flight.operation().facts().tasks().stream()
             .filter(type -> !TaskTypes.onlyAsksHa(type))
             .toList();
     List<Upid> begun =

@@ -12,6 +12,7 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.SecretVariables;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.PowerEffect;
 import pivm.engine.model.operation.SentValueCheck;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.RedactedValue;
@@ -71,23 +72,24 @@ public final class Postcondition {
       case Operation.MoveDisk move -> moved(move, now);
       case Operation.TakeSnapshot take -> taken(take, now.snapshots());
       case Operation.DeleteSnapshot delete -> deleted(delete.name(), now.snapshots());
-      case Operation.Start _ -> truth(now.running());
-      case Operation.Stop _, Operation.Shutdown _ -> truth(now.power() == PowerState.STOPPED);
-      case Operation.Reboot _ ->
-          now.running() && now.uptime() > 0 && now.uptime() < sinceSent.toSeconds()
-              ? Judgement.DONE
-              : Judgement.UNCLEAR;
+
       case Operation.Migrate migrate -> truth(now.node().equals(migrate.target()));
       case Operation.ConvertToTemplate _ -> truth(now.template());
       case Operation.SetPool pool -> truth(java.util.Objects.equals(now.pool(), pool.pool()));
       case Operation.RemoveHa _ -> truth(now.ha() == null);
-      case Operation.Rollback _,
-          Operation.Backup _,
-          Operation.RemoveBackup _,
-          Operation.SetHa _,
-          Operation.JoinHaRule _,
-          Operation.RegenerateCloudInit _ ->
-          Judgement.UNCLEAR;
+      default -> switched(operation.power(), sinceSent, now);
+    };
+  }
+
+  private static Judgement switched(PowerEffect effect, Duration sinceSent, ObservedGuest now) {
+    return switch (effect) {
+      case START -> truth(now.running());
+      case STOP -> truth(now.power() == PowerState.STOPPED);
+      case REBOOT ->
+          now.running() && now.uptime() > 0 && now.uptime() < sinceSent.toSeconds()
+              ? Judgement.DONE
+              : Judgement.UNCLEAR;
+      case NONE, INTERRUPTION -> Judgement.UNCLEAR;
     };
   }
 
@@ -96,18 +98,17 @@ public final class Postcondition {
    * skipped.
    */
   public static boolean holdsAlready(Operation.Call operation, @Nullable ObservedGuest now) {
-    return switch (operation) {
-      case Operation.Destroy _ -> now == null;
-      case Operation.Start _,
-          Operation.Stop _,
-          Operation.Shutdown _,
-          Operation.Migrate _,
-          Operation.ConvertToTemplate _ ->
-          now != null
-              && now.type() == operation.type()
-              && evaluate(operation, null, Duration.ZERO, now) == Judgement.DONE;
-      default -> false;
-    };
+    if (now == null) {
+      return operation instanceof Operation.Destroy;
+    }
+    boolean reachesState =
+        operation.power() == PowerEffect.START
+            || operation.stopsGuest()
+            || operation instanceof Operation.Migrate
+            || operation instanceof Operation.ConvertToTemplate;
+    return reachesState
+        && now.type() == operation.type()
+        && evaluate(operation, null, Duration.ZERO, now) == Judgement.DONE;
   }
 
   private static String name(Operation.Create create) {

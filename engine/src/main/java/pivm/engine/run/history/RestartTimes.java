@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.plan.Downtime;
 
 /** Determines how long each guest was down during its last restart. */
 public final class RestartTimes {
@@ -49,11 +48,11 @@ public final class RestartTimes {
         continue;
       }
       Integer vmid = vmid(intent.operation());
-      if (vmid != null && Downtime.begins(intent.operation())) {
+      if (vmid != null && intent.operation().power().beginsDowntime()) {
         down.putIfAbsent(vmid, intent.at());
       }
       Instant since = vmid == null ? null : down.get(vmid);
-      if (vmid != null && since != null && Downtime.ends(intent.operation())) {
+      if (vmid != null && since != null && intent.operation().power().endsDowntime()) {
         took.put(vmid, Duration.between(since, outcome.at()));
       }
     }

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.operation.CallFacts;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.rails.rule.RootSteps;
@@ -147,11 +148,11 @@ public final class CallSettler {
       return new CallSettlement.NotDone(
           "there is no task for the request, and the guest is unchanged");
     }
-    if (!TaskTypes.of(operation).isEmpty()) {
+    if (!operation.facts().tasks().isEmpty()) {
       return new CallSettlement.NotDone(
           "there is no task for the request on node " + flight.node());
     }
-    return TaskTypes.repeatable(operation)
+    return operation.facts().has(CallFacts.Trait.REPEATABLE)
         ? new CallSettlement.NotDone("the request can safely be repeated")
         : new CallSettlement.Unclear("the guest has changed, but not as requested");
   }
@@ -174,7 +175,7 @@ public final class CallSettler {
   }
 
   private @Nullable Upid find(SentCall flight) {
-    List<String> types = TaskTypes.of(flight.operation());
+    List<String> types = flight.operation().facts().tasks();
     if (types.isEmpty()) {
       return null;
     }

@@ -20,7 +20,6 @@ import pivm.engine.run.follow.RunWaits;
 import pivm.engine.run.follow.SentCall;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.follow.TaskFollower;
-import pivm.engine.run.follow.TaskTypes;
 import pivm.engine.run.follow.WaitLimits;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
@@ -264,7 +263,7 @@ public final class TaskLeftovers {
       return List.of();
     }
     Set<String> atWork = tasks.typesAtWork(guest.node(), vmid);
-    if (!Collections.disjoint(atWork, TaskTypes.of(operation))) {
+    if (!Collections.disjoint(atWork, operation.facts().tasks())) {
       return List.of();
     }
     if (!atWork.isEmpty()) {

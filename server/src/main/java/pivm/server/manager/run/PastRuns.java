@@ -28,7 +28,6 @@ import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.result.TextUndo;
 import pivm.engine.rails.Verdict;
 import pivm.engine.report.PastChanges;
-import pivm.engine.run.display.CurrentAction;
 import pivm.server.manager.ProposalApi;
 import pivm.server.manager.cache.RunIndex;
 import pivm.server.manager.plan.PageRequests;
@@ -138,7 +137,7 @@ public final class PastRuns {
     return new StepView(
         vmid,
         vmid == 0 ? step.id().object() : names.apply(vmid),
-        CurrentAction.of(first.operation()),
+        first.operation().activity(),
         vmid == 0 ? "" : aim(start.summaries(), vmid),
         first.node(),
         done ? StepStatus.DONE : StepStatus.FAILED,

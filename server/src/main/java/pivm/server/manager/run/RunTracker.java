@@ -30,7 +30,6 @@ import pivm.engine.report.DateText;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.plan.PlanSign;
-import pivm.engine.run.display.CurrentAction;
 import pivm.engine.run.display.RunProgress;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
@@ -375,7 +374,7 @@ public final class RunTracker implements RunEventListener {
 
   private String doing(String step) {
     Operation operation = operations.getOrDefault(step, recorded.get(step));
-    return operation == null ? ids.of(step).action() : CurrentAction.of(operation);
+    return operation == null ? ids.of(step).action() : operation.activity();
   }
 
   private long since(Instant moment) {

@@ -31,7 +31,7 @@ record VmUsage(Predicate<GuestConfig> test) {
           uses(GuestConfig.of(create.type(), Setting.values(create.parameters())));
       case Operation.Configure configure ->
           uses(GuestConfig.of(configure.type(), Setting.values(configure.set())));
-      case Operation.Migrate _, Operation.Start _, Operation.Reboot _ -> {
+      case Operation.Call call when call instanceof Operation.Migrate || call.power().boots() -> {
         ObservedGuest guest = inventory.guest(step.vmid());
         yield guest != null && uses(guest.config());
       }

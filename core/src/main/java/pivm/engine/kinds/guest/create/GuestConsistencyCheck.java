@@ -105,10 +105,7 @@ final class GuestConsistencyCheck {
       Node node = inventory.nodes().get(step.node());
       Integer nodeCores = node == null ? null : node.cores();
       long wanted = number(config.value("cores")) * number(config.value("sockets"));
-      boolean starts =
-          step.operation() instanceof Operation.Start
-              || step.operation() instanceof Operation.Reboot;
-      if (starts && nodeCores != null && wanted > nodeCores) {
+      if (step.operation().power().boots() && nodeCores != null && wanted > nodeCores) {
         return "it has "
             + wanted
             + " CPUs (cores × sockets), but "
