@@ -5,6 +5,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -18,6 +19,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
+import pivm.engine.answers.Query;
 
 class ArchitectureTest {
   static final JavaClasses ALL =
@@ -114,13 +116,24 @@ class ArchitectureTest {
             "pivm.server.manager..",
             "pivm.gitops..",
             "pivm.engine.orders..",
-            "pivm.engine.answers..",
             "pivm.engine.plan..",
             "pivm.engine.connect..",
             "pivm.engine.run..",
             "pivm.engine.store..",
             "pivm.proxmox.https..",
             "pivm.proxmox.command..")
+        .check(ALL);
+    // It shows the engine's answers, which are plain records, but can't run the queries.
+    noClasses()
+        .that()
+        .resideInAnyPackage("pivm.server.web..", "pivm.server.page..", "pivm.server.service..")
+        .should()
+        .dependOnClassesThat(
+            DescribedPredicate.describe(
+                "ask the cluster",
+                (JavaClass one) ->
+                    one.getPackageName().startsWith("pivm.engine.answers")
+                        && (!(one.isRecord() || one.isEnum()) || one.isAssignableTo(Query.class))))
         .check(ALL);
   }
 

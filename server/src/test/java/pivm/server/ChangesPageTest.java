@@ -14,6 +14,8 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.rails.Actor;
 import pivm.server.service.ChangeLine;
 import pivm.server.service.ChangeLine.Value;
+import pivm.server.service.LatestChanges;
+import pivm.server.socket.Asker;
 import pivm.simulator.Simulation;
 
 /** Keep, Revert and what waits, on the timeline. */
@@ -128,11 +130,12 @@ class ChangesPageTest {
       site.applyUnattended(new Actor.Human("root"));
 
       var eva = Objects.requireNonNull(site.service().login("eva@pve", "eva", "").visitor());
-      ChangeLine own = site.service().latestChanges(eva, 100, 5).lines().getFirst();
+      ChangeLine own =
+          new Asker(site.service(), eva).ask(LatestChanges.class, 100).lines().getFirst();
       assertThat(own.values()).containsExactly(new Value("memory", "512 MiB", "640 MiB"));
       assertThat(own.revert().isOpen()).isFalse();
       for (int vmid : List.of(0, 102)) {
-        assertThat(site.service().latestChanges(eva, vmid, 5).lines()).isEmpty();
+        assertThat(new Asker(site.service(), eva).ask(LatestChanges.class, vmid).lines()).isEmpty();
       }
 
       String revert =

@@ -1,6 +1,7 @@
 package pivm.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.lang.reflect.InvocationTargetException;
@@ -13,16 +14,17 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.answers.cluster.TaskReport;
 import pivm.engine.model.action.Action;
+import pivm.engine.model.inventory.Inventory;
+import pivm.proxmox.json.Json;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
 import pivm.server.service.EntryEditRequest;
-import pivm.server.service.FirewallView;
-import pivm.server.service.GuestSelection;
-import pivm.server.service.HistorySearch;
 import pivm.server.service.LoggedInUser;
+import pivm.server.service.Overview;
 import pivm.server.service.PageRequest;
-import pivm.server.service.SearchQuery;
+import pivm.server.socket.Asker;
 import pivm.server.socket.SocketCaller;
 import pivm.simulator.Simulation;
 
@@ -38,20 +40,11 @@ class TakenOverTest {
     if (type == PageRequest.class) {
       return new PageRequest(Action.POWER_OFF, 100);
     }
-    if (type == FirewallView.Search.class) {
-      return new FirewallView.Search("", "", "", 1);
-    }
     if (type == List.class) {
       return List.of();
     }
     if (type == EntryEditRequest.class) {
       return new EntryEditRequest(EntryEditRequest.Kind.AS_IT_RUNS, 100, List.of(), "");
-    }
-    if (type == HistorySearch.class) {
-      return HistorySearch.ALL;
-    }
-    if (type == GuestSelection.class) {
-      return new GuestSelection(new TreeSet<>(List.of(100)));
     }
     if (type.isEnum()) {
       return type.getEnumConstants()[0];
@@ -62,9 +55,7 @@ class TakenOverTest {
     if (type == SortedSet.class) {
       return new TreeSet<Integer>();
     }
-    return type == boolean.class
-        ? true
-        : type == String.class ? "4h" : new SearchQuery("", null, 1, SearchQuery.Order.ATTENTION);
+    return type == boolean.class ? true : type == String.class ? "4h" : Json.Null.NULL;
   }
 
   @Test
@@ -80,6 +71,26 @@ class TakenOverTest {
       tickets.add(mara.ticket());
       assertThat(assertRefused(taken, ClusterService.class, tickets)).isGreaterThan(24);
       assertThat(site.runs(100)).isTrue();
+    }
+  }
+
+  @Test
+  void onlyListedAnswersAreGivenAndOnlyToAPerson() throws Exception {
+    try (var site = new Site(folder, "", Simulation.Options.standard().withGuests(2), false)) {
+      ClusterService taken = site.service();
+      site.simulation
+          .cluster()
+          .change(cluster -> cluster.access().addUser("mara@pve").password("mara"));
+      var mara =
+          new Asker(taken, Objects.requireNonNull(taken.login("mara@pve", "mara", "").visitor()));
+
+      assertThatThrownBy(
+              () -> new Asker(taken, new LoggedInUser("root@pam", "guessed")).ask(Overview.class))
+          .isInstanceOf(AccessRefused.class);
+      assertThatThrownBy(() -> mara.ask(TaskReport.class, false)).isInstanceOf(AccessRefused.class);
+      for (Class<? extends Record> other : List.of(Inventory.class, TaskReport.Log.class)) {
+        assertThatThrownBy(() -> mara.ask(other)).isInstanceOf(IllegalStateException.class);
+      }
     }
   }
 

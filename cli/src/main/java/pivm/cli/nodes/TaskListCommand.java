@@ -48,8 +48,8 @@ final class TaskListCommand implements Command {
           call.parsed().parameters().isEmpty()
               ? 0
               : manager.guest(call.parsed().parameters().getFirst());
-      TaskReport found = manager.ask(new TaskReport.Latest(seen, failed, vmid, since));
-      List<TaskReport.Task> shown = found.tasks().stream().limit(limit).toList();
+      TaskReport found = manager.ask(new TaskReport.Latest(seen, failed, vmid, since, limit));
+      List<TaskReport.Task> shown = found.tasks();
       if (call.output().json()) {
         call.output()
             .json(Json.array(shown.stream().map(one -> TaskShowCommand.json(one.task())).toList()));
@@ -65,13 +65,13 @@ final class TaskListCommand implements Command {
               dates.moment(one.start()),
               one.upid().node(),
               one.noun(),
-              one.object(seen),
+              line.object(),
               one.upid().user(),
               line.result());
         }
         call.output().table(table.build(), "No " + (failed ? "failed " : "") + "task was found.");
       }
-      if (found.tasks().size() > limit) {
+      if (found.more()) {
         call.printProgress("These are the latest " + limit + "; --limit shows more.");
       }
       return call.printUnread(found.unread());

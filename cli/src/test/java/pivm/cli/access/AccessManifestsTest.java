@@ -26,6 +26,8 @@ import pivm.engine.rails.PivmRole;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.JsonText;
 import pivm.server.manager.ClusterApi;
+import pivm.server.service.DatacenterView;
+import pivm.server.socket.Asker;
 import pivm.simulator.config.Kind;
 import pivm.simulator.fault.Fault;
 import pivm.simulator.fault.Faults;
@@ -237,7 +239,7 @@ class AccessManifestsTest extends CollectionsFixture {
         new ClusterApi(
             this::manager, ConfiguredEndpoints.named(site), "test", TimeSource.system())) {
       var visitor = Objects.requireNonNull(page.login("root@pam", "simulated", "").visitor());
-      assertThat(page.datacenter(visitor, "permissions").toString())
+      assertThat(new Asker(page, visitor).ask(DatacenterView.class, "permissions").toString())
           .contains("maria@pve:db-101, state=DIFFERS")
           .doesNotContain("maria@pve:/vms/101");
     }

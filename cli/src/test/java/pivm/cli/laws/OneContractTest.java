@@ -38,6 +38,9 @@ import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.proxmox.json.Json;
 import pivm.server.service.EntryEditRequest;
+import pivm.server.service.ObjectView;
+import pivm.server.service.Overview;
+import pivm.server.socket.Asker;
 import pivm.simulator.Simulation;
 import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.state.HostSystem;
@@ -291,9 +294,12 @@ class OneContractTest {
             OtherFrontEnds.<String>followed(
                 scene,
                 (page, root) ->
-                    page.object(root, name.toString()).differences().isEmpty()
+                    new Asker(page, root)
+                            .ask(ObjectView.class, name.toString())
+                            .differences()
+                            .isEmpty()
                         ? ""
-                        : page.overview(root).facts().toString()))
+                        : new Asker(page, root).ask(Overview.class).facts().toString()))
         .contains(name.words(), "differs from its entry");
   }
 

@@ -12,6 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.proxmox.json.Json;
+import pivm.server.service.GuestView;
+import pivm.server.socket.Asker;
 
 /** Law 4: all commands name the same side: manifest, proxmox, both or unknown. */
 final class Sides {
@@ -112,7 +114,8 @@ final class Sides {
 
   private Set<String> onPage(int vmid, String field) {
     return orUnknown(
-        OtherFrontEnds.page(scene, (page, root) -> page.guests().guest(root, vmid).fields())
+        OtherFrontEnds.page(
+                scene, (page, root) -> new Asker(page, root).ask(GuestView.class, vmid).fields())
             .stream()
             .filter(one -> one.name().equals(field))
             .map(one -> Objects.requireNonNullElse(one.changedIn(), "unknown")));

@@ -14,6 +14,7 @@ import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.Overview;
+import pivm.server.socket.Asker;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.api.call.SimResponse;
 
@@ -117,11 +118,11 @@ final class Silence {
 
   /** On a busy machine, the page first says that it is still reading. */
   private static Overview onceRead(ClusterService page, LoggedInUser user) {
-    Overview view = page.overview(user);
+    Overview view = new Asker(page, user).ask(Overview.class);
     for (int i = 0;
         i < 20 && view.facts().unchecked().toString().matches(".*(read|checked) yet.*");
         i++) {
-      view = page.overview(user);
+      view = new Asker(page, user).ask(Overview.class);
     }
     return view;
   }

@@ -7,6 +7,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.proxmox.json.Json;
+import pivm.server.service.GuestView;
+import pivm.server.socket.Asker;
 
 /** The page and the tools know, like a plan, that a guest lacks a value which Proxmox shows. */
 class StoredValueTest {
@@ -20,7 +22,9 @@ class StoredValueTest {
       assertThat(OtherFrontEnds.tool(scene, "show_guest", Json.object().put("vmid", 101).build()))
           .contains("hostname is wiki, after a restart docs: plan_task restart")
           .doesNotContain("in sync");
-      var view = OtherFrontEnds.page(scene, (page, root) -> page.guests().guest(root, 101));
+      var view =
+          OtherFrontEnds.page(
+              scene, (page, root) -> new Asker(page, root).ask(GuestView.class, 101));
       assertThat(view.restart()).as("the page's offer").isNotNull();
     }
   }

@@ -39,7 +39,9 @@ import pivm.engine.run.workers.network.NetworkConfirmation;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 import pivm.server.manager.ClusterApi;
+import pivm.server.service.DatacenterView;
 import pivm.server.service.PageRequest;
+import pivm.server.socket.Asker;
 import pivm.server.web.PageServer;
 import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.state.ApiError;
@@ -213,7 +215,8 @@ class SecretMarkerTest extends CollectionsFixture {
         var assistant = new AssistantTools(workspace, "test", TimeSource.system())) {
       var visitor = Objects.requireNonNull(page.login("root@pam", "simulated", "").visitor());
       shown.add(page.plans().plan(visitor, PageRequest.ALL).toString());
-      ROWS.forEach(row -> shown.add(page.datacenter(visitor, row.word()).toString()));
+      ROWS.forEach(row ->
+          shown.add(new Asker(page, visitor).ask(DatacenterView.class, row.word()).toString()));
       readHtml(page);
       for (List<String> words : OBJECTS) {
         shown.add(

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.BackupCoverage;
+import pivm.engine.answers.cluster.TaskReport;
 import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.BackupGap;
@@ -40,7 +41,6 @@ import pivm.server.service.GuestSelection;
 import pivm.server.service.Overview;
 import pivm.server.service.RehearsalView;
 import pivm.server.service.RehearsalView.Inclusion;
-import pivm.server.service.TasksView;
 
 /** Provides the data for the backups page: gaps in backup coverage, rehearsals and backup jobs. */
 public record BackupsApi(ClusterCache cache) {
@@ -103,7 +103,7 @@ public record BackupsApi(ClusterCache cache) {
     var risks = new ClusterRisks(cache, overview, rights);
     Set<Integer> missed = risks.failedBackups();
     List<String> findings = new ArrayList<>(findings(status, gaps, missed, view.dates()));
-    Map<String, List<TasksView.Line>> runs =
+    Map<String, List<TaskReport.Task>> runs =
         new TaskApi(cache, rights).ofJobs(jobs.stream().map(JobContent::job).toList());
     List<Overview.Fact> failed =
         risks.broken(risk -> risk.cause() == ClusterHealth.Cause.BACKUP_FAILED);

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.ConnectionQuery;
+import pivm.engine.answers.cluster.TaskReport;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.inventory.AccessRights;
@@ -23,6 +24,7 @@ import pivm.gitops.proposal.Proposals;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.https.Endpoint;
+import pivm.proxmox.json.Json;
 import pivm.server.manager.assistant.AssistantPlans;
 import pivm.server.manager.assistant.Assistants;
 import pivm.server.manager.cache.BackgroundReadings;
@@ -45,8 +47,12 @@ import pivm.server.service.ClusterSummary;
 import pivm.server.service.Dashboard;
 import pivm.server.service.DatacenterOverview;
 import pivm.server.service.DatacenterView;
-import pivm.server.service.FirewallService;
+import pivm.server.service.DestroyedGuest;
+import pivm.server.service.FirewallView;
+import pivm.server.service.GuestAccess;
+import pivm.server.service.GuestSelection;
 import pivm.server.service.GuestService;
+import pivm.server.service.GuestView;
 import pivm.server.service.HistorySearch;
 import pivm.server.service.HistoryView;
 import pivm.server.service.ImagesView;
@@ -57,7 +63,8 @@ import pivm.server.service.LoginResult;
 import pivm.server.service.MaintenanceService;
 import pivm.server.service.ManagersView;
 import pivm.server.service.NetworksView;
-import pivm.server.service.NodeService;
+import pivm.server.service.NewGuestView;
+import pivm.server.service.NodeDetails;
 import pivm.server.service.ObjectView;
 import pivm.server.service.OutagesView;
 import pivm.server.service.Overview;
@@ -70,10 +77,11 @@ import pivm.server.service.RunLine;
 import pivm.server.service.RunService;
 import pivm.server.service.SearchQuery;
 import pivm.server.service.SearchResult;
+import pivm.server.service.SelectionView;
 import pivm.server.service.ServiceUnavailable;
 import pivm.server.service.SessionService;
 import pivm.server.service.StorageView;
-import pivm.server.service.TasksView;
+import pivm.server.service.TaskLog;
 import pivm.server.service.UpdatesView;
 import pivm.server.socket.ErrorFilter;
 
@@ -108,6 +116,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   private final UpdateApi updates;
   private final HistoryApi history;
   private final AssistantPlans assistants;
+  private final PageAnswers answers;
   private volatile Runnable repositoryCheck = () -> {};
 
   /**
@@ -166,6 +175,66 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     this.updates = new UpdateApi(cache);
     this.history = new HistoryApi(cache, index, time);
     this.assistants = new AssistantPlans(managers, visitors, starter);
+    this.answers = answers();
+  }
+
+  /** All that pages can ask about the cluster. */
+  private PageAnswers answers() {
+    var backups = new BackupsApi(cache);
+    var firewall = new FirewallApi(cache, index.side());
+    return new PageAnswers(cache)
+        .query(TaskReport.class, Boolean.class, TaskApi::latest)
+        .view(TaskLog.class, String.class, (rights, id) -> new TaskApi(cache, rights).one(id))
+        .view(PageHeader.class, this::banner)
+        .view(ClusterSummary.class, this::summary)
+        .view(Overview.class, this::overview)
+        .view(Dashboard.class, this::dashboard)
+        .view(
+            SearchResult.class,
+            SearchQuery.class,
+            (rights, search) -> finder.find(index.guests(), index.runs(), rights, search))
+        .view(GuestView.class, Integer.class, guests::guest)
+        .view(
+            DestroyedGuest.class,
+            Integer.class,
+            (rights, vmid) -> new DestroyedGuests(cache, rights).of(vmid))
+        .view(
+            SelectionView.class,
+            GuestSelection.class,
+            (rights, selected) ->
+                new SelectionApi(cache, index.guests(), rights).of(selected, proposals.followed()))
+        .view(NewGuestView.class, rights -> new NewGuests(cache).form(index.guests(), rights))
+        .view(NodeDetails.class, String.class, new NodeApi(cache, index)::node)
+        .view(HistoryView.class, HistorySearch.class, this::history)
+        .view(
+            LatestChanges.class,
+            Integer.class,
+            (rights, vmid) -> history.latest(index.guests(), rights, vmid, LatestChanges.OF_GUEST))
+        .view(BackupsView.class, rights -> backups.backups(rights, index.guests()))
+        .view(RehearsalView.class, Integer.class, backups::rehearsal)
+        .view(FirewallView.class, FirewallView.Search.class, firewall::firewall)
+        .view(FirewallView.RuleChoices.class, firewall::ruleChoices)
+        .view(GuestAccess.class, Integer.class, firewall::guest)
+        .view(NetworksView.class, networks::networks)
+        .view(DatacenterOverview.class, this::datacenterOverview)
+        .view(
+            DatacenterView.class,
+            String.class,
+            (rights, word) ->
+                new DatacenterApi(cache).of(ClusterCollections.selected(word, _ -> false), rights))
+        .view(
+            ObjectView.class,
+            String.class,
+            (rights, name) -> new ObjectApi(cache, rights).view(name, proposals.followed()))
+        .view(StorageView.class, String.class, this::storage)
+        .view(ImagesView.class, images::images)
+        .view(UpdatesView.class, updates::updates)
+        .view(OutagesView.class, new OutageApi(cache)::outages);
+  }
+
+  @Override
+  public Json answer(LoggedInUser visitor, String answer, Json about) {
+    return answers.answer(visitors.rights(visitor), answer, about);
   }
 
   /** Errors from planning and from Proxmox may be about any guest. */
@@ -285,9 +354,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     return visitors.signedOn(state, code, redirect);
   }
 
-  @Override
-  public PageHeader banner(LoggedInUser visitor) {
-    AccessRights rights = visitors.rights(visitor);
+  private PageHeader banner(AccessRights rights) {
     ClusterCache.View view = cache.view();
     int questions = PlanApi.changes(PlanApi.answerable(view, rights));
     Overview.Assistants plans = Assistants.of(view.records(), rights);
@@ -314,9 +381,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     }
   }
 
-  @Override
-  public ClusterSummary summary(LoggedInUser visitor) {
-    AccessRights rights = visitors.rights(visitor);
+  private ClusterSummary summary(AccessRights rights) {
     return shared == null || isAtHand()
         ? new ClusterStatusApi(cache, index).summary(rights)
         : shared.summary(rights);
@@ -338,11 +403,6 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     return sessions;
   }
 
-  @Override
-  public OutagesView outages(LoggedInUser visitor) {
-    return new OutageApi(cache).outages(visitors.rights(visitor));
-  }
-
   /** True if a realm's users have the same identity on other clusters. */
   boolean shares(String realm) {
     return neighbours.realms().contains(realm);
@@ -357,23 +417,19 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     visitors.rights(visitor);
   }
 
-  @Override
-  public Dashboard dashboard(LoggedInUser visitor) {
-    Overview seen = overview(visitor);
+  private Dashboard dashboard(AccessRights rights) {
+    Overview seen = overview(rights);
     return new Dashboard(
         seen,
         DashboardFigures.suit(seen)
-            ? new DashboardFigures(seen, cache, index, visitors.rights(visitor))
-                .read(finder, updates)
+            ? new DashboardFigures(seen, cache, index, rights).read(finder, updates)
             : null,
         !seen.listsGuests() || index.guests().view().isLarge()
             ? null
-            : latestChanges(visitor, 0, DashboardFigures.MOST_CHANGES));
+            : history.latest(index.guests(), rights, 0, DashboardFigures.MOST_CHANGES));
   }
 
-  @Override
-  public Overview overview(LoggedInUser visitor) {
-    AccessRights rights = visitors.rights(visitor);
+  private Overview overview(AccessRights rights) {
     // This is read in the background, so that the page never waits for it, even if the cluster is
     // unreachable.
     List<String> unsentNotices =
@@ -424,11 +480,6 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
             index.commits(),
             facts,
             runs.recent(rights));
-  }
-
-  @Override
-  public SearchResult find(LoggedInUser visitor, SearchQuery search) {
-    return finder.find(index.guests(), index.runs(), visitors.rights(visitor), search);
   }
 
   @Override
@@ -525,61 +576,16 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   }
 
   @Override
-  public NodeService nodes() {
-    return new NodeApi(visitors, cache, index);
-  }
-
-  @Override
   public ProposalService proposals() {
     return proposals;
   }
 
-  @Override
-  public ImagesView images(LoggedInUser visitor) {
-    return images.images(visitors.rights(visitor));
-  }
-
-  @Override
-  public BackupsView backups(LoggedInUser visitor) {
-    return new BackupsApi(cache).backups(visitors.rights(visitor), index.guests());
-  }
-
-  @Override
-  public RehearsalView rehearsal(LoggedInUser visitor, int vmid) {
-    return new BackupsApi(cache).rehearsal(visitors.rights(visitor), vmid);
-  }
-
-  @Override
-  public StorageView storage(LoggedInUser visitor, String name) {
-    AccessRights rights = visitors.rights(visitor);
+  private StorageView storage(AccessRights rights, String name) {
     StorageContent content = new DatacenterApi(cache).storage(rights, name);
     return new StorageView(content, new ActionForms(rights).of(content));
   }
 
-  @Override
-  public ObjectView object(LoggedInUser visitor, String name) {
-    return new ObjectApi(cache, visitors.rights(visitor)).view(name, proposals.followed());
-  }
-
-  @Override
-  public TasksView tasks(LoggedInUser visitor, boolean onlyFailed) {
-    return new TaskApi(cache, visitors.rights(visitor)).latest(onlyFailed);
-  }
-
-  @Override
-  public TasksView task(LoggedInUser visitor, String id) {
-    return new TaskApi(cache, visitors.rights(visitor)).one(id);
-  }
-
-  @Override
-  public DatacenterView datacenter(LoggedInUser visitor, String word) {
-    return new DatacenterApi(cache)
-        .of(ClusterCollections.selected(word, _ -> false), visitors.rights(visitor));
-  }
-
-  @Override
-  public DatacenterOverview datacenterOverview(LoggedInUser visitor) {
-    AccessRights rights = visitors.rights(visitor);
+  private DatacenterOverview datacenterOverview(AccessRights rights) {
     return new DatacenterOverview(
         new DatacenterApi(cache).overview(rights),
         ifReadable(() -> networks.networks(rights)),
@@ -596,36 +602,13 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   }
 
   @Override
-  public FirewallService firewall() {
-    return new FirewallApi(visitors, cache, index.side());
-  }
-
-  @Override
-  public NetworksView networks(LoggedInUser visitor) {
-    return networks.networks(visitors.rights(visitor));
-  }
-
-  @Override
   public RequestResult settleNetwork(LoggedInUser visitor, String node, boolean keep) {
     return networks.settle(visitor, visitors.rightsNow(visitor), node, keep);
   }
 
-  @Override
-  public UpdatesView updates(LoggedInUser visitor) {
-    return updates.updates(visitors.rights(visitor));
-  }
-
-  @Override
-  public HistoryView history(LoggedInUser visitor, HistorySearch search) {
+  private HistoryView history(AccessRights rights, HistorySearch search) {
     cache.requireDatabase();
-    AccessRights rights = visitors.rights(visitor);
     return history.history(rights, search, proposals.open(rights), runs.recent(rights));
-  }
-
-  @Override
-  public LatestChanges latestChanges(LoggedInUser visitor, int vmid, int most) {
-    AccessRights rights = visitors.rights(visitor);
-    return history.latest(index.guests(), rights, vmid, most);
   }
 
   @Override

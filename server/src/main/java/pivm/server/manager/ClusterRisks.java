@@ -33,7 +33,7 @@ import pivm.server.service.Overview.Fact;
 import pivm.server.service.Overview.NodeView;
 import pivm.server.service.Overview.Remedy;
 import pivm.server.service.PageRequest;
-import pivm.server.service.TasksView;
+import pivm.server.service.TaskLog;
 
 /**
  * Lists the risks from {@code pivm status} that a user may see, except those that the page's
@@ -245,7 +245,7 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
   private @Nullable String path(ClusterHealth.Risk risk) {
     NodeTask task = risk.task();
     if (task != null) {
-      return new Visibility(rights).seesEverything() ? TasksView.address(task.id()) : null;
+      return new Visibility(rights).seesEverything() ? TaskLog.address(task.id()) : null;
     }
     return switch (risk.cause()) {
       // The headline and the map show these.

@@ -13,6 +13,7 @@ import pivm.engine.answers.PromiseReport;
 import pivm.engine.answers.ReachQuery;
 import pivm.engine.answers.VisibleNetwork;
 import pivm.engine.answers.viewer.Visibility;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.PromiseResult;
@@ -30,16 +31,13 @@ import pivm.proxmox.ProxmoxException;
 import pivm.server.manager.cache.BackgroundReadings;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.AccessRefused;
-import pivm.server.service.FirewallService;
 import pivm.server.service.FirewallView;
 import pivm.server.service.FirewallView.Search;
 import pivm.server.service.GuestAccess;
-import pivm.server.service.LoggedInUser;
 import pivm.server.service.ReasonTable;
 
 /** Answers all users from one reading of the firewall, each from the part that they may see. */
-record FirewallApi(UserLookup visitors, ClusterCache cache, BackgroundReadings side)
-    implements FirewallService {
+record FirewallApi(ClusterCache cache, BackgroundReadings side) {
   private static final String KEY = "firewall";
   private static final Duration FRESH = Duration.ofMinutes(1);
   private static final Duration GUEST_PAGE_WAIT = Duration.ofMillis(150);
@@ -60,9 +58,8 @@ record FirewallApi(UserLookup visitors, ClusterCache cache, BackgroundReadings s
       FirewallSummary summary,
       List<PromiseResult> promises) {}
 
-  @Override
-  public FirewallView firewall(LoggedInUser visitor, Search search) {
-    var reader = new Visibility(visitors.rights(visitor));
+  FirewallView firewall(AccessRights rights, Search search) {
+    var reader = new Visibility(rights);
     Evaluation all = evaluation(reading(cache.view()), reader);
     boolean asks = !(search.from() + search.to() + search.port()).isBlank();
     ConnectionPicture picture = all.picture;
@@ -93,9 +90,8 @@ record FirewallApi(UserLookup visitors, ClusterCache cache, BackgroundReadings s
         all.reading.at);
   }
 
-  @Override
-  public FirewallView.RuleChoices ruleChoices(LoggedInUser visitor) {
-    return new VisibleRules(reading(cache.view()).inventory, visitors.rights(visitor)).choices();
+  FirewallView.RuleChoices ruleChoices(AccessRights rights) {
+    return new VisibleRules(reading(cache.view()).inventory, rights).choices();
   }
 
   private static ReachQuestion question(Search search) {
@@ -171,9 +167,8 @@ record FirewallApi(UserLookup visitors, ClusterCache cache, BackgroundReadings s
         VisibleNetwork.isWhole(reader) ? reading.promises : List.of());
   }
 
-  @Override
-  public GuestAccess guest(LoggedInUser visitor, int vmid) {
-    var reader = new Visibility(visitors.rights(visitor));
+  GuestAccess guest(AccessRights rights, int vmid) {
+    var reader = new Visibility(rights);
     ClusterCache.View view = cache.view();
     if (!reader.seesGuest(vmid) || view.planned().inventory().guest(vmid) == null) {
       return new GuestAccess(List.of(), false);

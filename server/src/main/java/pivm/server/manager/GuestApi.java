@@ -64,9 +64,7 @@ import pivm.server.manager.plan.PendingRestarts;
 import pivm.server.manager.plan.PlanFilter;
 import pivm.server.manager.plan.ScheduledChanges;
 import pivm.server.service.AccessRefused;
-import pivm.server.service.DestroyedGuest;
 import pivm.server.service.GuestLine;
-import pivm.server.service.GuestSelection;
 import pivm.server.service.GuestService;
 import pivm.server.service.GuestView;
 import pivm.server.service.GuestView.HoldView;
@@ -76,7 +74,6 @@ import pivm.server.service.LoggedInUser;
 import pivm.server.service.PlanView;
 import pivm.server.service.RequestResult;
 import pivm.server.service.RunLine;
-import pivm.server.service.SelectionView;
 import pivm.server.service.ServiceUnavailable;
 
 /** Serves a guest's page, and manages holds. */
@@ -113,9 +110,7 @@ final class GuestApi implements GuestService {
     this.time = time;
   }
 
-  @Override
-  public GuestView guest(LoggedInUser visitor, int vmid) {
-    AccessRights rights = visitors.rights(visitor);
+  GuestView guest(AccessRights rights, int vmid) {
     GuestOverview overview = index.guests();
     GuestLine line = line(overview, rights, vmid);
     ClusterCache.View view = overview.last().getOrDefault(vmid, overview.view());
@@ -391,17 +386,6 @@ final class GuestApi implements GuestService {
   /** Returns the address of Proxmox's web interface; empty for a simulator. */
   String webInterface() {
     return cache.simulatorPassword().isEmpty() ? proxmox + "/" : "";
-  }
-
-  @Override
-  public DestroyedGuest destroyed(LoggedInUser visitor, int vmid) {
-    return new DestroyedGuests(cache, visitors.rights(visitor)).of(vmid);
-  }
-
-  @Override
-  public SelectionView selection(LoggedInUser visitor, GuestSelection selected) {
-    AccessRights rights = visitors.rights(visitor);
-    return new SelectionApi(cache, index.guests(), rights).of(selected, proposals.followed());
   }
 
   @Override

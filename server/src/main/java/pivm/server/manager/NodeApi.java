@@ -15,19 +15,15 @@ import pivm.server.service.AccessRefused;
 import pivm.server.service.ActionForm;
 import pivm.server.service.GuestLine;
 import pivm.server.service.LoadView;
-import pivm.server.service.LoggedInUser;
 import pivm.server.service.NodeDetails;
-import pivm.server.service.NodeService;
 import pivm.server.service.Overview.NodeView;
 import pivm.server.service.PageRequest;
 import pivm.server.service.ServiceUnavailable;
 
 /** The page of a node. */
-record NodeApi(UserLookup visitors, ClusterCache cache, ClusterIndex index) implements NodeService {
+record NodeApi(ClusterCache cache, ClusterIndex index) {
 
-  @Override
-  public NodeDetails node(LoggedInUser visitor, String name) {
-    AccessRights rights = visitors.rights(visitor);
+  NodeDetails node(AccessRights rights, String name) {
     GuestOverview all = index.guests();
     NodeView node = all.node(name, rights);
     if (node == null) {

@@ -30,7 +30,6 @@ import pivm.server.service.EntryEditRequest.Kind;
 import pivm.server.service.GuestLine;
 import pivm.server.service.Hardware;
 import pivm.server.service.LoggedInUser;
-import pivm.server.service.NewGuestView;
 import pivm.server.service.ProposalService;
 import pivm.server.service.ProposalView;
 import pivm.server.service.ProposalsView;
@@ -92,12 +91,6 @@ public final class ProposalApi implements ProposalService {
   }
 
   @Override
-  public NewGuestView newGuest(LoggedInUser visitor) {
-    AccessRights rights = visitors.rights(visitor);
-    return new NewGuests(cache).form(index.guests(), rights);
-  }
-
-  @Override
   public EditView edit(LoggedInUser visitor, int vmid) {
     AccessRights rights = visitors.rights(visitor);
     GuestOverview overview = index.guests();
@@ -110,7 +103,7 @@ public final class ProposalApi implements ProposalService {
             entry,
             overview.view().planned().inventory().guest(vmid),
             new FormChoices(cache, rights),
-            newGuest(visitor))
+            new NewGuests(cache).form(overview, rights))
         .view(guest.name());
   }
 

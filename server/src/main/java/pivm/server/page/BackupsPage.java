@@ -3,6 +3,7 @@ package pivm.server.page;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
+import pivm.engine.answers.cluster.TaskReport;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.GuestBackup;
@@ -12,7 +13,7 @@ import pivm.server.service.BackupsView;
 import pivm.server.service.DestroyedGuest;
 import pivm.server.service.GuestSelection;
 import pivm.server.service.PageRequest;
-import pivm.server.service.TasksView;
+import pivm.server.service.TaskLog;
 
 /**
  * The backups page, which shows how long rehearsals took, the guests that need attention, and the
@@ -67,13 +68,13 @@ public final class BackupsPage {
             .toList());
   }
 
-  private static Html run(TasksView.Line task) {
+  private static Html run(TaskReport.Task task) {
     return Html.of(
         "<p class=\"{}\"><a href=\"{}\">{} on {}</a>: {}</p>",
-        task.failed() ? "loss" : "",
-        TasksView.address(task.id()),
-        task.started(),
-        task.node(),
+        task.task().hasFailed() ? "loss" : "",
+        TaskLog.address(task.task().id()),
+        MomentText.of(task.task().start()),
+        task.task().upid().node(),
         task.result());
   }
 

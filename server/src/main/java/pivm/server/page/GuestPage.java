@@ -22,8 +22,6 @@ import pivm.server.service.ShortageCause;
 
 /** The page of a guest. Nothing is ever inserted above its power buttons or its hardware. */
 public final class GuestPage {
-  /** The number of changes that are listed, and marked on the charts. */
-  public static final int CHANGES = 5;
 
   private static final Pattern LOCAL =
       Pattern.compile("^https://(localhost|127\\.[0-9.]+|\\[::1])(?=[:/])");

@@ -29,12 +29,17 @@ final class MomentText {
     return new DateText(ZoneId.systemDefault(), TimeSource.system().now(), false);
   }
 
+  /** As in the commands' tables. */
+  static String of(Instant at) {
+    return now().moment(at);
+  }
+
   /** {@code today 09:05}, {@code yesterday 22:00}, {@code 17 Dec 09:05}. */
   static String past(Instant at) {
     String day = day(at);
     return day.equals("Today") || day.equals("Yesterday")
         ? day.toLowerCase(Locale.ROOT) + " " + clock(at)
-        : now().moment(at);
+        : of(at);
   }
 
   /** Like {@link #past}, with the weekday for the last week: {@code Fri 09:05}. */

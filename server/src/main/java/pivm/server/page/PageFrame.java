@@ -1,5 +1,6 @@
 package pivm.server.page;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.PageHeader;
@@ -13,14 +14,18 @@ import pivm.server.service.PageHeader.Unconfirmed;
  * @param token protects forms against requests from other sites
  */
 public record PageFrame(
-    PageHeader banner, @Nullable LoggedInUser visitor, String host, String token) {
+    PageHeader banner,
+    @Nullable LoggedInUser visitor,
+    String host,
+    String token,
+    Navigation links) {
   private static final Html INVENTED =
       new Html(
           "<aside class=\"invented small soft\" aria-label=\"Simulation\">This cluster is invented. Try whatever you like.</aside>");
 
   /** Before the login. */
   public PageFrame(PageHeader banner) {
-    this(banner, null, "", "");
+    this(banner, null, "", "", new Navigation(List.of()));
   }
 
   /**
@@ -68,7 +73,7 @@ public record PageFrame(
                 new Html("<a class=\"others\" href=\"/clusters\">All clusters</a>")),
             visitor == null ? Html.NONE : navigation(path, visitor),
             visitor == null ? Html.NONE : new Html(" data-live=\"idle\""),
-            Html.of("{}{}", Navigation.sections(path, banner), body))
+            Html.of("{}{}", links.sections(path, banner), body))
         .markup();
   }
 
@@ -101,7 +106,7 @@ public record PageFrame(
         <form class="find" action="/guests" role="search" aria-label="Everything"><input type="search" name="q" aria-label="Search" placeholder="Name, VMID, address"><button aria-label="Search">{}</button></form>
         {}<form class="out" method="post" action="/logout">{}<span class="soft cut">{}</span> <button class="who">Log out</button></form>
         """,
-        Navigation.tabs(path, banner),
+        links.tabs(path, banner),
         Icons.icon("see"),
         Html.when(
             !banner.proxmox().isEmpty(),

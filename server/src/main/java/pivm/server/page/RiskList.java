@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import pivm.server.service.Overview;
 import pivm.server.service.Overview.GuestMark;
 import pivm.server.service.Overview.Remedy;
-import pivm.server.service.TasksView;
+import pivm.server.service.TaskLog;
 
 /** The rows of troubles, and the signs that the map draws on guests. */
 final class RiskList {
@@ -89,7 +89,7 @@ final class RiskList {
             fact.subject(),
             fact.sentence(),
             Html.when(
-                fact.path().startsWith(TasksView.PATH) && !fact.remedies().isEmpty(),
+                fact.path().startsWith(TaskLog.PATH) && !fact.remedies().isEmpty(),
                 Html.of(" <a href=\"{}\">Log</a>", fact.path())))
         : Html.of("<p><a href=\"{}\">{}</a>: {}</p>", fact.path(), fact.subject(), fact.sentence());
   }

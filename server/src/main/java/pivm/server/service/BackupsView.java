@@ -3,6 +3,7 @@ package pivm.server.service;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.cluster.TaskReport;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.BackupGap;
 
@@ -52,7 +53,7 @@ public record BackupsView(
    *
    * @param runs its last task on each node, where known
    */
-  public record Job(String id, String text, List<TasksView.Line> runs) {}
+  public record Job(String id, String text, List<TaskReport.Task> runs) {}
 
   /**
    * A guest's last backup, in words.

@@ -3,6 +3,7 @@ package pivm.server.service;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.proxmox.json.Json;
 
 /**
  * The operations of the web page on one cluster. Each call needs the user's own Proxmox ticket and
@@ -52,10 +53,12 @@ public interface ClusterService {
    */
   LoginResult signedOn(String state, String code, String redirect);
 
-  PageHeader banner(LoggedInUser visitor);
-
-  /** Returns the last known status of the cluster without waiting for a new observation. */
-  ClusterSummary summary(LoggedInUser visitor);
+  /**
+   * Answers a question with what the user may see. Pages call this through an {@code Asker}.
+   *
+   * @param answer the name of the answer's record
+   */
+  Json answer(LoggedInUser visitor, String answer, Json about);
 
   /** Returns null unless several managers can share the cluster. */
   @Nullable ManagersView managers(LoggedInUser visitor);
@@ -67,17 +70,6 @@ public interface ClusterService {
   boolean isAtHand();
 
   SessionService sessions();
-
-  /** Predicts what happens if any one node fails or the power is cut. */
-  OutagesView outages(LoggedInUser visitor);
-
-  Overview overview(LoggedInUser visitor);
-
-  /** Returns the overview with all else that the first page shows. */
-  Dashboard dashboard(LoggedInUser visitor);
-
-  /** Searches guests, nodes and runs. */
-  SearchResult find(LoggedInUser visitor, SearchQuery search);
 
   PlanService plans();
 
@@ -107,40 +99,9 @@ public interface ClusterService {
 
   GuestService guests();
 
-  NodeService nodes();
-
-  FirewallService firewall();
-
   MaintenanceService maintenance();
 
   ProposalService proposals();
-
-  ImagesView images(LoggedInUser visitor);
-
-  BackupsView backups(LoggedInUser visitor);
-
-  /** Returns the last rehearsal of a guest. */
-  RehearsalView rehearsal(LoggedInUser visitor, int vmid);
-
-  /** Returns the objects of a collection or a family, such as {@code storages} or {@code sdn}. */
-  DatacenterView datacenter(LoggedInUser visitor, String word);
-
-  /**
-   * @param name {@code storage/nas}
-   */
-  ObjectView object(LoggedInUser visitor, String name);
-
-  TasksView tasks(LoggedInUser visitor, boolean onlyFailed);
-
-  TasksView task(LoggedInUser visitor, String id);
-
-  /** Like {@link #datacenter}, with the networks and images. */
-  DatacenterOverview datacenterOverview(LoggedInUser visitor);
-
-  /** Returns the volumes on a storage. */
-  StorageView storage(LoggedInUser visitor, String name);
-
-  NetworksView networks(LoggedInUser visitor);
 
   /**
    * Keeps or reverts a network configuration that is active but not yet confirmed.
@@ -148,17 +109,6 @@ public interface ClusterService {
    * @param keep true to keep it, false to revert it now
    */
   RequestResult settleNetwork(LoggedInUser visitor, String node, boolean keep);
-
-  UpdatesView updates(LoggedInUser visitor);
-
-  HistoryView history(LoggedInUser visitor, HistorySearch search);
-
-  /**
-   * Returns the latest changes that the user may see, without waiting for Proxmox's logs.
-   *
-   * @param vmid 0 for those of all objects
-   */
-  LatestChanges latestChanges(LoggedInUser visitor, int vmid, int most);
 
   /**
    * Returns true if pages can be shown, which means that Proxmox is responding. No login is

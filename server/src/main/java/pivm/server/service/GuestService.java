@@ -1,15 +1,7 @@
 package pivm.server.service;
 
-/** Provides a guest's details, and places or releases holds. */
+/** Places and releases holds. */
 public interface GuestService {
-
-  GuestView guest(LoggedInUser visitor, int vmid);
-
-  /** Returns what is left of a guest. It lists no backups if the guest exists or is hidden. */
-  DestroyedGuest destroyed(LoggedInUser visitor, int vmid);
-
-  /** Returns what can be done with several guests at once. */
-  SelectionView selection(LoggedInUser visitor, GuestSelection selected);
 
   /**
    * Holds a guest, so that PIVM doesn't change it.

@@ -9,6 +9,9 @@ import java.util.List;
  * @param reading true while those made in Proxmox are missing, because they are still being read
  */
 public record LatestChanges(List<ChangeLine> lines, boolean reading) {
+  /** How many a guest's page shows. */
+  public static final int OF_GUEST = 5;
+
   /**
    * Returns the changes behind a guest's differing fields; none unless they explain all of them.
    */

@@ -17,8 +17,6 @@ public interface ProposalService {
   /** Returns the form that adds hardware to a guest. */
   EditView newHardware(LoggedInUser visitor, int vmid, Hardware hardware);
 
-  NewGuestView newGuest(LoggedInUser visitor);
-
   /** Encrypts a new guest's password, and returns the reference for its entry. Stores nothing. */
   String encryptPassword(LoggedInUser visitor, int vmid, boolean container, String password);
 

@@ -11,14 +11,15 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /** The format of calls and answers. */
-final class WireFormat {
+public final class WireFormat {
   private static final int LONGEST = 32 << 20;
   private static final int CHUNK = 8192;
 
   /** Asks which services there are. */
   static final String NAMES = "names of services";
 
-  static final RecordCodec CODEC = RecordCodec.COMMON;
+  public static final RecordCodec CODEC =
+      RecordCodec.COMMON.with(new RecordCodec.Adapter<>(Json.class, json -> json, json -> json));
 
   /**
    * True if a method returns a sub-interface of a service. Calls to the sub-interface are sent in

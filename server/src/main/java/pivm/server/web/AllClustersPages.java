@@ -14,20 +14,20 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.eclipse.jetty.server.Request;
 import pivm.server.page.ClusterSearchPage;
 import pivm.server.page.ClustersPage;
 import pivm.server.page.Html;
 import pivm.server.page.ManagerList;
-import pivm.server.service.ClusterService;
 import pivm.server.service.ClusterSummary;
 import pivm.server.service.ClusterSummary.Group;
-import pivm.server.service.LoggedInUser;
 import pivm.server.service.ManagersView;
+import pivm.server.service.PageHeader;
 import pivm.server.service.PastMoment;
 import pivm.server.service.SearchQuery;
+import pivm.server.service.SearchResult;
+import pivm.server.socket.Asker;
 
 /**
  * Serves the list of all clusters and the search across all clusters. Each cluster's results come
@@ -83,16 +83,16 @@ record AllClustersPages(List<String> names, Function<String, PageRoutes> routes,
 
   private Html search(SearchQuery search, int unread) {
     Replies<ClusterSearchPage.ClusterResult> found =
-        ask((service, user) -> {
-          PastMoment past = service.banner(user).asOf();
+        ask(asker -> {
+          PastMoment past = asker.ask(PageHeader.class).asOf();
           return new ClusterSearchPage.ClusterResult(
-              service.find(user, search), past != null && past.away() != null);
+              asker.ask(SearchResult.class, search), past != null && past.away() != null);
         });
     return ClusterSearchPage.of(
         search.words(), found.given(), found.silent(), found.closed(), unread);
   }
 
-  private <T> Replies<T> ask(BiFunction<ClusterService, LoggedInUser, T> question) {
+  private <T> Replies<T> ask(Function<Asker, T> question) {
     return askEach(pages -> pages.ask(request, question));
   }
 

@@ -21,10 +21,14 @@ import pivm.server.service.EditEnding;
 import pivm.server.service.EditView;
 import pivm.server.service.EntryEditRequest;
 import pivm.server.service.EntryEditRequest.Kind;
+import pivm.server.service.FirewallView;
 import pivm.server.service.GuestSelection;
 import pivm.server.service.Hardware;
 import pivm.server.service.LoggedInUser;
+import pivm.server.service.NewGuestView;
 import pivm.server.service.PageRequest;
+import pivm.server.service.SelectionView;
+import pivm.server.socket.Asker;
 
 /** The forms that edit the manifests. */
 record DeclarationForms(ClusterService service, LoggedInUser visitor, PageFrame frame) {
@@ -44,6 +48,7 @@ record DeclarationForms(ClusterService service, LoggedInUser visitor, PageFrame 
    * @param given the submitted form, or else the query
    */
   String page(String path, FormData given, boolean submitted) {
+    var asker = new Asker(service, visitor);
     return switch (path) {
       case DatacenterPage.EDIT -> {
         String type = given.text(submitted ? "f.type" : "type");
@@ -64,20 +69,20 @@ record DeclarationForms(ClusterService service, LoggedInUser visitor, PageFrame 
           frame.page(
               FirewallPage.PATH,
               "Add a rule",
-              RuleForm.of(service.firewall().ruleChoices(visitor), preview(given, submitted)));
+              RuleForm.of(asker.ask(FirewallView.RuleChoices.class), preview(given, submitted)));
       case SelectionPage.PATH ->
           frame.page(
               GUESTS,
               "Change a guest",
               SelectionPage.preview(
-                  service.guests().selection(visitor, GuestSelection.parse(given.text("of"))),
+                  asker.ask(SelectionView.class, GuestSelection.parse(given.text("of"))),
                   given.text("job"),
                   preview(given, true)));
       case ADD ->
           frame.page(
               GUESTS,
               "New guest",
-              NewGuestPage.of(service.proposals().newGuest(visitor), preview(given, submitted)));
+              NewGuestPage.of(asker.ask(NewGuestView.class), preview(given, submitted)));
       default -> {
         int vmid = PageViews.number(path.replaceAll("\\D", ""), 0);
         if (!given.text(EditPage.ADD).isEmpty()) {

@@ -16,6 +16,7 @@ import pivm.server.page.PageFrame;
 import pivm.server.page.Pages;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
+import pivm.server.service.ClusterSummary;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.LoginOptions;
 import pivm.server.service.LoginOptions.Realm;
@@ -23,6 +24,7 @@ import pivm.server.service.LoginResult;
 import pivm.server.service.PageHeader;
 import pivm.server.service.RequestResult;
 import pivm.server.service.ServiceUnavailable;
+import pivm.server.socket.Asker;
 import pivm.server.web.LoginSessions.Session;
 
 /** Handles logins with Proxmox accounts, and recognises logged-in users. */
@@ -91,7 +93,7 @@ final class LoginHandler {
       throw new AccessRefused(true, "Your session has ended, or PIVM was restarted. Log in again.");
     }
     var visitor = new LoggedInUser(parts[1], decoded);
-    service.banner(visitor);
+    new Asker(service, visitor).ask(PageHeader.class);
     return begin(visitor, request, response);
   }
 
@@ -141,7 +143,7 @@ final class LoginHandler {
 
   private boolean isKnown(LoggedInUser visitor) {
     try {
-      service.summary(visitor);
+      new Asker(service, visitor).ask(ClusterSummary.class);
       return true;
     } catch (AccessRefused refused) {
       return false;

@@ -8,8 +8,8 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpStatus;
@@ -27,10 +27,10 @@ import pivm.server.page.Pages;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
 import pivm.server.service.ClusterSummary;
-import pivm.server.service.LoggedInUser;
 import pivm.server.service.ManagersView;
 import pivm.server.service.PageHeader;
 import pivm.server.service.ServiceUnavailable;
+import pivm.server.socket.Asker;
 import pivm.server.web.LoginSessions.Session;
 
 /** Routes each request to the right page, on behalf of the logged-in user. */
@@ -315,9 +315,9 @@ final class PageRoutes extends Handler.Abstract {
     try {
       return ask(
               request,
-              (cluster, user) -> {
-                Optional.ofNullable(cluster.managers(user)).ifPresent(managers);
-                return cluster.summary(user);
+              asker -> {
+                Optional.ofNullable(service.managers(asker.visitor())).ifPresent(managers);
+                return asker.ask(ClusterSummary.class);
               })
           .orElseGet(() ->
               away == null
@@ -340,10 +340,10 @@ final class PageRoutes extends Handler.Abstract {
    * Queries the cluster on behalf of the request's sender; returns empty if the sender isn't logged
    * in to this cluster.
    */
-  <T> Optional<T> ask(Request request, BiFunction<ClusterService, LoggedInUser, T> question) {
+  <T> Optional<T> ask(Request request, Function<Asker, T> question) {
     try {
       return Optional.ofNullable(loginHandler.sender(request))
-          .map(session -> question.apply(service, session.visitor()));
+          .map(session -> question.apply(new Asker(service, session.visitor())));
     } catch (AccessRefused refused) {
       return Optional.empty();
     }

@@ -1,9 +1,18 @@
 package pivm.server.web;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.eclipse.jetty.server.Request;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.cluster.TaskReport;
+import pivm.engine.kinds.collection.Family;
+import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.backup.BackupRows;
+import pivm.engine.kinds.datacenter.sdn.SdnRows;
 import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.proxmox.TimeSource;
 import pivm.server.page.AssistantPlanPage;
@@ -18,6 +27,9 @@ import pivm.server.page.GuestsPage;
 import pivm.server.page.HistoryPage;
 import pivm.server.page.Html;
 import pivm.server.page.ImagesPage;
+import pivm.server.page.Navigation;
+import pivm.server.page.Navigation.Section;
+import pivm.server.page.Navigation.Tab;
 import pivm.server.page.NetworksPage;
 import pivm.server.page.NodePage;
 import pivm.server.page.ObjectPage;
@@ -36,25 +48,44 @@ import pivm.server.page.StoragePage;
 import pivm.server.page.TasksPage;
 import pivm.server.page.UpdatesPage;
 import pivm.server.service.AccessRefused;
+import pivm.server.service.BackupsView;
 import pivm.server.service.ClusterService;
+import pivm.server.service.Dashboard;
+import pivm.server.service.DatacenterOverview;
+import pivm.server.service.DatacenterView;
 import pivm.server.service.DestroyedGuest;
 import pivm.server.service.FirewallView;
+import pivm.server.service.GuestAccess;
 import pivm.server.service.GuestSelection;
+import pivm.server.service.GuestView;
 import pivm.server.service.HistorySearch;
+import pivm.server.service.HistoryView;
+import pivm.server.service.ImagesView;
+import pivm.server.service.LatestChanges;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.NetworksView;
+import pivm.server.service.NodeDetails;
 import pivm.server.service.ObjectView;
+import pivm.server.service.OutagesView;
 import pivm.server.service.Overview;
+import pivm.server.service.PageHeader;
 import pivm.server.service.PageHeader.Unconfirmed;
 import pivm.server.service.PageRequest;
 import pivm.server.service.ProposalView;
+import pivm.server.service.RehearsalView;
 import pivm.server.service.SearchQuery;
-import pivm.server.service.TasksView;
+import pivm.server.service.SearchResult;
+import pivm.server.service.SelectionView;
+import pivm.server.service.StorageView;
+import pivm.server.service.TaskLog;
+import pivm.server.service.UpdatesView;
+import pivm.server.socket.Asker;
 import pivm.server.web.LoginSessions.Session;
 
 /** Renders the pages. */
 record PageViews(ClusterService service) {
   private static final String GUESTS = "/guests";
+  private static final String PLAN = "/plan";
 
   /** Prefix of the address of an assistant's plan. */
   static final String PLANS = "/plans/";
@@ -76,111 +107,170 @@ record PageViews(ClusterService service) {
       FormData query,
       LoggedInUser visitor,
       PageFrame frame) {
-    /** Frames a page that has a tab of its own. */
-    private String page(String title, Html body) {
-      return frame.page(path, title, body);
+
+    <R extends Record> R ask(Class<R> answer) {
+      return new Asker(service, visitor).ask(answer);
+    }
+
+    <R extends Record> R ask(Class<R> answer, Object about) {
+      return new Asker(service, visitor).ask(answer, about);
+    }
+
+    int vmid() {
+      return number(id, 0);
     }
   }
 
-  /** Every page for logged-in users. */
-  static final List<Route<Function<Visit, String>>> PAGES =
+  /**
+   * @param section its link in the navigation; null if it has none
+   */
+  record Page(@Nullable Section section, Function<Visit, String> html) {}
+
+  /** Every page for logged-in users. The sections of a tab are shown in this order. */
+  static final List<Route<Page>> PAGES =
       List.of(
-          route(
+          section(
+              Tab.OVERVIEW,
               "/",
-              on ->
-                  on.page("Overview", OverviewPage.of(on.service.dashboard(on.visitor), on.frame))),
-          route(GUESTS, PageViews::guests),
-          route(
-              "/guests/{vmid}",
-              on -> on.frame.page(GUESTS, "Guest " + number(on.id, 0), guest(on))),
-          route(SelectionPage.PATH, PageViews::selection),
+              "Overview",
+              on -> OverviewPage.of(on.ask(Dashboard.class), on.frame)),
+          section(Tab.GUESTS, GUESTS, "Guests", PageViews::guests),
+          section(Tab.CHANGES, "/history", "Timeline", "Changes", PageViews::history),
+          section(
+              Tab.CHANGES,
+              PLAN,
+              "Plan",
+              on -> plan(on.service, on.visitor, request(on.query), on.frame, FormValues.NOTHING)),
+          section(Tab.CHANGES, "/run", "Run", PageViews::run),
+          section(
+              Tab.CHANGES,
+              "/proposals",
+              "Proposals",
+              on -> ProposalsPage.of(on.service.proposals().all(on.visitor))),
+          section(Tab.CHANGES, TaskLog.PATH, "Tasks", PageViews::tasks),
+          section(
+              Tab.BACKUPS,
+              "/backups",
+              "Coverage",
+              "Backups",
+              on -> BackupsPage.of(on.ask(BackupsView.class), on.frame)),
+          family(Tab.BACKUPS, BackupRows.FAMILY),
+          section(Tab.NETWORK, FirewallPage.PATH, "Firewall", PageViews::firewall),
+          section(
+              Tab.NETWORK,
+              "/networks",
+              "Interfaces",
+              "Networks",
+              on -> NetworksPage.of(on.ask(NetworksView.class))),
+          family(Tab.NETWORK, SdnRows.FAMILY),
+          section(
+              Tab.DATACENTER,
+              DatacenterPage.PATH,
+              "Summary",
+              "Datacenter",
+              on -> DatacenterPage.of(on.ask(DatacenterOverview.class))),
+          family(Tab.DATACENTER, StorageRows.FAMILY),
+          section(
+              Tab.DATACENTER, "/images", "Images", on -> ImagesPage.of(on.ask(ImagesView.class))),
+          section(
+              Tab.DATACENTER,
+              "/updates",
+              "Updates",
+              on -> UpdatesPage.of(on.ask(UpdatesView.class))),
+          section(
+              Tab.DATACENTER,
+              "/outages",
+              "Outages",
+              on -> OutagesPage.of(on.ask(OutagesView.class))),
+          route("/guests/{vmid}", on -> on.frame.page(GUESTS, "Guest " + on.vmid(), guest(on))),
+          below(GUESTS, SelectionPage.PATH, "Selected guests", PageViews::selection),
           route("/guests/{vmid}/edit", PageViews::declaration),
           route(DeclarationForms.ADD, PageViews::declaration),
-          route(
-              "/plan",
-              on ->
-                  new PageViews(on.service)
-                      .plan(on.visitor, request(on.query), on.frame, FormValues.NOTHING)),
-          route(
+          below(
+              "/",
               PLANS + "{plan}",
-              on ->
-                  on.frame.page(
-                      "/",
-                      "Approve a plan",
-                      AssistantPlanPage.of(on.service.assistantPlan(on.visitor, on.id), on.frame))),
-          route("/run", on -> on.page("Run", run(on))),
-          route("/run/{run}", on -> on.frame.page("/history", "Run", run(on))),
-          route("/history", PageViews::history),
-          route(TasksView.PATH, PageViews::tasks),
-          route(
-              TasksView.address("{task}"),
-              on ->
-                  on.frame.page(
-                      TasksView.PATH, "Task", TasksPage.log(on.service.task(on.visitor, on.id)))),
-          route(
-              "/proposals",
-              on -> on.page("Proposals", ProposalsPage.of(on.service.proposals().all(on.visitor)))),
-          route(
-              "/proposals/{proposal}", on -> on.frame.page("/proposals", "Proposal", proposal(on))),
-          route(
-              "/outages", on -> on.page("Outages", OutagesPage.of(on.service.outages(on.visitor)))),
-          route(FirewallPage.PATH, PageViews::firewall),
-          route("/images", on -> on.page("Images", ImagesPage.of(on.service.images(on.visitor)))),
-          route(
-              "/networks",
-              on -> on.page("Networks", NetworksPage.of(on.service.networks(on.visitor)))),
-          route(
-              "/networks/{node}",
-              on -> new PageViews(on.service).confirm(on.id, on.visitor, on.frame)),
-          route(
-              "/updates", on -> on.page("Updates", UpdatesPage.of(on.service.updates(on.visitor)))),
-          route(
+              "Approve a plan",
+              on -> AssistantPlanPage.of(on.service.assistantPlan(on.visitor, on.id), on.frame)),
+          below("/history", "/run/{run}", "Run", PageViews::run),
+          below(
+              TaskLog.PATH,
+              TaskLog.address("{task}"),
+              "Task",
+              on -> TasksPage.log(on.ask(TaskLog.class, on.id))),
+          below("/proposals", "/proposals/{proposal}", "Proposal", PageViews::proposal),
+          // No banner, since that links to this page.
+          below("", "/networks/{node}", "Confirm", PageViews::confirm),
+          below(
               "/backups",
-              on -> on.page("Backups", BackupsPage.of(on.service.backups(on.visitor), on.frame))),
-          route(
               RehearsalPage.PATH + "{vmid}",
-              on ->
-                  on.frame.page(
-                      "/backups",
-                      "Rehearsal",
-                      RehearsalPage.of(on.service.rehearsal(on.visitor, number(on.id, 0))))),
-          route(
+              "Rehearsal",
+              on -> RehearsalPage.of(on.ask(RehearsalView.class, on.vmid()))),
+          below(
               DatacenterPage.PATH,
-              on ->
-                  on.page(
-                      "Datacenter", DatacenterPage.of(on.service.datacenterOverview(on.visitor)))),
-          route(
               ObjectView.PATH,
-              on ->
-                  on.frame.page(
-                      DatacenterPage.PATH,
-                      "Datacenter",
-                      ObjectPage.of(on.service.object(on.visitor, on.query.text("of")), on.frame))),
+              "Datacenter",
+              on -> ObjectPage.of(on.ask(ObjectView.class, on.query.text("of")), on.frame)),
           route(DatacenterPage.EDIT, PageViews::declaration),
           route(RuleForm.PATH, PageViews::declaration),
           route(
               DatacenterPage.address("{kind}"),
-              on ->
-                  on.page(
-                      "Datacenter",
-                      DatacenterPage.of(on.service.datacenter(on.visitor, on.id), on.id))),
+              on -> on.frame.page(on.path, "Datacenter", objects(on, on.id))),
           route(
               StoragePage.PATH + "{storage}",
               on ->
                   on.frame.page(
                       DatacenterPage.address(StorageRows.STORAGES.word()),
                       "Storage " + on.id,
-                      StoragePage.of(on.service.storage(on.visitor, on.id)))),
+                      StoragePage.of(on.ask(StorageView.class, on.id)))),
           route(
               "/nodes/{node}",
-              on ->
-                  on.frame.page(
-                      "/", on.id, NodePage.of(on.service.nodes().node(on.visitor, on.id)))),
+              on -> on.frame.page("/", on.id, NodePage.of(on.ask(NodeDetails.class, on.id)))),
           route("/nodes/{node}/empty", PageViews::maintenance),
           route("/nodes/{node}/back", PageViews::maintenance));
 
-  private static Route<Function<Visit, String>> route(String path, Function<Visit, String> page) {
-    return new Route<>(path, page);
+  private static final Navigation NAVIGATION = navigation();
+
+  /** A page with a link in the navigation. */
+  private static Route<Page> section(
+      Tab tab, String path, String title, Function<Visit, Html> body) {
+    return section(tab, path, title, title, body);
+  }
+
+  private static Route<Page> section(
+      Tab tab, String path, String link, String title, Function<Visit, Html> body) {
+    return new Route<>(
+        path,
+        new Page(new Section(tab, path, link), on -> on.frame.page(path, title, body.apply(on))));
+  }
+
+  /** A page that belongs to a section. */
+  private static Route<Page> below(
+      String section, String path, String title, Function<Visit, Html> body) {
+    return route(path, on -> on.frame.page(section, title, body.apply(on)));
+  }
+
+  private static Route<Page> route(String path, Function<Visit, String> page) {
+    return new Route<>(path, new Page(null, page));
+  }
+
+  private static Route<Page> family(Tab tab, Family family) {
+    return section(
+        tab,
+        DatacenterPage.address(family.word()),
+        family.title(),
+        "Datacenter",
+        on -> objects(on, family.word()));
+  }
+
+  /** A new kind of object appears under Datacenter. */
+  private static Navigation navigation() {
+    SequencedMap<String, Section> all = new LinkedHashMap<>();
+    Stream.concat(
+            PAGES.stream(),
+            ClusterCollections.FAMILIES.stream().map(one -> family(Tab.DATACENTER, one)))
+        .flatMap(one -> Stream.ofNullable(one.handler().section()))
+        .forEach(one -> all.putIfAbsent(one.path(), one));
+    return new Navigation(List.copyOf(all.values()));
   }
 
   String page(String path, Request request, Session session) {
@@ -189,27 +279,31 @@ record PageViews(ClusterService service) {
     var found = Route.find(PAGES, path);
     return found
         .handler()
+        .html()
         .apply(new Visit(service, path, found.id(), query, session.visitor(), frame));
   }
 
-  private static String guests(Visit on) {
+  private static Html objects(Visit on, String word) {
+    return DatacenterPage.of(on.ask(DatacenterView.class, word), word);
+  }
+
+  private static Html guests(Visit on) {
     var search =
         new SearchQuery(
             on.query.text("q"),
             GuestStateText.find(on.query.text("state")),
             number(on.query.text("page"), 1),
             SearchQuery.Order.of(on.query.text("sort")));
-    return on.page("Guests", GuestsPage.of(on.service.find(on.visitor, search), on.frame));
+    return GuestsPage.of(on.ask(SearchResult.class, search), on.frame);
   }
 
   private static Html guest(Visit on) {
-    int vmid = number(on.id, 0);
-    DestroyedGuest destroyed = on.service.guests().destroyed(on.visitor, vmid);
+    DestroyedGuest destroyed = on.ask(DestroyedGuest.class, on.vmid());
     return destroyed.backups().isEmpty()
         ? GuestPage.of(
-            on.service.guests().guest(on.visitor, vmid),
-            on.service.firewall().guest(on.visitor, vmid),
-            on.service.latestChanges(on.visitor, vmid, GuestPage.CHANGES),
+            on.ask(GuestView.class, on.vmid()),
+            on.ask(GuestAccess.class, on.vmid()),
+            on.ask(LatestChanges.class, on.vmid()),
             on.frame)
         : DestroyedGuestPage.of(destroyed);
   }
@@ -224,27 +318,22 @@ record PageViews(ClusterService service) {
         on.frame);
   }
 
-  private static String selection(Visit on) {
+  private static Html selection(Visit on) {
     var selected = GuestSelection.parse(String.join(",", on.query.all("of")));
-    return on.frame.page(
-        GUESTS,
-        "Selected guests",
-        SelectionPage.of(on.service.guests().selection(on.visitor, selected), on.frame));
+    return SelectionPage.of(on.ask(SelectionView.class, selected), on.frame);
   }
 
-  private static String firewall(Visit on) {
+  private static Html firewall(Visit on) {
     var search =
         new FirewallView.Search(
             on.query.text("from"),
             on.query.text("to"),
             on.query.text("port"),
             number(on.query.text("page"), 1));
-    return on.page(
-        "Firewall",
-        FirewallPage.of(on.service.firewall().firewall(on.visitor, search), search, on.frame));
+    return FirewallPage.of(on.ask(FirewallView.class, search), search, on.frame);
   }
 
-  private static String history(Visit on) {
+  private static Html history(Visit on) {
     var search =
         new HistorySearch(
             on.query.text("q"),
@@ -253,12 +342,12 @@ record PageViews(ClusterService service) {
             HistorySearch.sourceOf(on.query.text("source")),
             number(on.query.text("vmid"), 0),
             number(on.query.text("page"), 1));
-    return on.page("Changes", HistoryPage.of(on.service.history(on.visitor, search), on.frame));
+    return HistoryPage.of(on.ask(HistoryView.class, search), on.frame);
   }
 
-  private static String tasks(Visit on) {
+  private static Html tasks(Visit on) {
     boolean failed = !on.query.text("failed").isEmpty();
-    return on.page("Tasks", TasksPage.of(on.service.tasks(on.visitor, failed), failed));
+    return TasksPage.of(on.ask(TaskReport.class, failed), failed);
   }
 
   private static Html run(Visit on) {
@@ -275,7 +364,8 @@ record PageViews(ClusterService service) {
 
   private PageFrame frame(Request request, Session session) {
     LoggedInUser visitor = session.visitor();
-    return new PageFrame(service.banner(visitor), visitor, host(request), session.token());
+    PageHeader banner = new Asker(service, visitor).ask(PageHeader.class);
+    return new PageFrame(banner, visitor, host(request), session.token(), NAVIGATION);
   }
 
   /** Returns a submitted form with its preview. */
@@ -287,26 +377,29 @@ record PageViews(ClusterService service) {
   /** Returns the plan's page, prefilled with the answers from a rejected form. */
   String plan(FormData form, String refusal, Request request, Session session) {
     var filled = new FormValues(form.fields(), refusal);
-    return plan(session.visitor(), request(form), frame(request, session), filled);
+    PageFrame frame = frame(request, session);
+    return frame.page(PLAN, "Plan", plan(service, session.visitor(), request(form), frame, filled));
   }
 
-  private String plan(
-      LoggedInUser visitor, PageRequest request, PageFrame frame, FormValues filled) {
-    Overview seen = request.isAll() ? service.overview(visitor) : null;
-    return frame.page(
-        "/plan", "Plan", PlanPage.of(service.plans().plan(visitor, request), seen, frame, filled));
+  private static Html plan(
+      ClusterService service,
+      LoggedInUser visitor,
+      PageRequest request,
+      PageFrame frame,
+      FormValues filled) {
+    Overview seen = request.isAll() ? new Asker(service, visitor).ask(Overview.class) : null;
+    return PlanPage.of(service.plans().plan(visitor, request), seen, frame, filled);
   }
 
-  /** Builds the confirmation page, without the banner that links to it from other pages. */
-  private String confirm(String node, LoggedInUser visitor, PageFrame frame) {
+  private static Html confirm(Visit on) {
     Unconfirmed open =
-        service.networks(visitor).nodes().stream()
-            .filter(one -> one.name().equals(node))
+        on.ask(NetworksView.class).nodes().stream()
+            .filter(one -> one.name().equals(on.id))
             .map(NetworksView.Node::unconfirmed)
             .filter(Objects::nonNull)
             .findFirst()
             .orElse(null);
-    return frame.page("", "Confirm", NetworksPage.confirm(node, open, frame));
+    return NetworksPage.confirm(on.id, open, on.frame);
   }
 
   /** Only requests with an accepted host name reach this method. */

@@ -30,14 +30,31 @@ import pivm.proxmox.Upid;
 /**
  * Proxmox's tasks, the newest first. A log may name any object, so they are for viewers who see
  * everything.
+ *
+ * @param more true if there are older ones than were asked for
  */
-public record TaskReport(List<Task> tasks, List<UnreadPart> unread) {
+public record TaskReport(List<Task> tasks, boolean more, List<UnreadPart> unread) {
+
   /**
-   * @param log empty unless it was read
+   * @param object its guest or other object in words; may be empty
+   * @param title {@code backup of 101 wiki}
+   * @param log empty unless it was asked for
    */
-  public record Task(NodeTask task, List<String> log) {
-    public String result() {
-      return TaskResult.of(task, log).words(task);
+  public record Task(NodeTask task, String object, String title, String result, List<String> log) {
+    /**
+     * @param log gives the reason of a failure; may be empty
+     */
+    static Task of(NodeTask task, List<String> log, Inventory seen) {
+      return new Task(
+          task,
+          task.object(seen),
+          task.title(seen),
+          TaskResult.of(task, log).words(task),
+          List.of());
+    }
+
+    public Task with(List<String> lines) {
+      return new Task(task, object, title, result, List.copyOf(lines));
     }
   }
 
@@ -47,7 +64,8 @@ public record TaskReport(List<Task> tasks, List<UnreadPart> unread) {
    * @param vmid 0 for all guests
    * @param since null for all that the nodes keep
    */
-  public record Latest(Inventory seen, boolean onlyFailed, int vmid, @Nullable Instant since)
+  public record Latest(
+      Inventory seen, boolean onlyFailed, int vmid, @Nullable Instant since, int most)
       implements Query<TaskReport> {
     @Override
     public TaskReport answer(ClusterSession cluster, Visibility viewer) {
@@ -60,7 +78,10 @@ public record TaskReport(List<Task> tasks, List<UnreadPart> unread) {
                     TaskQuery some = vmid == 0 ? all : all.guest(vmid);
                     return since == null ? some : some.since(since);
                   });
-      return new TaskReport(found.stream().map(one -> new Task(one, List.of())).toList(), unread);
+      return new TaskReport(
+          found.stream().limit(most).map(one -> Task.of(one, List.of(), seen)).toList(),
+          found.size() > most,
+          unread);
     }
   }
 
@@ -72,7 +93,8 @@ public record TaskReport(List<Task> tasks, List<UnreadPart> unread) {
       TaskLists lists = lists(cluster, viewer, seen, unread::addIfAbsent);
       try {
         NodeTask task = lists.find(id);
-        return new TaskReport(List.of(new Task(task, lists.log(task))), unread);
+        List<String> log = lists.log(task);
+        return new TaskReport(List.of(Task.of(task, log, seen).with(log)), false, unread);
       } catch (PivmException missing) {
         throw new PivmException(
             missing.exit(),
@@ -117,7 +139,7 @@ public record TaskReport(List<Task> tasks, List<UnreadPart> unread) {
           List<Task> own = runs.computeIfAbsent(job.id(), _ -> new ArrayList<>());
           if (job.ranAs(log)
               && own.stream().noneMatch(one -> one.task.upid().node().equals(task.upid().node()))) {
-            own.add(new Task(task, log));
+            own.add(Task.of(task, log, seen));
           }
         }
       }

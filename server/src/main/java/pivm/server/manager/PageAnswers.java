@@ -1,0 +1,78 @@
+package pivm.server.manager;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import pivm.engine.answers.Query;
+import pivm.engine.answers.viewer.Visibility;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Inventory;
+import pivm.proxmox.json.Json;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.socket.WireFormat;
+
+/**
+ * The questions that the web server may ask, by the records that answer them. The web server isn't
+ * trusted: the name that it sends is only looked up here, and decides the type of what it sends
+ * with it.
+ */
+final class PageAnswers {
+
+  private static final Duration FRESH = Duration.ofSeconds(5);
+
+  private final ClusterCache cache;
+  private final Map<String, BiFunction<AccessRights, Json, Record>> answers = new HashMap<>();
+
+  PageAnswers(ClusterCache cache) {
+    this.cache = cache;
+  }
+
+  /** Adds an engine's query. Users with the same rights share its answer for a moment. */
+  <R extends Record> PageAnswers query(Class<R> answer, Function<Inventory, Query<R>> query) {
+    return view(answer, rights -> asked(rights, query, answer));
+  }
+
+  <A, R extends Record> PageAnswers query(
+      Class<R> answer, Class<A> about, BiFunction<Inventory, A, Query<R>> query) {
+    return view(
+        answer,
+        about,
+        (rights, given) -> asked(rights, seen -> query.apply(seen, given), answer, given));
+  }
+
+  private <R> R asked(AccessRights rights, Function<Inventory, Query<R>> query, Object... key) {
+    Query<R> asked = query.apply(cache.view().planned().inventory());
+    return cache.get(
+        Arrays.asList(rights, Arrays.asList(key)),
+        FRESH,
+        manager -> manager.ask(asked, new Visibility(rights)));
+  }
+
+  /** Adds an answer that the page's own code puts together, and filters by the user's rights. */
+  <R extends Record> PageAnswers view(Class<R> answer, Function<AccessRights, R> view) {
+    answers.put(answer.getName(), (rights, _) -> view.apply(rights));
+    return this;
+  }
+
+  <A, R extends Record> PageAnswers view(
+      Class<R> answer, Class<A> about, BiFunction<AccessRights, A, R> view) {
+    answers.put(
+        answer.getName(),
+        (rights, given) ->
+            view.apply(
+                rights, about.cast(Objects.requireNonNull(WireFormat.CODEC.value(about, given)))));
+    return this;
+  }
+
+  Json answer(AccessRights rights, String name, Json about) {
+    BiFunction<AccessRights, Json, Record> listed = answers.get(name);
+    if (listed == null) {
+      throw new IllegalArgumentException("the manager lists no answer " + name);
+    }
+    return WireFormat.CODEC.json(listed.apply(rights, about));
+  }
+}
