@@ -123,7 +123,7 @@ final class HelpText {
    */
   private static String common(CommandSpec spec) {
     String some =
-        Stream.of("--json", "--manifest", "--endpoint", "--token")
+        Stream.of("--json", "--manifest", "--endpoint", "--token", "--no-wait")
             .filter(spec.optionsMap()::containsKey)
             .collect(Collectors.joining(", "));
     return "Common options (" + some + "): pivm help options\n";
@@ -198,10 +198,13 @@ final class HelpText {
   }
 
   private String options() {
-    CommandSpec common = CommandOptions.common();
-    common.usageMessage().width(Math.clamp(terminal.width(), 60, 100));
-    return "Options of most commands\n"
-        + new CommandLine(common).setColorScheme(colours()).getHelp().optionList();
+    return options("Options of most commands", CommandOptions.common())
+        + options("\nOptions of commands that change the cluster", CommandOptions.ofRuns());
+  }
+
+  private String options(String title, CommandSpec spec) {
+    spec.usageMessage().width(Math.clamp(terminal.width(), 60, 100));
+    return title + "\n" + new CommandLine(spec).setColorScheme(colours()).getHelp().optionList();
   }
 
   /** Lists the commands of a noun. */

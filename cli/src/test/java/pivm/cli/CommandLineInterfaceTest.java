@@ -56,6 +56,19 @@ class CommandLineInterfaceTest {
                 .contains("there is no option --no-such-option."));
   }
 
+  @Test
+  void helpListsTheOptionsThatMatterFirstAndTheOthersStillWork() {
+    InProcess pivm = InProcess.in(folder);
+    assertThat(pivm.run("guest", "restore", "--help").out())
+        .containsSubsequence(
+            "--backup=", "--as=", "--ignore-unpack-errors", "--yes", "--without-backup")
+        .doesNotContain("--atomic", "--parallel");
+    assertThat(pivm.run("guest", "start", "--help").out())
+        .doesNotContain("--timeout", "--without-backup");
+    assertThat(pivm.run("guest start 1 --timeout 9 --atomic --parallel 2 --none".split(" ")).err())
+        .contains("there is no option --none");
+  }
+
   static Stream<String> everyHelp() {
     return Stream.concat(Stream.of("", "guest", "gitops"), everyCommand().map(CommandEntry::name));
   }

@@ -20,18 +20,43 @@ final class CommandsPage {
   /** The kind whose help texts stand for those of all kinds. */
   private static final String SAMPLE = "pool";
 
+  /** The meanings of GUEST and GUEST…, which the page explains once. */
+  private static final List<String> GUESTS =
+      List.of("its VMID or name", "VMIDs, ranges, names, tag:NAME or pool:NAME");
+
+  /** What the commands with --apply say of themselves, which the page says once. */
+  private static final String EDITS =
+      " This edits the manifest, and a terminal offers to apply the edit. If the cluster follows git, it proposes the edit.";
+
   private final CommandCatalogue catalogue = new CommandCatalogue();
-  private final List<List<String>> runOptions =
-      arguments(catalogue.entry("guest recreate")).stream()
-          .filter(row -> row.getFirst().startsWith("`-"))
+  private final List<List<String>> runOptions = arguments(CommandOptions.ofRuns());
+
+  /** The options that mean the same in three or more commands. */
+  private final List<List<String>> sharedOptions =
+      catalogue.entries().stream()
+          .flatMap(entry -> arguments(entry).stream())
+          .filter(row -> isOption(row) && !runOptions.contains(row))
+          .collect(Collectors.groupingBy(row -> row, LinkedHashMap::new, Collectors.counting()))
+          .entrySet()
+          .stream()
+          .filter(counted -> counted.getValue() >= 3)
+          .map(Map.Entry::getKey)
           .toList();
 
   String text() {
     var text =
-        new StringBuilder("## Options of most commands\n\n")
+        new StringBuilder(
+                "`pivm COMMAND --help` has more examples. `GUEST` is a VMID or a name, and `GUEST…` stands for %s.\n\n"
+                    .formatted(GUESTS.getLast()))
+            .append("## Options of most commands\n\n")
             .append(table(arguments(CommandOptions.common()).stream(), "option", "meaning"))
             .append("\n## Options of runs\n\n")
-            .append(table(runOptions.stream(), "option", "meaning"));
+            .append("Commands with `[RUN OPTIONS]` change the cluster, and take these:\n\n")
+            .append(table(runOptions.stream(), "option", "meaning"))
+            .append("\n## Options of several commands\n\n")
+            .append(table(sharedOptions.stream(), "option", "meaning"));
+    text.append(
+        "\nA command with `[--apply]` edits a manifest. If the cluster follows git, it proposes the edit.\n");
     catalogue.sections().forEach(section -> text.append(section(section)));
     text.append("\n## Verbs that the kinds share\n\n")
         .append("`KIND` is one of the [datacenter's kinds](#datacenter), or `network`.\n");
@@ -41,8 +66,7 @@ final class CommandsPage {
           HelpText.description(sample)
               .replace("a " + SAMPLE, "an object")
               .replace(SAMPLE + "s", "objects of this kind");
-      text.append(
-          command("KIND " + verb, description, argumentsOfAnyKind(sample), sample.examples()));
+      text.append(command("KIND " + verb, description, argumentsOfAnyKind(sample), sample));
     }
     return text.toString();
   }
@@ -54,14 +78,13 @@ final class CommandsPage {
       if (isSharedVerb(entry)) {
         kinds.computeIfAbsent(kind(entry), _ -> new ArrayList<>()).add(entry);
       } else {
-        others.append(
-            command(entry.name(), HelpText.description(entry), arguments(entry), entry.examples()));
+        others.append(command(entry.name(), HelpText.description(entry), arguments(entry), entry));
       }
     }
     String shared =
         kinds.isEmpty()
             ? ""
-            : "\nThese verbs [work alike for every kind](#verbs-that-the-kinds-share):\n\n"
+            : "\nThe verbs `list`, `show`, `add`, `set` and `remove` [work alike for every kind](#verbs-that-the-kinds-share):\n\n"
                 + table(kinds.values().stream().map(CommandsPage::row), "kind", "verbs", "example");
     return "\n## " + section.title() + "\n" + shared + others;
   }
@@ -85,29 +108,47 @@ final class CommandsPage {
             .orElseThrow();
     return List.of(
         code(kind(edit)),
-        verbs.stream().map(CommandsPage::verb).collect(Collectors.joining(", ")),
+        verbs.size() == VERBS.size()
+            ? "all"
+            : verbs.stream().map(CommandsPage::verb).collect(Collectors.joining(", ")),
         code(edit.examples().getFirst().line()));
   }
 
   private String command(
-      String name,
-      String description,
-      List<List<String>> arguments,
-      List<CommandEntry.Example> examples) {
-    boolean runs = names(arguments).containsAll(names(runOptions));
-    // An option of runs that has another meaning here stays in the command's own table.
-    List<List<String>> own =
-        arguments.stream().filter(row -> !runs || !runOptions.contains(row)).toList();
+      String name, String description, List<List<String>> arguments, CommandEntry entry) {
+    CommandSpec spec = new CommandParser(entry).line().getCommandSpec();
+    boolean runs =
+        spec.optionsMap().keySet().containsAll(CommandOptions.ofRuns().optionsMap().keySet());
+    var usage = new StringBuilder("pivm " + name);
+    var own = new StringBuilder();
+    for (List<String> row : arguments) {
+      String label = row.getFirst().replace("`", "");
+      // An option of runs that has another meaning here is explained again.
+      boolean explained = runOptions.contains(row) || sharedOptions.contains(row);
+      if (!isOption(row)) {
+        usage.append(' ').append(label);
+      } else if (explained && !(runs && runOptions.contains(row))) {
+        usage.append(" [").append(label.replaceFirst("^-., ", "")).append(']');
+      }
+      if (!explained && !GUESTS.contains(row.getLast())) {
+        String item = "- " + row.getFirst() + ": " + row.getLast() + "\n";
+        own.insert(isOption(row) ? own.length() : 0, item);
+      }
+    }
+    usage.append(runs ? " [RUN OPTIONS]" : "");
+    String example = entry.examples().getFirst().line();
     return "\n### pivm "
         + name
         + "\n\n"
-        + description
-        + (runs ? " Takes the [options of runs](#options-of-runs)." : "")
-        + "\n\n"
-        + (own.isEmpty() ? "" : table(own.stream(), "argument", "meaning") + "\n")
-        + examples.stream()
-            .map(one -> one.line() + "    # " + one.purpose() + "\n")
-            .collect(Collectors.joining("", "```\n", "```\n"));
+        + description.replace(EDITS, "")
+        + "\n\n```\n"
+        + (example.equals("pivm " + name) ? usage : usage + "\n" + example)
+        + "\n```\n"
+        + (own.isEmpty() ? "" : "\n" + own);
+  }
+
+  private static boolean isOption(List<String> row) {
+    return row.getFirst().startsWith("`-");
   }
 
   private CommandEntry sample(String verb) {
@@ -120,10 +161,6 @@ final class CommandsPage {
 
   private static String verb(CommandEntry entry) {
     return entry.name().replaceFirst(".* ", "");
-  }
-
-  private static List<String> names(List<List<String>> arguments) {
-    return arguments.stream().map(List::getFirst).toList();
   }
 
   private static List<List<String>> argumentsOfAnyKind(CommandEntry entry) {

@@ -38,9 +38,18 @@ public final class GuestActionCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
-    options
-        .parameters("GUEST", 1, Integer.MAX_VALUE, "VMIDs, ranges, names, tag:NAME or pool:NAME")
-        .value("--timeout", "SECONDS", "default " + GuestActionPlanner.SHUTDOWN_SECONDS);
+    options.parameters(
+        "GUEST", 1, Integer.MAX_VALUE, "VMIDs, ranges, names, tag:NAME or pool:NAME");
+    if (declared == Action.SHUTDOWN || declared == Action.RESTART) {
+      options.value(
+          "--timeout",
+          "SECONDS",
+          "how long the guest may take to shut down (default "
+              + GuestActionPlanner.SHUTDOWN_SECONDS
+              + ")");
+    } else {
+      options.ignored("--timeout", 1);
+    }
     RunOptionFlags.declare(options);
     ActionFlow.declare(declared, options);
   }

@@ -25,7 +25,7 @@ public final class GuestBackupCommand implements Command {
         .value(
             "--storage",
             "ID",
-            "storage for the backup (default: where the guest's last backup is stored)")
+            "storage for the backup (default: that of the guest's job, or of its last backup)")
         .value("--note", "TEXT", "a note that Proxmox shows beside the backup");
     ApplyFlow.declare(options).manifest();
   }

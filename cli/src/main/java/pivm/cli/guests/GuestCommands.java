@@ -111,7 +111,7 @@ public final class GuestCommands {
             "The backup is protected from automatic pruning, so it stays until you run pivm volume delete.",
             () -> new GuestBackupCommand(followed),
             "pivm guest backup 210",
-            "back up to the same storage as last time",
+            "to the storage of its backup job",
             "pivm guest backup tag:web --storage nas",
             "several guests"),
         CommandEntry.of(
@@ -124,7 +124,7 @@ public final class GuestCommands {
         CommandEntry.of(
             "guest restore",
             "restore a guest from a backup",
-            "If the guest exists, PIVM asks for approval, then backs it up and destroys it before restoring. With --as, PIVM leaves the existing guest unchanged and restores a copy that is disconnected from the network.",
+            "If the guest exists, PIVM asks for approval, backs it up, and overwrites it. With --as, PIVM leaves the existing guest unchanged and restores a copy that is disconnected from the network.",
             () -> new GuestRestoreCommand(followed),
             "pivm guest restore 210",
             "from its latest backup",
@@ -257,7 +257,7 @@ public final class GuestCommands {
         CommandEntry.of(
             "rollback",
             "roll back a guest to a snapshot",
-            "If PIVM made a backup in place of a snapshot, that is restored. A rollback needs approval, because all changes made since the snapshot are lost. Afterwards, the guest is put on hold.",
+            "If PIVM made a backup in place of a snapshot, that is restored. A rollback needs approval, because all changes made since the snapshot are lost. The guest is put on hold if the next run would repeat the change.",
             () -> new RollbackCommand(followed),
             "pivm rollback 210",
             "go back to before the last change or update",

@@ -22,7 +22,7 @@ public final class GuestRecreateCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options.parameters("GUEST", 1, 1, "its VMID or name");
-    ApplyFlow.declare(options).manifest();
+    ApplyFlow.declare(options, CommandOptions.CONFIRM, "--without-backup").manifest();
   }
 
   @Override

@@ -46,9 +46,8 @@ public final class GuestRestoreCommand implements Command {
             "storage for the restored disks (default: where they are now, or else where they were)")
         .flag(
             "--" + RestoreOptions.SKIP_FILES,
-            "restore a container without the files that can't be unpacked, such as device nodes")
-        .flag("--dry-run", "only show what would be done");
-    ApplyFlow.declare(options).manifest();
+            "restore a container without the files that can't be unpacked, such as device nodes");
+    ApplyFlow.declare(options, CommandOptions.CONFIRM, "--without-backup").manifest();
   }
 
   @Override

@@ -41,7 +41,7 @@ public final class RollbackCommand implements Command {
             "SNAPSHOT",
             "a snapshot, or a backup's volume (default: the safety copy from before PIVM's last change)");
     options.flag("--start", "start it afterwards, even if it was off");
-    ApplyFlow.declare(options).manifest();
+    ApplyFlow.declare(options, CommandOptions.CONFIRM, "--without-backup").manifest();
   }
 
   @Override

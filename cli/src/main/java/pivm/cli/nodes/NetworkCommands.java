@@ -21,7 +21,7 @@ public final class NetworkCommands {
         CommandEntry.of(
             "network apply",
             "change node networks, with an automatic revert",
-            "If you don't confirm the change, the node reverts it, even if PIVM crashes or the connection is lost. This command needs root access on the node.",
+            "If you don't confirm the change, the node reverts it, even if PIVM crashes or the connection is lost. Run as root on a node or over ssh.",
             NetworkApplyCommand::new,
             "pivm network apply",
             "afterwards, run pivm network confirm NODE on any node",

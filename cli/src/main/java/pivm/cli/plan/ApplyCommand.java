@@ -36,12 +36,13 @@ public final class ApplyCommand implements Command {
             0,
             Integer.MAX_VALUE,
             SelectedResources.EXAMPLES + "; or a saved plan")
-        .flag("--dry-run", "only show the plan and the results of the safety rails")
+        .flag("--dry-run", "only show the plan and the results of the safety rails");
+    ApplyFlow.declare(options, CommandOptions.CONFIRM, "--skip-blocked", "--atomic").manifest();
+    KeepFlow.declare(options)
         .flag(
             "--ask-restarts",
             "ask to restart guests whose entries don't allow it, instead of leaving new values pending");
-    RunOptionFlags.declareAll(KeepFlow.declare(options));
-    ApplyFlow.declare(options).manifest();
+    RunOptionFlags.declareAll(options);
   }
 
   @Override

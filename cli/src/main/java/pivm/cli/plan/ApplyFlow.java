@@ -32,7 +32,6 @@ import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
-import pivm.engine.rails.backup.WithoutBackup;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.request.Request;
 import pivm.engine.run.RunResumer;
@@ -82,26 +81,11 @@ public final class ApplyFlow implements ApplyClient {
     this.printer = new RunPrinter(call, request, manner, dialog);
   }
 
-  /** Declares the options shared by all commands that make changes. */
-  public static CommandOptions declare(CommandOptions options) {
-    return options
-        .dryRun()
-        .values("--confirm", "ID", "approve a change by giving the id that an earlier run printed")
-        .former(Prompt.BACKUP_FIRST)
-        .flag(
-            WithoutBackup.OPTION,
-            "make no safety backup in this run; needs a person's approval for each guest")
-        .flag(
-            "-y --yes",
-            "don't ask about changes that need no approval; required without a terminal")
-        .flag(
-            "--skip-blocked",
-            "skip blocked changes without asking; exits with 5 if any were skipped")
-        .flag("--no-wait", "give up if another run is in progress, instead of waiting for it")
-        .flag("--atomic", "apply all changes or none")
-        .value("--parallel", "N", "number of steps to run in parallel on a node (default 4)")
-        .flag("--commands", "also print the equivalent Proxmox commands")
-        .connection();
+  /**
+   * Declares the options shared by all commands that make changes; see {@link CommandOptions#run}.
+   */
+  public static CommandOptions declare(CommandOptions options, String... important) {
+    return options.run(important).connection();
   }
 
   /** Plans a request and applies it. */

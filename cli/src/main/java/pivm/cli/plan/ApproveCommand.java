@@ -62,7 +62,7 @@ public final class ApproveCommand implements Command {
             "--withdraw",
             "ID",
             "withdraw an unused approval or a decline, or cancel a scheduled plan")
-        .former(Prompt.BACKUP_FIRST)
+        .ignored(Prompt.BACKUP_FIRST, 0)
         .flag("--diff", "also compare files with what the nodes have, with any passwords in them")
         .manifest()
         .dryRun()

@@ -7,6 +7,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import pivm.engine.manifests.Workspace;
+import pivm.engine.rails.backup.WithoutBackup;
 
 /**
  * Declares a command's options in code. Picocli's annotations aren't used, because reading them
@@ -14,6 +15,7 @@ import pivm.engine.manifests.Workspace;
  */
 public final class CommandOptions {
   public static final String APPLY = "--apply";
+  public static final String CONFIRM = "--confirm";
   public static final String DRY_RUN = "--dry-run";
   public static final String ALL_CLUSTERS = "--all-clusters";
   public static final String CLUSTER_TIMEOUT = "--cluster-timeout";
@@ -21,6 +23,7 @@ public final class CommandOptions {
   private final CommandSpec spec;
   private final boolean showsCommonOptions;
 
+  private List<String> listed = List.of();
   private String label = "";
   private int least;
   private int most;
@@ -31,6 +34,8 @@ public final class CommandOptions {
    */
   private CommandOptions(CommandSpec spec, boolean showsCommonOptions) {
     this.spec = spec;
+    // Commands declare their important options first.
+    spec.usageMessage().sortOptions(false);
     this.showsCommonOptions = showsCommonOptions;
   }
 
@@ -48,6 +53,13 @@ public final class CommandOptions {
   public static CommandSpec common() {
     CommandSpec spec = CommandSpec.create();
     new CommandOptions(spec, true).manifest().connection().allClusters().always();
+    return spec;
+  }
+
+  /** Returns the options of the commands that change the cluster, for the same help text. */
+  public static CommandSpec ofRuns() {
+    CommandSpec spec = CommandSpec.create();
+    new CommandOptions(spec, true).run();
     return spec;
   }
 
@@ -70,21 +82,19 @@ public final class CommandOptions {
     return this;
   }
 
-  /** Adds a switch that the last release documents, but that has no effect. Help omits it. */
-  public CommandOptions former(String name) {
-    spec.addOption(OptionSpec.builder(flagSpec(name, "")).hidden(true).build());
+  /**
+   * Adds an option that the last release documents, but that has no effect. Help omits it.
+   *
+   * @param values 0 for a switch, or 1
+   */
+  public CommandOptions ignored(String name, int values) {
+    spec.addOption(hidden(values == 0 ? flagSpec(name, "") : valueSpec(name, "VALUE", "")));
     return this;
   }
 
   /** An option that may be given several times. */
   public CommandOptions values(String names, String label, String help) {
-    spec.addOption(
-        OptionSpec.builder(names.split(" "))
-            .type(List.class)
-            .auxiliaryTypes(String.class)
-            .paramLabel(label)
-            .description(escape(help))
-            .build());
+    spec.addOption(valuesSpec(names, label, help));
     return this;
   }
 
@@ -133,6 +143,35 @@ public final class CommandOptions {
 
   public boolean isField(String name) {
     return fields.test(name);
+  }
+
+  /**
+   * Adds the options of all commands that change the cluster.
+   *
+   * @param important those that the command's help lists besides {@code --dry-run} and {@code
+   *     --yes}
+   */
+  public CommandOptions run(String... important) {
+    listed = List.of(important);
+    dryRun();
+    flag("-y --yes", "don't ask about changes that need no approval; required without a terminal");
+    common(
+        valuesSpec(CONFIRM, "ID", "approve a change by giving the id that an earlier run printed"));
+    common(
+        flagSpec(
+            WithoutBackup.OPTION,
+            "make no safety backup in this run; needs a person's approval for each guest"));
+    common(
+        flagSpec(
+            "--skip-blocked",
+            "skip blocked changes without asking; exits with 5 if any were skipped"));
+    common(flagSpec("--atomic", "apply all changes or none"));
+    common(flagSpec("--commands", "also print the equivalent Proxmox commands"));
+    common(
+        flagSpec("--no-wait", "give up if another run is in progress, instead of waiting for it"));
+    common(
+        valueSpec("--parallel", "N", "number of steps to run in parallel on a node (default 4)"));
+    return ignored(Prompt.BACKUP_FIRST, 0);
   }
 
   /** Adds the options for connecting to Proxmox. */
@@ -204,7 +243,12 @@ public final class CommandOptions {
   }
 
   private void common(OptionSpec option) {
-    spec.addOption(showsCommonOptions ? option : OptionSpec.builder(option).hidden(true).build());
+    boolean shown = showsCommonOptions || listed.contains(option.longestName());
+    spec.addOption(shown ? option : hidden(option));
+  }
+
+  private static OptionSpec hidden(OptionSpec option) {
+    return OptionSpec.builder(option).hidden(true).build();
   }
 
   /**
@@ -214,6 +258,15 @@ public final class CommandOptions {
     return OptionSpec.builder(names.split(" "))
         .type(boolean[].class)
         .arity("0")
+        .description(escape(help))
+        .build();
+  }
+
+  private static OptionSpec valuesSpec(String names, String label, String help) {
+    return OptionSpec.builder(names.split(" "))
+        .type(List.class)
+        .auxiliaryTypes(String.class)
+        .paramLabel(label)
         .description(escape(help))
         .build();
   }

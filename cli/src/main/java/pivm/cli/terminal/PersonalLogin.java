@@ -77,7 +77,7 @@ public final class PersonalLogin {
 
   public static void declare(CommandOptions options) {
     options
-        .value("--login", "USER", "user who creates the tokens (default: root@pam)")
+        .value("--login", "USER", "the Proxmox user to log in as (default: root@pam)")
         .value(
             "--password",
             "REFERENCE",

@@ -85,6 +85,9 @@ class ReleasedInterfaceTest {
     released.values().stream()
         .filter(options -> !options.isEmpty())
         .forEach(options -> options.remove("--backup-first"));
+    // Still accepted, but these commands never waited for a shutdown.
+    List.of("guest start", "guest stop")
+        .forEach(name -> released.getOrDefault(name, Set.of()).remove("--timeout"));
     released.forEach((name, options) -> {
       InProcess.Result help = InProcess.in(folder).run((name + " --help").split(" "));
       assertThat(help.out()).as(name).contains("pivm " + name);
