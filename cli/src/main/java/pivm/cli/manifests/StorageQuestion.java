@@ -47,6 +47,12 @@ public final class StorageQuestion {
       return null;
     }
     String suggested = good.getFirst();
+    if (call.parsed().has("--import") && new Prompt(call).present()) {
+      // This is part of the first login, which has enough questions.
+      call.printProgress(
+          "New guests get their disks on " + suggested + " (defaults.storage in the manifest).");
+      return suggested;
+    }
     String typed =
         new Prompt(call)
             .answer(

@@ -152,7 +152,10 @@ public final class Prompt {
     showRootEffects(planned);
     announceConfirmations(planned);
     if (brief && open.size() == 1 && !(waits && open.getFirst().restart())) {
-      return List.of(confirm(open.getFirst(), planned.request(), open.getFirst().takesName()));
+      Question only = open.getFirst();
+      // The plan's lines have just described a plain restore.
+      boolean repeats = only.takesName() && !only.question().endsWith(" restore it from a backup");
+      return List.of(confirm(only, planned.request(), repeats));
     }
     Together together = askTogether(open, window);
     if (together == Together.DECLINED) {

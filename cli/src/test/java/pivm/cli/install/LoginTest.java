@@ -11,12 +11,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.GitFolder;
 import pivm.cli.fixture.Typist;
+import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.manifests.GuestManifests;
 import pivm.engine.manifests.SafeFile;
@@ -50,6 +52,33 @@ class LoginTest extends LoginFixture {
     done("logout", "");
     assertThat(tokens()).isEmpty();
     assertThat(token).doesNotExist();
+  }
+
+  @Test
+  void theFirstLoginAsksFourQuestionsAndLeavesOneForAnSshKey() throws IOException {
+    String shown = logIn();
+    assertThat(Pattern.compile("\\[y/N] |]: |Password of").matcher(shown).results())
+        .as(shown)
+        .hasSize(4);
+    assertThat(home.resolve("proxmox").resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE))
+        .content()
+        .containsPattern("\"defaults\": \\{[^}]*\"storage\"");
+  }
+
+  @Test
+  void aRestoresQuestionHasEightLinesAndItsDryRunTheRest() {
+    logIn();
+    done("guest add notes --image debian-13", "");
+    done("guest set notes cores=2 --apply", "");
+    done("guest backup notes", "");
+    var wide = new Terminal(true, true, true, 100, false, true, false);
+    var asked = new InProcess(home, environment(), wide, "\n").run("guest", "restore", "notes");
+    String question = (asked.out() + asked.err()).replaceFirst("(?s)(to decline: ).*", "$1");
+    assertThat(question)
+        .contains("All data written since", "Backup to restore", "safety backup", "Type notes");
+    assertThat(question.lines()).hasSizeLessThanOrEqualTo(8);
+    assertThat(run("guest restore notes --dry-run", "").out())
+        .contains("vzdump-lxc-", "keeps its pool");
   }
 
   @Test

@@ -177,7 +177,7 @@ public final class LossText {
   private String proof(Preflight.Backup backup) {
     RehearsalResult last = check.rehearsal();
     if (last == null || (last.proven() == null && !last.failed())) {
-      return "Never tested in a rehearsal.";
+      return "Never tested.";
     }
     if (last.failed()) {
       return "The rehearsal of " + dates.day(last.at()) + " failed.";

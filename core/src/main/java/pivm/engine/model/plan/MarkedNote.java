@@ -23,7 +23,9 @@ public record MarkedNote(String text, String general, Set<Mark> marks) {
     /** The note says that a manual change stays or is overwritten. */
     MANUAL_CHANGE,
     /** The note lists guests, for which reports show a row each instead. */
-    GUEST_LIST
+    GUEST_LIST,
+    /** The note says what a person expects anyway, so the question at a terminal omits it. */
+    ROUTINE
   }
 
   public MarkedNote {

@@ -24,6 +24,8 @@ import pivm.engine.report.plan.PlanReport.StepState;
 
 /** The sentences about a plan as a whole, which follow its changes. */
 record PlanFooter(PlanReport report) {
+  static final String BACKED_UP = " backed up first.";
+
   /**
    * @param withIds true to say how a question is answered by its id
    */
@@ -62,7 +64,7 @@ record PlanFooter(PlanReport report) {
     }
     saved.addAll(deletions());
     if (backups > 0) {
-      saved.add(CountedNouns.of(backups, "guest is", "guests are") + " backed up first.");
+      saved.add(CountedNouns.of(backups, "guest is", "guests are") + BACKED_UP);
     }
     return saved;
   }

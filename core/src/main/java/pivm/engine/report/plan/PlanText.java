@@ -8,9 +8,11 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.FirewallDiff;
+import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.backup.WithoutBackup;
 import pivm.engine.report.LineWrapper;
+import pivm.engine.report.LossText;
 import pivm.engine.report.OutputMedium;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.ScreenStyle;
@@ -173,7 +175,7 @@ public final class PlanText {
       }
       if (sharing > 0) {
         line.notes().stream()
-            .filter(sentence -> !(brief && isAsked(sentence)))
+            .filter(sentence -> !(brief && (isAsked(sentence) || isRoutine(sentence))))
             .forEach(sentence -> folded(note, sentence));
       }
     }
@@ -214,6 +216,12 @@ public final class PlanText {
         .anyMatch(one -> one.takesName() && one.action().toLowerCase(Locale.ROOT).endsWith(words));
   }
 
+  private boolean isRoutine(String sentence) {
+    return report.changes().stream()
+        .flatMap(change -> change.notesWith(MarkedNote.Mark.ROUTINE).stream())
+        .anyMatch(note -> LossText.sentence(note.text()).equals(sentence));
+  }
+
   private String title(Category group, @Nullable Instant applied) {
     return group == Category.FREE && applied != null
         ? "Scheduled for " + screen.dates().next(applied)
@@ -241,6 +249,10 @@ public final class PlanText {
       text.append(kept.sections());
     }
     List<String> rest = new PlanFooter(report).sentences(open && !screen.terminal());
+    if (brief && report.confirmations().stream().anyMatch(Question::takesName)) {
+      // The lines of a guest that loses data describe its backup.
+      rest.removeIf(sentence -> sentence.endsWith(PlanFooter.BACKED_UP));
+    }
     if (!rest.isEmpty()) {
       line("");
       rest.forEach(sentence -> folded("", sentence));

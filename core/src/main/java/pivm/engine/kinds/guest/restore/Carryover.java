@@ -28,6 +28,9 @@ import pivm.proxmox.config.WordList;
  * replaced, and names whatever the user lacks the privileges to keep.
  */
 final class Carryover {
+  static final String KEEPS = "it keeps its pool, permissions and jobs";
+  static final String KEEPS_HA =
+      "it keeps its HA settings, replication jobs, backup jobs, pool and permissions";
 
   /**
    * The guest that takes the old one's place.
@@ -140,10 +143,7 @@ final class Carryover {
   }
 
   private void overwritten(ObservedGuest old, GuestAttachment.Found found) {
-    notes.add(
-        inventory.cluster().hasHaOrReplication(old.vmid())
-            ? "it keeps its HA settings, replication jobs, backup jobs, pool and permissions"
-            : "it keeps its pool, permissions and jobs");
+    notes.add(inventory.cluster().hasHaOrReplication(old.vmid()) ? KEEPS_HA : KEEPS);
     if (found.all().stream().anyMatch(one -> one.kind().step().equals(Kind.FIREWALL_RULE.step()))) {
       notes.add("it keeps its firewall, unless the backup contains one");
     }

@@ -36,6 +36,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
@@ -73,6 +74,9 @@ public record RestorePlanner(
   static final String LIVE = "live-restore";
   static final String RUNS_AT_ONCE =
       "it runs while its data is being restored; if the restore fails, anything it has written in the meantime is lost";
+  private static final String REMOVED =
+      "if the backup can't be unpacked, Proxmox removes the container";
+  private static final String BROUGHT_BACK = REMOVED + ", and the safety backup brings it back";
 
   public RestorePlanner(int vmid, RestoreOptions choices) {
     this(vmid, choices, FormerTies.NONE, Set.of(), 0);
@@ -275,9 +279,7 @@ public record RestorePlanner(
     notes.addAll(found.passedOver(vmid, choices, inventory));
     notes.addAll(answer.warnings());
     if (old != null && kind == GuestType.LXC) {
-      notes.add(
-          "if the backup can't be unpacked, Proxmox removes the container"
-              + (options.policy().withoutBackup() ? "" : ", and the safety backup brings it back"));
+      notes.add(options.policy().withoutBackup() ? REMOVED : BROUGHT_BACK);
     }
 
     return restoring(
@@ -415,6 +417,15 @@ public record RestorePlanner(
                 ? "it is left stopped"
                 : old == null || old.running() ? "it is started again" : "it is started";
     notes.add(power + "; the next plan compares it with its manifest");
+    List<String> routine =
+        new ArrayList<>(List.of(BROUGHT_BACK, Carryover.KEEPS, Carryover.KEEPS_HA));
+    if (replaced != null && RestoredDisks.stay(restore)) {
+      // The summary of what is lost has the backup's date.
+      routine.addAll(List.of("from " + backup, RestoredDisks.note(restore)));
+    }
+    if (old != null && starts) {
+      routine.add(notes.getLast());
+    }
     var change =
         new Change(
             ObjectKind.GUESTS,
@@ -423,7 +434,11 @@ public record RestorePlanner(
             old == null ? ChangeAction.CREATE : ChangeAction.DESTROY,
             "asked",
             fields,
-            notes);
+            notes,
+            notes.stream()
+                .filter(routine::contains)
+                .map(note -> MarkedNote.of(note, MarkedNote.Mark.ROUTINE))
+                .toList());
     var basis = new TreeMap<Integer, PlanBasis>(Map.of(vmid, GuestBasis.of(vmid, old)));
     basis.putAll(kept.basis());
     return Planner.assemble(

@@ -126,6 +126,11 @@ record RestoredDisks(SortedMap<String, Setting> parameters, Map<String, String> 
     };
   }
 
+  /** True if the backup has disks, and each is restored to the storage that it is on now. */
+  static boolean stay(IntendedRestore restore) {
+    return !IntendedRestore.disks(restore.saved()).isEmpty() && moves(restore, null).isEmpty();
+  }
+
   /** Names the disks that end up on another storage than they are on now. */
   static List<String> moves(IntendedRestore restore, @Nullable DesiredGuest entry) {
     ObservedGuest old = restore.replaced();
