@@ -16,11 +16,13 @@ import pivm.proxmox.json.JsonText;
 
 /**
  * The charter's two examples and three workflows, by a client over standard streams. The guide
- * shows just what is said here; {@code -Dpivm.docs.write=true} writes it anew.
+ * shows the first of them, and {@code transcript.md} all; {@code -Dpivm.docs.write=true} writes
+ * both anew.
  */
 @Order(1)
 class TranscriptTest {
   private static final Path GUIDE = Path.of("..", "docs", "guides/assistant.md");
+  private static final Path WHOLE = Path.of("src/test/resources/pivm/assistant/transcript.md");
   private static final Pattern PLAN = Pattern.compile("Plan ([0-9a-f]{12}) needs: person");
 
   @TempDir Path folder;
@@ -113,10 +115,13 @@ class TranscriptTest {
     String end = "\n<!-- end of transcripts -->";
     int from = guide.indexOf(begin) + begin.length();
     int to = guide.indexOf(end);
+    String first = transcripts.substring(0, transcripts.indexOf("\n**", 1));
     if (Boolean.getBoolean("pivm.docs.write")) {
-      Files.writeString(GUIDE, guide.substring(0, from) + transcripts + guide.substring(to));
+      Files.writeString(GUIDE, guide.substring(0, from) + first + guide.substring(to));
+      Files.writeString(WHOLE, transcripts);
       return;
     }
-    assertThat(guide.substring(from, to)).isEqualTo(transcripts);
+    assertThat(guide.substring(from, to)).isEqualTo(first);
+    assertThat(WHOLE).hasContent(transcripts);
   }
 }

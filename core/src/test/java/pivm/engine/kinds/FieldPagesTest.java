@@ -11,6 +11,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.CollectionSchema;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.system.SystemShape;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.manifest.schema.FieldShape;
 import pivm.engine.model.manifest.schema.FirewallFields;
@@ -27,6 +28,8 @@ class FieldPagesTest {
     GeneratedFile.expect(
         "docs/reference/datacenter-fields.md",
         title("Fields of the datacenter's objects")
+            + "\nEach kind is a list in a manifest, which links to its guide. The fields after"
+            + " \"Also\" are Proxmox's own options.\n"
             + ClusterCollections.shown().stream()
                 .map(FieldPagesTest::collection)
                 .collect(Collectors.joining()));
@@ -80,11 +83,16 @@ class FieldPagesTest {
       }
     }
     RequiredPrivileges change = row.toChange("ID");
-    return heading(row.word(), ResourceKinds.of(row))
-        + "Its list is `%s`. Changes need `%s` on `%s`.\n"
-            .formatted(row.list(), change.privileges().getFirst(), change.paths().getFirst())
+    String needs =
+        row.shape() instanceof SystemShape
+            ? "root"
+            : "`%s` on `%s`".formatted(change.privileges().getFirst(), change.paths().getFirst());
+    ResourceKind<?> kind = ResourceKinds.of(row);
+    return "\n## %s\n\n`%s` in [`%s`](%s). Changes need %s.\n"
+            .formatted(
+                row.word(), row.list(), kind.path(), kind.docs().replace("docs/", "../"), needs)
         + table("field", described)
-        + (others.isEmpty() ? "" : "\nOther supported Proxmox options: " + code(others) + ".\n");
+        + (others.isEmpty() ? "" : "\nAlso: " + code(others) + ".\n");
   }
 
   private static String table(String header, List<SchemaField> fields) {
