@@ -1,13 +1,8 @@
 package pivm.assistant;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKind;
@@ -17,6 +12,7 @@ import pivm.engine.model.manifest.schema.FieldShape;
 import pivm.engine.model.manifest.schema.SchemaField;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.orders.assistant.Capabilities;
+import pivm.engine.text.PackagedText;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.GuestKeys;
 
@@ -144,15 +140,10 @@ final class DocsTool {
   }
 
   private static List<String> guide(String topic, String find) {
-    try (InputStream text =
-        Objects.requireNonNull(DocsTool.class.getResourceAsStream(topic + ".txt"))) {
-      return new String(text.readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(line -> line.toLowerCase(Locale.ROOT).contains(find.toLowerCase(Locale.ROOT)))
-          .collect(Collectors.toList());
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
-    }
+    return PackagedText.of(DocsTool.class, topic + ".txt")
+        .lines()
+        .filter(line -> line.toLowerCase(Locale.ROOT).contains(find.toLowerCase(Locale.ROOT)))
+        .collect(Collectors.toList());
   }
 
   private DocsTool() {}

@@ -1,14 +1,9 @@
 package pivm.cli;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -18,6 +13,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.text.PackagedText;
 import pivm.proxmox.command.NodeCommand;
 
 /** The table of other words for commands and options, {@code synonyms.txt}. */
@@ -86,15 +82,10 @@ final class Synonyms {
   }
 
   Synonyms() {
-    try (InputStream text =
-        Objects.requireNonNull(Synonyms.class.getResourceAsStream("synonyms.txt"))) {
-      new String(text.readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-          .forEach(this::add);
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
-    }
+    PackagedText.of(Synonyms.class, "synonyms.txt")
+        .lines()
+        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+        .forEach(this::add);
     ClusterCollections.FAMILIES.forEach(this::addFamily);
   }
 

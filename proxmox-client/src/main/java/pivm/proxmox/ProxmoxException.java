@@ -53,6 +53,17 @@ public abstract sealed class ProxmoxException extends RuntimeException {
         || this instanceof Unauthenticated;
   }
 
+  /**
+   * Lets a caller go on after a failure of this call alone.
+   *
+   * @throws ProxmoxException this one, if every other call would fail too
+   */
+  public void rethrowIfGeneral() {
+    if (concernsAllCalls()) {
+      throw this;
+    }
+  }
+
   /** Returns the message, followed by the call if that matters. */
   public String withCall() {
     ApiCall refused = call();

@@ -9,6 +9,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.proxmox.command.CommandRunner;
 import pivm.proxmox.command.NodeCommand;
+import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 
 /**
@@ -162,7 +163,7 @@ final class ServedDemo {
         new ArrayList<>(List.of("env", "-i", "PATH=" + stage.path(), "GIT_CONFIG_NOSYSTEM=1"));
     command.addAll(List.of("git", "-C", stage.folder().toString(), "-c", "user.name=" + author));
     command.addAll(List.of(words));
-    CommandRunner.Result result = commands.run(command);
+    NodeShell.Result result = commands.run(command);
     if (result.exitCode() != 0) {
       throw new PivmException(
           ExitCode.FAILED,

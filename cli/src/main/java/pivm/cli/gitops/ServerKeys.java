@@ -15,6 +15,7 @@ import pivm.engine.store.OwnerOnly;
 import pivm.gitops.git.GitAccess;
 import pivm.gitops.git.RepositoryAddress;
 import pivm.proxmox.command.CommandRunner;
+import pivm.proxmox.command.NodeShell;
 
 /** Manages PIVM's ssh key for git servers, and the accepted host keys. */
 final class ServerKeys {
@@ -77,7 +78,7 @@ final class ServerKeys {
 
   private String run(@Nullable String input, String... words)
       throws IOException, InterruptedException {
-    CommandRunner.Result result;
+    NodeShell.Result result;
     try {
       result = commands.run(List.of(words), input, _ -> {});
     } catch (IOException absent) {

@@ -6,6 +6,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.engine.PivmException;
 import pivm.engine.procedures.install.UnitSandbox;
 import pivm.proxmox.command.CommandRunner;
+import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
@@ -25,7 +26,7 @@ record DoctorServices(CommandCall call, DoctorReport report) {
   }
 
   private void check(UnitSandbox sandbox) throws IOException, InterruptedException {
-    CommandRunner.Result result =
+    NodeShell.Result result =
         CommandRunner.local(null).run(sandbox.command("doctor", InstalledServices.HERE, "--json"));
     List<Json.Obj> rows;
     try {

@@ -13,6 +13,7 @@ import pivm.engine.run.notice.Notice;
 import pivm.engine.run.notice.NoticeSender;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.CommandRunner;
+import pivm.proxmox.command.NodeShell;
 
 /** {@code pivm notify}: sends a test notification. */
 public final class NotifyCommand implements Command {
@@ -35,7 +36,7 @@ public final class NotifyCommand implements Command {
     boolean failed = false;
     for (UnitSandbox sandbox : sandboxes) {
       call.printProgress("Sending with the sandbox and environment of " + sandbox.unit() + ":");
-      CommandRunner.Result result =
+      NodeShell.Result result =
           CommandRunner.local(null).run(sandbox.command("notify", InstalledServices.HERE));
       result.errors().lines().forEach(call::printReason);
       result.output().lines().forEach(call.output()::line);

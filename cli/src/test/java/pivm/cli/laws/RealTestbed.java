@@ -15,6 +15,7 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.CommandRunner;
+import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.https.CertificateFingerprint;
 import pivm.proxmox.https.Credentials;
 import pivm.proxmox.https.HttpsProxmox;
@@ -123,7 +124,7 @@ final class RealTestbed implements Testbed {
       return "";
     }
     try {
-      CommandRunner.Result result = runner.run(words, null, _ -> {});
+      NodeShell.Result result = runner.run(words, null, _ -> {});
       return result.exitCode() == 0
           ? ""
           : "exit " + result.exitCode() + ": " + result.errors().strip();

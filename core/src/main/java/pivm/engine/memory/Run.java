@@ -211,10 +211,7 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
    * pre-flight checks of nodes.
    */
   public List<JournalRecord.Remark> remarks() {
-    return records.stream()
-        .filter(JournalRecord.Remark.class::isInstance)
-        .map(JournalRecord.Remark.class::cast)
-        .toList();
+    return records(JournalRecord.Remark.class);
   }
 
   /** Returns the records by step, in the order in which the steps first appear. */
@@ -277,10 +274,18 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
 
   /** Returns the calls that workers have sent, in their order. */
   public List<JournalRecord.CallSent> calls() {
-    return records.stream()
-        .filter(JournalRecord.CallSent.class::isInstance)
-        .map(JournalRecord.CallSent.class::cast)
-        .toList();
+    return records(JournalRecord.CallSent.class);
+  }
+
+  private <T extends JournalRecord> List<T> records(Class<T> type) {
+    return records.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  /** Returns the fields that each step was about to change, by step. */
+  public Map<String, List<FieldChange>> fields() {
+    Map<String, List<FieldChange>> fields = new HashMap<>();
+    records(JournalRecord.Changing.class).forEach(one -> fields.put(one.step(), one.fields()));
+    return fields;
   }
 
   /**

@@ -105,12 +105,7 @@ public record RunChanges(
       SortedMap<String, ObjectRunChanges> objects,
       List<Work> works,
       HaRuleChanges rules) {
-    var fields = new TreeMap<String, List<FieldChange>>();
-    for (JournalRecord one : run.records()) {
-      if (one instanceof JournalRecord.Changing changing) {
-        fields.put(changing.step(), changing.fields());
-      }
-    }
+    Map<String, List<FieldChange>> fields = run.fields();
     for (Run.StepRecord step : run.steps()) {
       if (!step.mayHaveEffect()) {
         continue;

@@ -134,7 +134,7 @@ public record NodeAccess(String node, Path pmxcfs, @Nullable Path folder, Comman
       return Optional.empty();
     }
     try {
-      CommandRunner.Result ticket = runner.runWithin(TICKET, Duration.ofSeconds(30));
+      NodeShell.Result ticket = runner.runWithin(TICKET, Duration.ofSeconds(30));
       var own =
           new Endpoint(
               URI.create("https://127.0.0.1:8006"), Set.of(authority), pmxcfs.resolve("local"));

@@ -75,15 +75,16 @@ public record SimulatedNodes(
   CommandRunner runner() {
     return new CommandRunner() {
       @Override
-      public Result run(List<String> command, @Nullable String input, Consumer<String> lines)
+      public NodeShell.Result run(
+          List<String> command, @Nullable String input, Consumer<String> lines)
           throws IOException, InterruptedException {
-        NodeShell.Result ended = shell.run(first, new NodeShell.Task(command, input, null), lines);
-        return new Result(ended.exitCode(), ended.output(), ended.errors());
+        return shell.run(first, new NodeShell.Task(command, input, null), lines);
       }
 
       // The arguments travel over a socket, and no process has them.
       @Override
-      public Result runHiding(List<String> command, List<String> hidden, Consumer<String> lines)
+      public NodeShell.Result runHiding(
+          List<String> command, List<String> hidden, Consumer<String> lines)
           throws IOException, InterruptedException {
         return run(Stream.concat(command.stream(), hidden.stream()).toList(), null, lines);
       }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.AppliedTexts;
 import pivm.engine.report.PrintableText;
 import pivm.engine.text.UserText;
-import pivm.proxmox.command.CommandRunner;
+import pivm.proxmox.command.NodeShell;
 
 /**
  * The git repository of a manifest folder. Git runs as it would for the user, with their name,
@@ -191,8 +191,8 @@ public final class FolderRepository {
       if (!head().equals(head)) {
         throw new IOException("somebody else has just committed");
       }
-      CommandRunner.Result result = run(own, message, List.of("commit", "--quiet", "--file=-"));
-      if (result.exitCode() != 0) {
+      NodeShell.Result result = run(own, message, List.of("commit", "--quiet", "--file=-"));
+      if (!result.ok()) {
         throw new IOException("git or one of its hooks refused the commit" + reason(result));
       }
     } finally {
@@ -282,14 +282,14 @@ public final class FolderRepository {
     return checked(run(Map.of(), input, List.of(words)));
   }
 
-  private static String checked(CommandRunner.Result result) throws IOException {
-    if (result.exitCode() != 0) {
+  private static String checked(NodeShell.Result result) throws IOException {
+    if (!result.ok()) {
       throw new IOException("git failed" + reason(result));
     }
     return result.output();
   }
 
-  private static String reason(CommandRunner.Result result) {
+  private static String reason(NodeShell.Result result) {
     String said =
         result
             .errors()
@@ -300,13 +300,13 @@ public final class FolderRepository {
     return said.isEmpty() ? "" : " (" + PrintableText.line(said) + ")";
   }
 
-  private CommandRunner.Result run(Map<String, String> variables, String input, List<String> words)
+  private NodeShell.Result run(Map<String, String> variables, String input, List<String> words)
       throws IOException, InterruptedException {
     return run(workspace, root, variables, input, words);
   }
 
   /** Uses files in place of pipes, which a hook's background process would keep open. */
-  static CommandRunner.Result run(
+  static NodeShell.Result run(
       Workspace workspace,
       Path root,
       Map<String, String> variables,
@@ -334,7 +334,7 @@ public final class FolderRepository {
                   .redirectError(errors.toFile()));
       // The output may be a user's file.
       byte[] output = Files.readAllBytes(out);
-      return new CommandRunner.Result(
+      return new NodeShell.Result(
           code,
           new String(output, UserText.charset(output)),
           new String(Files.readAllBytes(errors), StandardCharsets.UTF_8));

@@ -50,9 +50,7 @@ public final class AddressReader {
     try {
       return new GuestAddresses(guest.vmid(), addresses(guest, proxmox.call(question(guest))));
     } catch (ProxmoxException failure) {
-      if (failure.concernsAllCalls()) {
-        throw failure;
-      }
+      failure.rethrowIfGeneral();
       return new GuestAddresses(guest.vmid(), List.of());
     }
   }

@@ -91,9 +91,7 @@ public final class AttachmentReader {
     try {
       read.run();
     } catch (ProxmoxException refused) {
-      if (refused.concernsAllCalls()) {
-        throw refused;
-      }
+      refused.rethrowIfGeneral();
       all.subList(before, all.size()).clear();
       unread.add(
           noun + ", which can't be read (" + String.valueOf(refused.getMessage()).strip() + ")");

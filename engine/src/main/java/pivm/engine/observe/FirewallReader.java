@@ -320,9 +320,7 @@ public final class FirewallReader {
         partial.add(scope);
       }
     } catch (ProxmoxException refused) {
-      if (refused.concernsAllCalls()) {
-        throw refused;
-      }
+      refused.rethrowIfGeneral();
       unread.put(scope, ClusterAnswers.reason(refused));
     } catch (IllegalArgumentException unreadable) {
       unread.put(scope, Objects.toString(unreadable.getMessage()));

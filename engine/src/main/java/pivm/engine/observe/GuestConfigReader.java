@@ -150,9 +150,7 @@ final class GuestConfigReader {
           GuestFacts.withPower(guest, PowerState.UNKNOWN),
           guest.node() + " is not responding: " + ClusterAnswers.reason(unreachable));
     } catch (ProxmoxException refused) {
-      if (refused.concernsAllCalls()) {
-        throw refused;
-      }
+      refused.rethrowIfGeneral();
       return new Outcome.Hidden(guest, ClusterAnswers.reason(refused));
     }
   }

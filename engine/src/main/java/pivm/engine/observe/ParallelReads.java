@@ -95,15 +95,22 @@ public final class ParallelReads {
 
   private static void join(Future<?> worker) {
     try {
-      worker.get();
+      result(worker);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while reading the cluster", interrupted);
+    }
+  }
+
+  /** Waits for a task's result, and throws what the task has thrown. */
+  public static <T> T result(Future<T> task) throws InterruptedException {
+    try {
+      return task.get();
     } catch (ExecutionException failure) {
       if (failure.getCause() instanceof RuntimeException cause) {
         throw cause;
       }
       throw new IllegalStateException(failure.getCause());
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while reading the cluster", interrupted);
     }
   }
 }

@@ -29,9 +29,7 @@ public final class SavedConfig {
     try {
       return read(proxmox, backup, type, node);
     } catch (ProxmoxException refused) {
-      if (refused.concernsAllCalls()) {
-        throw refused;
-      }
+      refused.rethrowIfGeneral();
       return null;
     }
   }

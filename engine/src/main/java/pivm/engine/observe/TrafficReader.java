@@ -67,9 +67,7 @@ public final class TrafficReader {
     try {
       return proxmox.call(ApiCall.get(path));
     } catch (ProxmoxException refused) {
-      if (refused.concernsAllCalls()) {
-        throw refused;
-      }
+      refused.rethrowIfGeneral();
       if (!NO_CEPH.matcher(String.valueOf(refused.getMessage())).find()) {
         unread.add(what + " is unknown (" + ClusterAnswers.reason(refused) + ")");
       }

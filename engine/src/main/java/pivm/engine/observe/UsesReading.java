@@ -114,9 +114,7 @@ final class UsesReading {
         silent.put(place.node(), reason);
         return unread(listed, reason);
       } catch (ProxmoxException refused) {
-        if (refused.concernsAllCalls()) {
-          throw refused;
-        }
+        refused.rethrowIfGeneral();
         reason = ClusterAnswers.reason(refused);
       }
       place = new GuestLookup(proxmox).locate(listed.vmid());

@@ -94,9 +94,7 @@ record KitStages(Stages stages, Kit kit) {
       } catch (PivmException refused) {
         problems.add(String.join(" ", refused.lines()));
       } catch (ProxmoxException refused) {
-        if (refused.concernsAllCalls()) {
-          throw refused;
-        }
+        refused.rethrowIfGeneral();
         problems.add("storage " + storage.id() + ": " + refused.getMessage());
       }
     }

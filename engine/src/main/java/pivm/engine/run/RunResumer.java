@@ -262,6 +262,9 @@ public final class RunResumer {
                     Upid.parse(flight.upid()),
                     flight.marks()),
                 around);
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+        return new CallSettlement.OutOfReach("interrupted");
       } catch (ProxmoxException cannotAsk) {
         return new CallSettlement.OutOfReach(String.valueOf(cannotAsk.getMessage()));
       }

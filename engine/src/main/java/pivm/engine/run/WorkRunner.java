@@ -128,6 +128,10 @@ final class WorkRunner {
       WorkEnd end = worker.work(step.on(node), around);
       return new StepAttempt.End(
           end.status(), end.message(), around.logged(), end.status() != StepStatus.UNSETTLED);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      String message = "interrupted; pivm resume checks the result";
+      return new StepAttempt.End(StepStatus.UNSETTLED, message, around.logged(), false);
     } catch (ProxmoxException error) {
       if (!last && mayPass(error)) {
         return again(error, tries);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.command.CommandRunner;
+import pivm.proxmox.command.NodeShell;
 
 /**
  * Runs commands on a node through another command.
@@ -25,7 +26,7 @@ public record RemoteRunner(List<String> prefix) implements CommandRunner {
   }
 
   @Override
-  public Result run(List<String> command, @Nullable String input, Consumer<String> lines)
+  public NodeShell.Result run(List<String> command, @Nullable String input, Consumer<String> lines)
       throws IOException, InterruptedException {
     List<String> whole = new ArrayList<>(prefix);
     whole.addAll(command);

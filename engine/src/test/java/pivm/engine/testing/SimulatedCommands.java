@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.command.CommandRunner;
+import pivm.proxmox.command.NodeShell;
 import pivm.simulator.Simulation;
 import pivm.simulator.command.Terminal;
 
@@ -14,10 +15,11 @@ import pivm.simulator.command.Terminal;
 public record SimulatedCommands(Simulation simulation) implements CommandRunner {
 
   @Override
-  public Result run(List<String> command, @Nullable String input, Consumer<String> lines) {
+  public NodeShell.Result run(
+      List<String> command, @Nullable String input, Consumer<String> lines) {
     var terminal = new Terminal.Buffered(input == null ? "" : input);
     int code = simulation.shell().run(command, terminal);
     terminal.output().lines().forEach(lines);
-    return new Result(code, terminal.output(), terminal.errors());
+    return new NodeShell.Result(code, terminal.output(), terminal.errors());
   }
 }

@@ -40,7 +40,7 @@ public final class SimulatedNodes implements NodeShell {
   }
 
   @Override
-  public Result run(String node, Task task, Consumer<String> lines) throws IOException {
+  public NodeShell.Result run(String node, Task task, Consumer<String> lines) throws IOException {
     String failure = fault.apply(node, task);
     if (failure != null) {
       throw new IOException(failure);
@@ -56,6 +56,6 @@ public final class SimulatedNodes implements NodeShell {
     terminal.output().lines().forEach(lines);
     var output = new StringBuilder(terminal.output());
     task.command().forEach(word -> output.append(added.getOrDefault(word, "")));
-    return new Result(code, output.toString(), terminal.errors());
+    return new NodeShell.Result(code, output.toString(), terminal.errors());
   }
 }

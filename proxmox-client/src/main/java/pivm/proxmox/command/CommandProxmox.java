@@ -115,8 +115,8 @@ public final class CommandProxmox implements Proxmox {
           "running this call as a command on the node would expose the secret to other users",
           Map.of());
     }
-    CommandRunner.Result result = run(call, command, line -> lines.accept(call.redacted(line)));
-    if (result.exitCode() != 0) {
+    NodeShell.Result result = run(call, command, line -> lines.accept(call.redacted(line)));
+    if (!result.ok()) {
       throw failure(call, result.errors(), result.output());
     }
     boolean pvesh = command.arguments().getFirst().equals("pvesh");
@@ -134,7 +134,7 @@ public final class CommandProxmox implements Proxmox {
         output.lines().filter(line -> !line.isBlank()).map(line -> Json.of(line)).toList());
   }
 
-  private CommandRunner.Result run(ApiCall call, NodeCommand command, Consumer<String> lines) {
+  private NodeShell.Result run(ApiCall call, NodeCommand command, Consumer<String> lines) {
     List<Path> written = new ArrayList<>();
     CommandRunner changing = runner.needing(WriteAccess.SYSTEM);
     try {
@@ -144,7 +144,7 @@ public final class CommandProxmox implements Proxmox {
           return changing.run(task.command(), task.input(), lines);
         }
         NodeShell.Result there = others.run(node(call), task, lines);
-        return new CommandRunner.Result(there.exitCode(), there.output(), there.errors());
+        return new NodeShell.Result(there.exitCode(), there.output(), there.errors());
       }
       List<String> words = new ArrayList<>(command.arguments());
       for (var file : command.files().entrySet()) {
@@ -166,7 +166,7 @@ public final class CommandProxmox implements Proxmox {
       Duration limit = call.isRead() ? READ_LIMITS.getLast() : null;
       NodeShell.Result remote =
           others.run(node, new NodeShell.Task(words, command.input(), limit), lines);
-      return new CommandRunner.Result(remote.exitCode(), remote.output(), remote.errors());
+      return new NodeShell.Result(remote.exitCode(), remote.output(), remote.errors());
     } catch (IOException missing) {
       throw new ProxmoxException.Unreachable(
           call,
@@ -199,10 +199,10 @@ public final class CommandProxmox implements Proxmox {
    * {@code pvesh} forwards calls over ssh without keep-alives, so it waits forever if packets get
    * dropped. A new connection often works.
    */
-  private CommandRunner.Result read(ApiCall call, List<String> words)
+  private NodeShell.Result read(ApiCall call, List<String> words)
       throws IOException, InterruptedException {
     for (Duration limit : READ_LIMITS) {
-      CommandRunner.Result result = runner.runWithin(words, limit);
+      NodeShell.Result result = runner.runWithin(words, limit);
       List<String> other = SchemalessReads.replacement(call, result);
       if (other != null) {
         result = runner.runWithin(other, limit);

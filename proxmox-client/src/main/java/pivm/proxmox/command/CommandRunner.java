@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface CommandRunner {
 
-  /** The result of a command. */
-  record Result(int exitCode, String output, String errors) {}
-
   /**
    * Runs a command.
    *
@@ -24,11 +21,12 @@ public interface CommandRunner {
    * @throws IOException if the command can't be started
    * @throws InterruptedException if the thread is interrupted; the command is stopped too
    */
-  Result run(List<String> command, @Nullable String input, Consumer<String> lines)
+  NodeShell.Result run(List<String> command, @Nullable String input, Consumer<String> lines)
       throws IOException, InterruptedException;
 
   /** Runs one of Proxmox's commands with further arguments that other processes can't read. */
-  default Result runHiding(List<String> command, List<String> hidden, Consumer<String> lines)
+  default NodeShell.Result runHiding(
+      List<String> command, List<String> hidden, Consumer<String> lines)
       throws IOException, InterruptedException {
     throw new IOException("its arguments would expose the secret to other users");
   }
@@ -37,7 +35,7 @@ public interface CommandRunner {
    * Runs a command without standard input. A process that exceeds the limit is stopped, and gets
    * the exit code {@link NodeShell.Result#TIMED_OUT}.
    */
-  default Result runWithin(List<String> command, Duration limit)
+  default NodeShell.Result runWithin(List<String> command, Duration limit)
       throws IOException, InterruptedException {
     return run(command);
   }
@@ -48,7 +46,7 @@ public interface CommandRunner {
   }
 
   /** Runs a command without standard input. */
-  default Result run(List<String> command) throws IOException, InterruptedException {
+  default NodeShell.Result run(List<String> command) throws IOException, InterruptedException {
     return run(command, null, _ -> {});
   }
 

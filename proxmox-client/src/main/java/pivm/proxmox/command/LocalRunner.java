@@ -25,7 +25,8 @@ record LocalRunner(@Nullable Path folder, @Nullable WriteAccess access) implemen
   }
 
   @Override
-  public Result runHiding(List<String> command, List<String> hidden, Consumer<String> lines)
+  public NodeShell.Result runHiding(
+      List<String> command, List<String> hidden, Consumer<String> lines)
       throws IOException, InterruptedException {
     if (hidden.stream().anyMatch(argument -> argument.indexOf(0) >= 0)) {
       throw new IOException("a secret contains a null character");
@@ -39,28 +40,26 @@ record LocalRunner(@Nullable Path folder, @Nullable WriteAccess access) implemen
   }
 
   @Override
-  public Result run(List<String> command, @Nullable String input, Consumer<String> lines)
+  public NodeShell.Result run(List<String> command, @Nullable String input, Consumer<String> lines)
       throws IOException, InterruptedException {
     return run(new NodeShell.Task(command, input, null), lines);
   }
 
   @Override
-  public Result runWithin(List<String> command, Duration limit)
+  public NodeShell.Result runWithin(List<String> command, Duration limit)
       throws IOException, InterruptedException {
     return run(new NodeShell.Task(command, null, limit), _ -> {});
   }
 
-  private Result run(NodeShell.Task task, Consumer<String> lines)
+  private NodeShell.Result run(NodeShell.Task task, Consumer<String> lines)
       throws IOException, InterruptedException {
     List<String> line = new ArrayList<>(task.command());
     if (folder != null) {
       line.set(0, folder.resolve(line.getFirst()).toString());
     }
     // Only reads have a time limit. A full disk mustn't keep a guest from being stopped.
-    NodeShell.Result ended =
-        task.limit() == null && OutputFile.hasRoom()
-            ? RunningCommand.runLasting(line, task.needing(access), lines, MAX_OUTPUT)
-            : RunningCommand.run(line, task.needing(access), lines, MAX_OUTPUT);
-    return new Result(ended.exitCode(), ended.output(), ended.errors());
+    return task.limit() == null && OutputFile.hasRoom()
+        ? RunningCommand.runLasting(line, task.needing(access), lines, MAX_OUTPUT)
+        : RunningCommand.run(line, task.needing(access), lines, MAX_OUTPUT);
   }
 }

@@ -22,7 +22,7 @@ final class SchemalessReads {
   private SchemalessReads() {}
 
   /** Returns the command to run instead; null unless {@code pvesh} has crashed in that way. */
-  static @Nullable List<String> replacement(ApiCall read, CommandRunner.Result result) {
+  static @Nullable List<String> replacement(ApiCall read, NodeShell.Result result) {
     Handler handler = HANDLERS.get(read.path());
     if (handler == null || !result.errors().contains("unknown schema type")) {
       return null;

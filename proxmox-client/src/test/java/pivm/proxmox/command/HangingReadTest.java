@@ -24,13 +24,13 @@ class HangingReadTest {
     }
 
     @Override
-    public CommandRunner.Result run(
+    public NodeShell.Result run(
         List<String> command, @Nullable String input, Consumer<String> lines) {
-      return new CommandRunner.Result(0, "[]", "");
+      return new NodeShell.Result(0, "[]", "");
     }
 
     @Override
-    public CommandRunner.Result runWithin(List<String> command, Duration limit)
+    public NodeShell.Result runWithin(List<String> command, Duration limit)
         throws IOException, InterruptedException {
       return left-- > 0
           ? CommandRunner.local(null)

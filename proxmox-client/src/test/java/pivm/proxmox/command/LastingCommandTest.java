@@ -16,10 +16,10 @@ class LastingCommandTest {
     List<String> lines = new ArrayList<>();
     String script = "for to in 1 2; do [ -p /proc/$$/fd/$to ] || echo lasts >&$to; done; exit 3";
 
-    CommandRunner.Result result =
+    NodeShell.Result result =
         new LocalRunner(null, null).run(List.of("/bin/sh", "-c", script), null, lines::add);
 
-    assertThat(result).isEqualTo(new CommandRunner.Result(3, "lasts\n", "lasts\n"));
+    assertThat(result).isEqualTo(new NodeShell.Result(3, "lasts\n", "lasts\n"));
     assertThat(lines).containsExactly("lasts", "lasts");
   }
 }

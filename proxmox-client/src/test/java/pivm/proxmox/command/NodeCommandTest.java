@@ -114,7 +114,7 @@ class NodeCommandTest {
               ran.add("a " + String.join(" ", command) + " < " + input);
               String keys = command.getLast();
               ran.add(keys.startsWith("/") ? Files.readString(Path.of(keys)) : "");
-              return new CommandRunner.Result(0, "", "");
+              return new NodeShell.Result(0, "", "");
             },
             "a",
             new NodeShell() {
@@ -158,7 +158,7 @@ class NodeCommandTest {
   void theTaskOfAnotherNodeIsFoundBehindItsLog() {
     String upid = "UPID:b:00000AD9:00020AAA:6B2EBD50:vzrestore:9458:root@pam:";
     String printed = "\"tar: Unexpected EOF in archive\\\"" + upid + "\\\"\"\n";
-    var proxmox = new CommandProxmox((_, _, _) -> new CommandRunner.Result(0, printed, ""), "a");
+    var proxmox = new CommandProxmox((_, _, _) -> new NodeShell.Result(0, printed, ""), "a");
     assertThat(proxmox.call(ApiCall.post("/nodes/b/lxc")).asText()).isEqualTo(upid);
   }
 
@@ -175,7 +175,7 @@ class NodeCommandTest {
         new CommandProxmox(
             (command, _, _) -> {
               ran.add(command);
-              return new CommandRunner.Result(0, "\"UPID:x\"\n", "");
+              return new NodeShell.Result(0, "\"UPID:x\"\n", "");
             },
             "a");
     assertThat(proxmox.call(ApiCall.post("/nodes/b/qemu/1000/status/start")))
@@ -198,7 +198,7 @@ class NodeCommandTest {
     var runner =
         new CommandRunner() {
           @Override
-          public CommandRunner.Result run(
+          public NodeShell.Result run(
               List<String> command, @Nullable String input, Consumer<String> lines)
               throws IOException, InterruptedException {
             return CommandRunner.local(null).run(List.of("sh", "-c", script), input, lines);
@@ -223,7 +223,7 @@ class NodeCommandTest {
 
   @Test
   void commandsThatHideAFailedTaskAreNotRun() {
-    var proxmox = new CommandProxmox((_, _, _) -> new CommandRunner.Result(0, "", ""), "a");
+    var proxmox = new CommandProxmox((_, _, _) -> new NodeShell.Result(0, "", ""), "a");
     ApiCall resize =
         ApiCall.put("/nodes/a/qemu/310/resize").with("disk", "scsi0").with("size", "+1G");
     assertThat(proxmox.command(resize).arguments()).startsWith("pvesh", "set");
@@ -240,13 +240,12 @@ class NodeCommandTest {
   void logLinesBeforeTheAnswerAreNoAnswer() {
     var proxmox =
         new CommandProxmox(
-            (_, _, _) ->
-                new CommandRunner.Result(0, "update VM 160: -memory 128\n[{\"a\":1}]\n", ""),
+            (_, _, _) -> new NodeShell.Result(0, "update VM 160: -memory 128\n[{\"a\":1}]\n", ""),
             "a");
     assertThat(proxmox.call(ApiCall.get("/x")).elements()).hasSize(1);
     var silent =
         new CommandProxmox(
-            (_, _, _) -> new CommandRunner.Result(0, "update VM 160: -memory 128\n", ""), "a");
+            (_, _, _) -> new NodeShell.Result(0, "update VM 160: -memory 128\n", ""), "a");
     assertThat(silent.call(ApiCall.put("/x"))).isEqualTo(Json.Null.NULL);
   }
 
@@ -298,7 +297,7 @@ class NodeCommandTest {
   @Test
   void commandsAreOutOfReachOfATerminalsInterruption() throws Exception {
     // The sixth field of a process's state is its session.
-    CommandRunner.Result own =
+    NodeShell.Result own =
         CommandRunner.local(null).run(List.of("sh", "-c", "cut -d' ' -f6 /proc/$$/stat; exit 3"));
     String ours = Files.readString(Path.of("/proc/self/stat")).split(" ")[5];
 
@@ -312,8 +311,8 @@ class NodeCommandTest {
         new CommandProxmox(
             (words, _, _) ->
                 words.getFirst().equals("pvesh")
-                    ? new CommandRunner.Result(255, "", "unknown schema type (not an object?)\n")
-                    : new CommandRunner.Result(0, "{\"enable\":1}", ""),
+                    ? new NodeShell.Result(255, "", "unknown schema type (not an object?)\n")
+                    : new NodeShell.Result(0, "{\"enable\":1}", ""),
             "a");
     assertThat(proxmox.call(ApiCall.get("/cluster/firewall/options")).asObject().flag("enable"))
         .isTrue();

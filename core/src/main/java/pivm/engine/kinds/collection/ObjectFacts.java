@@ -169,9 +169,7 @@ public final class ObjectFacts {
     try {
       return reader.call(call);
     } catch (ProxmoxException refused) {
-      if (refused.concernsAllCalls()) {
-        throw refused;
-      }
+      refused.rethrowIfGeneral();
       return null;
     }
   }

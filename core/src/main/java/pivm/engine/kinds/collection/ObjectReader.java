@@ -173,9 +173,7 @@ public interface ObjectReader {
 
   /** Returns Proxmox's reason for refusing one call, or throws again if every call would fail. */
   static String reason(ProxmoxException refused) {
-    if (refused.concernsAllCalls()) {
-      throw refused;
-    }
+    refused.rethrowIfGeneral();
     ApiCall call = refused.call();
     if (call != null
         && refused instanceof ProxmoxException.Refused unknown

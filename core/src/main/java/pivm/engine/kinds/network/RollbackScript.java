@@ -1,12 +1,9 @@
 package pivm.engine.kinds.network;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import pivm.engine.text.PackagedText;
 
 /** The variants of the script behind {@link NetworkRollback}, by what they restore. */
 public enum RollbackScript {
@@ -28,14 +25,7 @@ public enum RollbackScript {
   }
 
   private static String read(String name) {
-    try (InputStream in = RollbackScript.class.getResourceAsStream(name)) {
-      if (in == null) {
-        throw new IllegalStateException("the rollback script is missing from the package");
-      }
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
-    }
+    return PackagedText.of(RollbackScript.class, name);
   }
 
   /**

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
@@ -42,12 +41,7 @@ public record OwnWrite(
    * @param active true if a run is in progress
    */
   public static List<OwnWrite> of(Run run, boolean active) {
-    Map<String, List<FieldChange>> fields = new HashMap<>();
-    for (JournalRecord one : run.records()) {
-      if (one instanceof JournalRecord.Changing changing) {
-        fields.put(changing.step(), changing.fields());
-      }
-    }
+    Map<String, List<FieldChange>> fields = run.fields();
     Map<String, List<JournalRecord.CallSent>> calls =
         run.calls().stream().collect(Collectors.groupingBy(JournalRecord.CallSent::step));
     List<OwnWrite> writes = new ArrayList<>();

@@ -1,14 +1,11 @@
 package pivm.engine.model.firewall;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import pivm.engine.text.PackagedText;
 
 /** The macros, protocols, ports and ICMP types that rules may name. */
 final class RuleNames {
@@ -28,19 +25,13 @@ final class RuleNames {
 
   private static Map<String, NavigableMap<String, String>> read() {
     var byKind = new HashMap<String, NavigableMap<String, String>>();
-    try (InputStream in = RuleNames.class.getResourceAsStream("names.txt")) {
-      for (String line :
-          new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8)
-              .split("\n")) {
-        if (!line.startsWith("#")) {
-          String[] words = line.split(" ", 3);
-          byKind
-              .computeIfAbsent(words[0], _ -> new TreeMap<>(String.CASE_INSENSITIVE_ORDER))
-              .put(words[1], words[2]);
-        }
+    for (String line : PackagedText.of(RuleNames.class, "names.txt").split("\n")) {
+      if (!line.startsWith("#")) {
+        String[] words = line.split(" ", 3);
+        byKind
+            .computeIfAbsent(words[0], _ -> new TreeMap<>(String.CASE_INSENSITIVE_ORDER))
+            .put(words[1], words[2]);
       }
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
     }
     return byKind;
   }

@@ -47,9 +47,7 @@ public sealed interface Reading<T> {
     try {
       return of(read.get());
     } catch (ProxmoxException refused) {
-      if (refused.concernsAllCalls()) {
-        throw refused;
-      }
+      refused.rethrowIfGeneral();
       return unreadable(Objects.toString(refused.getMessage(), "no reason given").strip());
     }
   }

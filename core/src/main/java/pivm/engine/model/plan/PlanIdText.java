@@ -1,18 +1,14 @@
 package pivm.engine.model.plan;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.lang.reflect.RecordComponent;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.MaintenanceOperation;
+import pivm.engine.text.PackagedText;
 
 /**
  * The text of an operation from which a plan's id is made. Stored plans are found by their ids, so
@@ -55,14 +51,10 @@ public final class PlanIdText {
 
   private static Map<String, List<String>> components() {
     var all = new HashMap<String, List<String>>();
-    try (InputStream list = PlanIdText.class.getResourceAsStream("plan-id-components.txt")) {
-      String text = new String(Objects.requireNonNull(list).readAllBytes(), StandardCharsets.UTF_8);
-      for (String line : text.split("\n", 0)) {
-        List<String> words = List.of(line.split(" ", 0));
-        all.put(PACKAGE + words.getFirst(), words.subList(1, words.size()));
-      }
-    } catch (IOException damaged) {
-      throw new UncheckedIOException(damaged);
+    String text = PackagedText.of(PlanIdText.class, "plan-id-components.txt");
+    for (String line : text.split("\n", 0)) {
+      List<String> words = List.of(line.split(" ", 0));
+      all.put(PACKAGE + words.getFirst(), words.subList(1, words.size()));
     }
     return all;
   }

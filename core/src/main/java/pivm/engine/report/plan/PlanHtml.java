@@ -1,9 +1,5 @@
 package pivm.engine.report.plan;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +13,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.rails.Verdict;
 import pivm.engine.report.NodeScript;
 import pivm.engine.report.PrintableText;
+import pivm.engine.text.PackagedText;
 
 /**
  * Formats a plan as a self-contained HTML page without scripts or external files. It works on
@@ -44,7 +41,9 @@ public final class PlanHtml {
     html.append("<meta http-equiv=\"Content-Security-Policy\"");
     html.append(" content=\"default-src 'none'; style-src 'unsafe-inline'\">\n");
     html.append("<title>").append(PrintableText.html("Plan " + report.id())).append("</title>\n");
-    html.append("<style>\n").append(css()).append("</style>\n</head>\n");
+    html.append("<style>\n")
+        .append(PackagedText.of(PlanHtml.class, "plan.css"))
+        .append("</style>\n</head>\n");
   }
 
   private void body() {
@@ -223,16 +222,5 @@ public final class PlanHtml {
       html.append(" class=\"").append(tone).append('"');
     }
     html.append('>').append(PrintableText.html(words)).append("</").append(name).append(">\n");
-  }
-
-  private static String css() {
-    try (InputStream style = PlanHtml.class.getResourceAsStream("plan.css")) {
-      if (style == null) {
-        throw new IllegalStateException("plan.css is missing");
-      }
-      return new String(style.readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException broken) {
-      throw new UncheckedIOException(broken);
-    }
   }
 }

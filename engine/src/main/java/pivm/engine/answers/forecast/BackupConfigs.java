@@ -90,9 +90,7 @@ record BackupConfigs(PipelineContext context, Inventory seen) {
               SavedConfig.read(context.proxmox(), one.backup().id(), one.type(), one.node()))
           .map(config -> new Saved(name(one), relevant(config)));
     } catch (ProxmoxException refused) {
-      if (refused.concernsAllCalls()) {
-        throw refused;
-      }
+      refused.rethrowIfGeneral();
       unread.add(new UnreadPart("backup of " + one.backup().owner(), ObjectReader.reason(refused)));
       return Optional.empty();
     }

@@ -57,9 +57,7 @@ public record NetworkListing(
         unread.add(new UnreadPart(node, "Proxmox lists its pending network, not the active one"));
       }
     } catch (ProxmoxException failed) {
-      if (failed.concernsAllCalls()) {
-        throw failed;
-      }
+      failed.rethrowIfGeneral();
       unread.add(new UnreadPart(node, String.valueOf(failed.getMessage())));
     }
   }

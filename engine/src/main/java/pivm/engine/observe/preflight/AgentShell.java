@@ -81,9 +81,7 @@ public final class AgentShell {
     try {
       return proxmox.call(call).asObject();
     } catch (ProxmoxException refused) {
-      if (refused.concernsAllCalls()) {
-        throw refused;
-      }
+      refused.rethrowIfGeneral();
       String message = refused.getMessage();
       throw new IOException(message == null ? "no reason given" : message.strip(), refused);
     }

@@ -181,9 +181,7 @@ public final class PreflightReader {
     try {
       return new Reply(proxmox.call(call), null);
     } catch (ProxmoxException refused) {
-      if (refused.concernsAllCalls()) {
-        throw refused;
-      }
+      refused.rethrowIfGeneral();
       String message = refused.getMessage();
       return new Reply(Json.Null.NULL, message == null ? "no reason given" : message.strip());
     }

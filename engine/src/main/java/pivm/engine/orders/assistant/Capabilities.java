@@ -1,14 +1,9 @@
 package pivm.engine.orders.assistant;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -16,6 +11,7 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.action.Action;
+import pivm.engine.text.PackagedText;
 
 /** Lists where each command is offered, what PIVM can't do, and where to go instead. */
 public final class Capabilities {
@@ -148,15 +144,11 @@ public final class Capabilities {
   }
 
   private static List<List<String>> rows(String name) {
-    try (InputStream text = Objects.requireNonNull(Capabilities.class.getResourceAsStream(name))) {
-      return new String(text.readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(line -> !line.startsWith("#"))
-          .map(line -> List.of(line.split(" \\| ")))
-          .toList();
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
-    }
+    return PackagedText.of(Capabilities.class, name)
+        .lines()
+        .filter(line -> !line.startsWith("#"))
+        .map(line -> List.of(line.split(" \\| ")))
+        .toList();
   }
 
   private Capabilities() {}

@@ -3,7 +3,6 @@ package pivm.engine.plan.pipeline;
 import java.time.Duration;
 import java.util.SortedSet;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +10,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ClusterOutline;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
+import pivm.engine.observe.ParallelReads;
 
 /**
  * An observation of the cluster that runs in the background, for example while manifests are read.
@@ -95,23 +95,12 @@ public final class BackgroundObservation implements AutoCloseable {
       close();
       return at(observer, ObservationRequest.of(wanted).since(request.earlier()), _ -> {});
     }
-    return await(seen);
+    return ParallelReads.result(seen);
   }
 
   /** Waits for the preparation, and throws its failure. */
   public void awaitPreparation() throws InterruptedException {
-    await(preparation);
-  }
-
-  private static <T> T await(FutureTask<T> task) throws InterruptedException {
-    try {
-      return task.get();
-    } catch (ExecutionException failed) {
-      if (failed.getCause() instanceof RuntimeException reason) {
-        throw reason;
-      }
-      throw new IllegalStateException(failed.getCause());
-    }
+    ParallelReads.result(preparation);
   }
 
   /** Reads the cluster now. */

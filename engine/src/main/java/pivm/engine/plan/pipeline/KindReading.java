@@ -3,7 +3,6 @@ package pivm.engine.plan.pipeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -12,6 +11,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.observe.ClusterOutline;
 import pivm.engine.observe.KindObserver;
+import pivm.engine.observe.ParallelReads;
 import pivm.engine.observe.UnreadableKind;
 import pivm.proxmox.ProxmoxException;
 
@@ -46,14 +46,10 @@ record KindReading(List<KindObserver> kinds) {
     try {
       List<T> results = new ArrayList<>();
       for (Future<T> task : kinds.stream().map(kind -> threads.submit(read.apply(kind))).toList()) {
-        results.add(task.get());
+        results.add(ParallelReads.result(task));
       }
       return results;
-    } catch (ExecutionException failed) {
-      if (failed.getCause() instanceof RuntimeException reason) {
-        throw reason;
-      }
-      throw new IllegalStateException(failed.getCause());
+
     } finally {
       threads.shutdownNow();
     }

@@ -110,9 +110,7 @@ final class SharerReading {
       ObservedGuest read = observer.guest(listed.vmid());
       return read == null ? listed : listed.withConfig(read.config());
     } catch (ProxmoxException unread) {
-      if (unread.concernsAllCalls()) {
-        throw unread;
-      }
+      unread.rethrowIfGeneral();
       unknown.add(volumesOf(listed, String.valueOf(unread.getMessage())));
       return listed;
     }

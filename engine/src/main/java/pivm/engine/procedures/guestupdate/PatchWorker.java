@@ -27,33 +27,22 @@ final class PatchWorker implements OperationWorker {
   }
 
   @Override
-  public WorkEnd work(Step step, WorkContext context) {
-    try {
-      return switch (step.operation()) {
-        case PatchOperation.Upgrading upgrade ->
-            new PatchUpgrade(run, step, upgrade, context).run();
-        case PatchOperation.Restarting reboot -> new PatchRestart(run, step, reboot, context).run();
-        default -> WorkEnd.failed("not an update of a guest");
-      };
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return WorkEnd.unsettled("interrupted; pivm resume checks the result");
-    }
+  public WorkEnd work(Step step, WorkContext context) throws InterruptedException {
+    return switch (step.operation()) {
+      case PatchOperation.Upgrading upgrade -> new PatchUpgrade(run, step, upgrade, context).run();
+      case PatchOperation.Restarting reboot -> new PatchRestart(run, step, reboot, context).run();
+      default -> WorkEnd.failed("not an update of a guest");
+    };
   }
 
   @Override
-  public CallSettlement settle(CutOff cutOff, WorkContext context) {
-    try {
-      return switch (cutOff.work()) {
-        case PatchOperation.Upgrading upgrade ->
-            new PatchSettlement(run, cutOff, upgrade, context).settle();
-        case PatchOperation.Restarting _ -> restarted(cutOff, context);
-        default -> unknown(cutOff.work());
-      };
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return new CallSettlement.OutOfReach("interrupted");
-    }
+  public CallSettlement settle(CutOff cutOff, WorkContext context) throws InterruptedException {
+    return switch (cutOff.work()) {
+      case PatchOperation.Upgrading upgrade ->
+          new PatchSettlement(run, cutOff, upgrade, context).settle();
+      case PatchOperation.Restarting _ -> restarted(cutOff, context);
+      default -> unknown(cutOff.work());
+    };
   }
 
   private static CallSettlement unknown(Work work) {

@@ -71,7 +71,7 @@ final class HostWorker implements OperationWorker, NodeDrains.Ends {
   }
 
   @Override
-  public WorkEnd work(Step step, WorkContext context) {
+  public WorkEnd work(Step step, WorkContext context) throws InterruptedException {
     var node = new NodeSession(script, context, step.node());
     try {
       return switch (step.operation()) {
@@ -85,9 +85,6 @@ final class HostWorker implements OperationWorker, NodeDrains.Ends {
       };
     } catch (IOException failed) {
       return WorkEnd.failed(node.name() + ": " + failed.getMessage());
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return WorkEnd.unsettled("interrupted; pivm resume checks the result");
     }
   }
 
@@ -307,7 +304,7 @@ final class HostWorker implements OperationWorker, NodeDrains.Ends {
   }
 
   @Override
-  public CallSettlement settle(CutOff cutOff, WorkContext context) {
+  public CallSettlement settle(CutOff cutOff, WorkContext context) throws InterruptedException {
     if (cutOff.work() instanceof DrainOperation part) {
       return NodeDrains.settle(part, context, "To resume: " + AGAIN);
     }
@@ -329,9 +326,6 @@ final class HostWorker implements OperationWorker, NodeDrains.Ends {
       };
     } catch (IOException silent) {
       return new CallSettlement.OutOfReach(node.name() + ": " + silent.getMessage());
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return new CallSettlement.OutOfReach("interrupted");
     }
   }
 

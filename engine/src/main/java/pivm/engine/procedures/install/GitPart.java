@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.command.CommandRunner;
+import pivm.proxmox.command.NodeShell;
 
 /**
  * The git repository in the manifest folder.
@@ -64,8 +65,8 @@ public record GitPart(Path place, String path, @Nullable String repository, Comm
     var command = new java.util.ArrayList<>(List.of("git"));
     command.addAll(List.of(words));
     try {
-      CommandRunner.Result result = commands.run(command);
-      return result.exitCode() == 0 ? null : result.errors().strip();
+      NodeShell.Result result = commands.run(command);
+      return result.ok() ? null : result.errors().strip();
     } catch (IOException absent) {
       return "git is not installed";
     } catch (InterruptedException interrupted) {

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import pivm.proxmox.command.CommandRunner;
+import pivm.proxmox.command.NodeShell;
 
 /** Controls systemd on this machine. */
 public final class ServiceManager implements Systemd {
@@ -41,22 +42,22 @@ public final class ServiceManager implements Systemd {
 
   @Override
   public void stop(String unit) throws IOException {
-    CommandRunner.Result result = result("stop", unit);
+    NodeShell.Result result = result("stop", unit);
     boolean unknown = result.errors().contains("not loaded");
-    if (result.exitCode() != 0 && !unknown) {
+    if (!result.ok() && !unknown) {
       throw new IOException(unit + " can't be stopped: " + result.errors().strip());
     }
   }
 
   private void run(String... words) throws IOException {
-    CommandRunner.Result result = result(words);
-    if (result.exitCode() != 0) {
+    NodeShell.Result result = result(words);
+    if (!result.ok()) {
       throw new IOException(
           "systemctl " + String.join(" ", words) + " failed: " + result.errors().strip());
     }
   }
 
-  private CommandRunner.Result result(String... words) throws IOException {
+  private NodeShell.Result result(String... words) throws IOException {
     var command = new java.util.ArrayList<>(List.of("systemctl"));
     command.addAll(List.of(words));
     try {

@@ -8,6 +8,7 @@ import pivm.engine.procedures.install.SetupRecord.Progress;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
 import pivm.proxmox.command.CommandRunner;
+import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.command.WriteAccess;
 
 /**
@@ -83,7 +84,7 @@ public record TimerMove(InstallLayout layout, CommandRunner commands) {
   private void write(String timer, FilePart unit) throws IOException, InterruptedException {
     boolean live =
         layout.root().equals(Path.of("/")) && Files.isDirectory(Path.of("/run/systemd/system"));
-    CommandRunner.Result result =
+    NodeShell.Result result =
         commands
             .needing(WriteAccess.to(InstallLayout.UNITS, STAMPS, "/run"))
             .run(

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import pivm.proxmox.command.CommandRunner;
+import pivm.proxmox.command.NodeShell;
 
 /**
  * The user, environment and restrictions of an installed service, in which another of PIVM's
@@ -42,7 +43,7 @@ public record UnitSandbox(String unit, List<String> settings) {
       throws IOException, InterruptedException {
     var found = new java.util.LinkedHashMap<String, UnitSandbox>();
     for (String unit : units) {
-      CommandRunner.Result shown = commands.run(List.of("systemctl", "cat", unit));
+      NodeShell.Result shown = commands.run(List.of("systemctl", "cat", unit));
       if (shown.exitCode() == 0) {
         UnitSandbox sandbox = parse(unit, shown.output());
         found.putIfAbsent(sandbox.settings().toString().replaceAll("PIVM_ACTOR=\\S+", ""), sandbox);

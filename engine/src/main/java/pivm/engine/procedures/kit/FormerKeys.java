@@ -21,7 +21,7 @@ import pivm.proxmox.command.NodeShell;
  */
 public record FormerKeys(OperationWorker storages, NodeShell shell) implements OperationWorker {
   @Override
-  public WorkEnd work(Step step, WorkContext context) {
+  public WorkEnd work(Step step, WorkContext context) throws InterruptedException {
     var write = (ObjectOperation) step.operation();
     try {
       if (write.action() == ChangeAction.DESTROY || write.values().containsKey("encryption-key")) {
@@ -62,7 +62,7 @@ public record FormerKeys(OperationWorker storages, NodeShell shell) implements O
   }
 
   @Override
-  public CallSettlement settle(CutOff cutOff, WorkContext context) {
+  public CallSettlement settle(CutOff cutOff, WorkContext context) throws InterruptedException {
     return storages.settle(cutOff, context);
   }
 }

@@ -1,14 +1,12 @@
 package pivm.engine.procedures.kit;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.text.PackagedText;
 import pivm.proxmox.command.NodeShell;
 
 /** Reads and writes files on a node with {@code kit.sh}. Contents never appear in arguments. */
@@ -72,7 +70,9 @@ record KitScript(NodeShell shell, String node) {
 
   private List<String> run(@Nullable String input, String... words)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("sh", "-c", script(), "pivm-kit"));
+    List<String> command =
+        new ArrayList<>(
+            List.of("sh", "-c", PackagedText.of(KitScript.class, "kit.sh"), "pivm-kit"));
     command.addAll(List.of(words));
     List<String> lines = new ArrayList<>();
     NodeShell.Result result =
@@ -87,11 +87,5 @@ record KitScript(NodeShell shell, String node) {
               .orElse(node + " did not respond"));
     }
     return lines;
-  }
-
-  private static String script() throws IOException {
-    try (InputStream script = KitScript.class.getResourceAsStream("kit.sh")) {
-      return new String(Objects.requireNonNull(script).readAllBytes(), StandardCharsets.UTF_8);
-    }
   }
 }

@@ -10,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.command.CommandRunner;
+import pivm.proxmox.command.NodeShell;
 
 /**
  * A folder on a server. It is reached with sftp, so the account needs no shell.
@@ -92,9 +93,9 @@ record KitServer(String address, String login, @Nullable String port, String fol
         command.addAll(List.of("-P", port));
       }
       command.add(login);
-      CommandRunner.Result result =
+      NodeShell.Result result =
           CommandRunner.local(null).runWithin(command, Duration.ofMinutes(10));
-      if (result.exitCode() != 0) {
+      if (!result.ok()) {
         String why =
             result
                 .errors()

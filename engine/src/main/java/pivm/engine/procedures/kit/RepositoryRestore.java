@@ -15,6 +15,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.store.OwnerOnly;
 import pivm.proxmox.command.CommandRunner;
+import pivm.proxmox.command.NodeShell;
 
 /** Unpacks a kit's manifests as they were, edits included, inside their repository. */
 record RepositoryRestore(Kit kit, Consumer<String> remarks) {
@@ -107,8 +108,8 @@ record RepositoryRestore(Kit kit, Consumer<String> remarks) {
     List<String> command =
         new ArrayList<>(List.of("git", "-C", folder.toString(), "--git-dir=.git"));
     command.addAll(words);
-    CommandRunner.Result result = CommandRunner.local(null).run(command, input, _ -> {});
-    if (result.exitCode() != 0) {
+    NodeShell.Result result = CommandRunner.local(null).run(command, input, _ -> {});
+    if (!result.ok()) {
       throw new IOException(result.errors().strip());
     }
     return result.output();

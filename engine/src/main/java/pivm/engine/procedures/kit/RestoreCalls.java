@@ -25,9 +25,7 @@ record RestoreCalls(Proxmox proxmox, List<String> problems) {
       proxmox.call(call);
       return true;
     } catch (ProxmoxException refused) {
-      if (refused.concernsAllCalls()) {
-        throw refused;
-      }
+      refused.rethrowIfGeneral();
       problems.add(subject + " isn't back: " + refused.getMessage());
       return false;
     }

@@ -68,7 +68,7 @@ final class MaintenanceWorker implements OperationWorker, NodeDrains.Ends {
   }
 
   @Override
-  public WorkEnd work(Step step, WorkContext context) {
+  public WorkEnd work(Step step, WorkContext context) throws InterruptedException {
     var node = new NodeSession(new HostScript(shell), context, step.node());
     try {
       return switch (step.operation()) {
@@ -81,9 +81,6 @@ final class MaintenanceWorker implements OperationWorker, NodeDrains.Ends {
       };
     } catch (IOException failed) {
       return WorkEnd.failed(failed.getMessage() + ". " + again(node, step.operation()));
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return WorkEnd.unsettled("interrupted; pivm resume checks the result");
     }
   }
 

@@ -1,16 +1,13 @@
 package pivm.engine.procedures.node;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
+import pivm.engine.text.PackagedText;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.command.WriteAccess;
 
@@ -30,15 +27,6 @@ public final class HostScript {
     return shell;
   }
 
-  private static String read() {
-    try (InputStream script = HostScript.class.getResourceAsStream("host.sh")) {
-      byte[] bytes = Objects.requireNonNull(script, "host.sh is missing").readAllBytes();
-      return new String(bytes, StandardCharsets.UTF_8);
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException("host.sh can't be read", unreadable);
-    }
-  }
-
   /**
    * Runs a subcommand.
    *
@@ -46,7 +34,7 @@ public final class HostScript {
    */
   public String run(String node, Duration limit, String... words)
       throws IOException, InterruptedException {
-    return other(node, limit, read(), "pivm-host", words);
+    return other(node, limit, PackagedText.of(HostScript.class, "host.sh"), "pivm-host", words);
   }
 
   /** Runs a subcommand of another script. */

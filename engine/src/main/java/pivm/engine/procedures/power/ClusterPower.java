@@ -152,9 +152,7 @@ public record ClusterPower(
       proxmox.call(ApiCall.get(path + "/status/current"));
       return true;
     } catch (ProxmoxException failed) {
-      if (failed.concernsAllCalls()) {
-        throw failed;
-      }
+      failed.rethrowIfGeneral();
       return !(failed instanceof ProxmoxException.NodeUnreachable);
     }
   }

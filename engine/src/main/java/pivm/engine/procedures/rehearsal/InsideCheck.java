@@ -1,9 +1,6 @@
 package pivm.engine.procedures.rehearsal;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +13,7 @@ import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.workers.health.HealthDiagnosis;
 import pivm.engine.run.workers.script.GuestScript;
+import pivm.engine.text.PackagedText;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
@@ -45,11 +43,7 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
   }
 
   static String script(String name) {
-    try (InputStream text = InsideCheck.class.getResourceAsStream(name)) {
-      return new String(Objects.requireNonNull(text, name).readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(name + " can't be read", unreadable);
-    }
+    return PackagedText.of(InsideCheck.class, name);
   }
 
   /** Retries until the copy is healthy, the time is up, or the user stops the run. */

@@ -56,7 +56,7 @@ public record RehearsalWorker(
   }
 
   @Override
-  public CallSettlement settle(CutOff cutOff, WorkContext context) {
+  public CallSettlement settle(CutOff cutOff, WorkContext context) throws InterruptedException {
     try {
       return switch ((RehearsalOperation) cutOff.work()) {
         case RehearsalOperation.Rehearse rehearsal -> settle(rehearsal, cutOff, context);
@@ -69,9 +69,6 @@ public record RehearsalWorker(
       };
     } catch (IOException away) {
       return new CallSettlement.Unclear(String.valueOf(away.getMessage()));
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return new CallSettlement.OutOfReach("interrupted");
     }
   }
 

@@ -96,9 +96,7 @@ public final class VolumeSurvey {
     try {
       tasks.put(node, TaskQuery.active(node).limit(1000).running(proxmox));
     } catch (ProxmoxException unread) {
-      if (unread.concernsAllCalls()) {
-        throw unread;
-      }
+      unread.rethrowIfGeneral();
       withoutTasks.add(node);
     }
   }

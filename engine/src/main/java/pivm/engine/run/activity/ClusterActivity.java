@@ -230,9 +230,7 @@ public record ClusterActivity(List<ActivityEntry> entries, List<Gap> unread) {
       try {
         log = proxmox.call(ApiCall.get("/cluster/log").with("max", MOST)).objects();
       } catch (ProxmoxException refused) {
-        if (refused.concernsAllCalls()) {
-          throw refused;
-        }
+        refused.rethrowIfGeneral();
         gaps.add(
             new Gap(
                 "edits of VMs: the cluster log can't be read: " + refused.getMessage(),
@@ -258,9 +256,7 @@ public record ClusterActivity(List<ActivityEntry> entries, List<Gap> unread) {
         rows = TaskQuery.all(node).since(since).limit(MOST).read(proxmox);
         rotated = rows.size() >= NodeTask.FEWEST_AFTER_ROTATION && !hasEarlierTask(node);
       } catch (ProxmoxException refused) {
-        if (refused.concernsAllCalls()) {
-          throw refused;
-        }
+        refused.rethrowIfGeneral();
         gaps.add(new Gap("changes on " + node + ": " + refused.getMessage()));
         return;
       }

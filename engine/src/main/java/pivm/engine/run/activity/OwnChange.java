@@ -63,12 +63,7 @@ public record OwnChange(
 
   /** Returns one run's changes to a guest, oldest first. */
   public static List<OwnChange> of(Run run, int vmid) {
-    Map<String, List<FieldChange>> changing = new HashMap<>();
-    for (JournalRecord one : run.records()) {
-      if (one instanceof JournalRecord.Changing(var _, String step, List<FieldChange> fields)) {
-        changing.put(step, fields);
-      }
-    }
+    Map<String, List<FieldChange>> changing = run.fields();
     List<OwnChange> changes = new ArrayList<>();
     for (Run.StepRecord step : run.steps()) {
       JournalRecord.Outcome outcome = step.outcome();

@@ -3,7 +3,6 @@ package pivm.engine.run.activity;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -53,12 +52,7 @@ final class OwnEdits {
   private static List<ActivityEntry> of(Run run, Instant since, IntFunction<String> name) {
     JournalRecord.RunStarted start = run.started();
     String user = start == null || start.user() == null ? "PIVM" : start.user();
-    Map<String, List<FieldChange>> fields = new HashMap<>();
-    for (JournalRecord one : run.records()) {
-      if (one instanceof JournalRecord.Changing(var _, String step, List<FieldChange> changed)) {
-        fields.put(step, changed);
-      }
-    }
+    Map<String, List<FieldChange>> fields = run.fields();
     List<ActivityEntry> entries = new ArrayList<>();
     for (Run.StepRecord step : run.steps()) {
       JournalRecord.Outcome outcome = step.outcome();

@@ -1,7 +1,5 @@
 package pivm.engine.run.follow;
 
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -10,11 +8,11 @@ import pivm.engine.model.operation.AttachmentCalls;
 import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.Observer;
+import pivm.engine.observe.SnapshotList;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.json.Json;
 
 /** Reads the current state of a guest on any node. */
 public final class CurrentGuestReader {
@@ -59,23 +57,8 @@ public final class CurrentGuestReader {
 
   /** Returns a guest's snapshots, without the "current" entry that Proxmox adds. */
   public List<Snapshot> snapshots(ObservedGuest guest) {
-    List<Snapshot> snapshots = new ArrayList<>();
     String path = path(guest.type(), guest.node(), guest.vmid()) + "/snapshot";
-    for (Json.Obj entry : proxmox.call(ApiCall.get(path)).objects()) {
-      String name = entry.text("name", "");
-      if (!name.equals("current")) {
-        Long taken = entry.integer("snaptime");
-        snapshots.add(
-            new Snapshot(
-                name,
-                taken == null ? null : Instant.ofEpochSecond(taken),
-                entry.text("description", ""),
-                entry.text("parent"),
-                entry.flag("vmstate"),
-                entry.text("snapstate")));
-      }
-    }
-    return snapshots;
+    return SnapshotList.of(proxmox.call(ApiCall.get(path)));
   }
 
   /** True if HA has a resource for the guest. The guest's status hides one that HA ignores. */

@@ -117,9 +117,7 @@ public final class HaWatch {
           .filter(service -> service.matches("\\w+:\\d{1,9}"))
           .toList();
     } catch (ProxmoxException refused) {
-      if (refused.concernsAllCalls()) {
-        throw refused;
-      }
+      refused.rethrowIfGeneral();
       return List.of();
     }
   }

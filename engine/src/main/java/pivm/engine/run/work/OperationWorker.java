@@ -15,12 +15,13 @@ public interface OperationWorker {
    *
    * @throws pivm.proxmox.ProxmoxException if Proxmox refuses a call (the step then fails) or is
    *     unreachable (the result must then be determined later)
+   * @throws InterruptedException to leave the step unsettled
    */
-  WorkEnd work(Step step, WorkContext context);
+  WorkEnd work(Step step, WorkContext context) throws InterruptedException;
 
   /**
    * Determines the result of interrupted work from its tasks, its checkpoints and the object
    * itself. This method doesn't retry anything, but it may undo work that was only partly done.
    */
-  CallSettlement settle(CutOff cutOff, WorkContext context);
+  CallSettlement settle(CutOff cutOff, WorkContext context) throws InterruptedException;
 }

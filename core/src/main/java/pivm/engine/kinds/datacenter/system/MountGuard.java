@@ -1,12 +1,7 @@
 package pivm.engine.kinds.datacenter.system;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -14,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.SecretForm;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.text.PackagedText;
 
 /**
  * Keeps a container from starting while a share or dataset that it uses isn't mounted. Every start
@@ -101,10 +97,6 @@ public final class MountGuard {
   }
 
   static String script() {
-    try (InputStream in = MountGuard.class.getResourceAsStream("guard.sh")) {
-      return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
-    }
+    return PackagedText.of(MountGuard.class, "guard.sh");
   }
 }

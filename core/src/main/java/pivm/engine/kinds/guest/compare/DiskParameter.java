@@ -1,14 +1,13 @@
 package pivm.engine.kinds.guest.compare;
 
-import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.Size;
 
 /** Formats a declared disk as a parameter for the Proxmox API. */
 public final class DiskParameter {
-  private static final BigDecimal GIB = BigDecimal.valueOf(1L << 30);
 
   private DiskParameter() {}
 
@@ -19,12 +18,13 @@ public final class DiskParameter {
   public static String text(DiskSetting disk, @Nullable String format, long defaultBytes) {
     return switch (disk) {
       case DiskSetting.Allocate(String storage, Long bytes, var options) ->
-          joined(
-              storage + ":" + gib(bytes == null ? defaultBytes : bytes),
-              withFormat(options, format));
+          storage
+              + ":"
+              + Size.gib(bytes == null ? defaultBytes : bytes)
+              + withFormat(options, format);
       case DiskSetting.Import(String storage, Long _, String source, var options) ->
-          joined(storage + ":0,import-from=" + source, withFormat(options, format));
-      case DiskSetting.Attach(String volume, Long _, var options) -> joined(volume, options);
+          storage + ":0,import-from=" + source + withFormat(options, format);
+      case DiskSetting.Attach(String volume, Long _, var options) -> volume + options(options);
       case DiskSetting.CdRom _, DiskSetting.Passthrough _, DiskSetting.BindMount _ -> disk.text();
     };
   }
@@ -51,17 +51,5 @@ public final class DiskParameter {
     var text = new StringBuilder();
     options.forEach((name, value) -> text.append(',').append(name).append('=').append(value));
     return text.toString();
-  }
-
-  private static String joined(String volume, Map<String, String> options) {
-    return volume + options(options);
-  }
-
-  private static String joined(String volume, String options) {
-    return volume + options;
-  }
-
-  private static String gib(long bytes) {
-    return BigDecimal.valueOf(bytes).divide(GIB).stripTrailingZeros().toPlainString();
   }
 }

@@ -35,24 +35,14 @@ public final class FirewallWorker implements OperationWorker {
   }
 
   @Override
-  public WorkEnd work(Step step, WorkContext context) {
-    try {
-      return change(step.operation(), step.node(), context, List.of()).run(probes, writers);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return WorkEnd.unsettled("interrupted; pivm resume checks the result");
-    }
+  public WorkEnd work(Step step, WorkContext context) throws InterruptedException {
+    return change(step.operation(), step.node(), context, List.of()).run(probes, writers);
   }
 
   @Override
-  public CallSettlement settle(CutOff cutOff, WorkContext context) {
-    try {
-      return change(cutOff.work(), cutOff.node(), context, cutOff.marks())
-          .resume(probes, cutOff.marks())
-          .asSettlement(context.logged());
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return new CallSettlement.OutOfReach("interrupted");
-    }
+  public CallSettlement settle(CutOff cutOff, WorkContext context) throws InterruptedException {
+    return change(cutOff.work(), cutOff.node(), context, cutOff.marks())
+        .resume(probes, cutOff.marks())
+        .asSettlement(context.logged());
   }
 }

@@ -67,22 +67,17 @@ public final class SetupWorker implements OperationWorker {
   }
 
   @Override
-  public WorkEnd work(Step step, WorkContext context) {
-    try {
-      return switch (step.operation()) {
-        case SetupHandOver setup -> handOver(setup, step.node(), context);
-        case SetupTakeBack back -> {
-          cloudInit.takeBack(back.vmid(), step.node(), context);
-          yield WorkEnd.done("the setup script has been removed from its configuration");
-        }
-        case SetupOperation setup -> setUp(setup, step.node(), context);
-        case SetupSeal seal -> sealing.run(seal, step.node(), context);
-        default -> WorkEnd.failed("not a guest setup");
-      };
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return WorkEnd.unsettled("interrupted; pivm resume checks the result");
-    }
+  public WorkEnd work(Step step, WorkContext context) throws InterruptedException {
+    return switch (step.operation()) {
+      case SetupHandOver setup -> handOver(setup, step.node(), context);
+      case SetupTakeBack back -> {
+        cloudInit.takeBack(back.vmid(), step.node(), context);
+        yield WorkEnd.done("the setup script has been removed from its configuration");
+      }
+      case SetupOperation setup -> setUp(setup, step.node(), context);
+      case SetupSeal seal -> sealing.run(seal, step.node(), context);
+      default -> WorkEnd.failed("not a guest setup");
+    };
   }
 
   /** Reads the script and checks that it hasn't changed since the plan was made. */
@@ -197,27 +192,22 @@ public final class SetupWorker implements OperationWorker {
   }
 
   @Override
-  public CallSettlement settle(CutOff cutOff, WorkContext context) {
-    try {
-      return switch (cutOff.work()) {
-        case SetupHandOver setup -> {
-          cloudInit.takeBack(setup.vmid(), cutOff.node(), context);
-          yield new CallSettlement.NotDone("its setup was not passed to cloud-init");
-        }
-        case SetupTakeBack back -> {
-          cloudInit.takeBack(back.vmid(), cutOff.node(), context);
-          yield new CallSettlement.Done(
-              "the setup script has been removed from its configuration", List.of());
-        }
-        case SetupOperation setup -> settle(setup, cutOff, context);
-        case SetupSeal _ ->
-            new CallSettlement.NotDone("the next run removes its machine id and host keys");
-        default -> new CallSettlement.Unclear("not a guest setup");
-      };
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return new CallSettlement.OutOfReach("interrupted");
-    }
+  public CallSettlement settle(CutOff cutOff, WorkContext context) throws InterruptedException {
+    return switch (cutOff.work()) {
+      case SetupHandOver setup -> {
+        cloudInit.takeBack(setup.vmid(), cutOff.node(), context);
+        yield new CallSettlement.NotDone("its setup was not passed to cloud-init");
+      }
+      case SetupTakeBack back -> {
+        cloudInit.takeBack(back.vmid(), cutOff.node(), context);
+        yield new CallSettlement.Done(
+            "the setup script has been removed from its configuration", List.of());
+      }
+      case SetupOperation setup -> settle(setup, cutOff, context);
+      case SetupSeal _ ->
+          new CallSettlement.NotDone("the next run removes its machine id and host keys");
+      default -> new CallSettlement.Unclear("not a guest setup");
+    };
   }
 
   private CallSettlement settle(SetupOperation setup, CutOff cutOff, WorkContext context)

@@ -8,7 +8,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
@@ -30,6 +29,7 @@ import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.observe.KindObserver;
 import pivm.engine.observe.Observer;
+import pivm.engine.observe.ParallelReads;
 import pivm.engine.rails.review.HostPreflight;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.NodeDns;
@@ -111,14 +111,9 @@ public final class NetworkKind implements KindObserver {
                 }
               })));
       for (Map.Entry<String, Future<NodeObservation>> one : begun.entrySet()) {
-        observations.put(one.getKey(), one.getValue().get());
+        observations.put(one.getKey(), ParallelReads.result(one.getValue()));
       }
       return observations;
-    } catch (ExecutionException failed) {
-      if (failed.getCause() instanceof RuntimeException reason) {
-        throw reason;
-      }
-      throw new IllegalStateException(failed.getCause());
     }
   }
 

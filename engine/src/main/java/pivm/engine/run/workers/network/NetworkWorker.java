@@ -40,21 +40,16 @@ public final class NetworkWorker implements OperationWorker {
   }
 
   @Override
-  public WorkEnd work(Step step, WorkContext context) {
-    try {
-      return switch (step.operation()) {
-        case NetworkOperation.Stage stage ->
-            unlessStopped(staging.work(stage, context), step, context);
-        case NetworkOperation.Restage restage ->
-            unlessStopped(returning.work(restage, context), step, context);
-        case NetworkOperation.Apply apply -> applying.work(apply, context);
-        case NetworkOperation.Write write -> write(write, context);
-        default -> throw new IllegalArgumentException("not about a network: " + step.id());
-      };
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return WorkEnd.unsettled("interrupted; pivm resume checks the result");
-    }
+  public WorkEnd work(Step step, WorkContext context) throws InterruptedException {
+    return switch (step.operation()) {
+      case NetworkOperation.Stage stage ->
+          unlessStopped(staging.work(stage, context), step, context);
+      case NetworkOperation.Restage restage ->
+          unlessStopped(returning.work(restage, context), step, context);
+      case NetworkOperation.Apply apply -> applying.work(apply, context);
+      case NetworkOperation.Write write -> write(write, context);
+      default -> throw new IllegalArgumentException("not about a network: " + step.id());
+    };
   }
 
   /** A run that is stopping doesn't begin the step that activates the pending changes. */
@@ -76,20 +71,15 @@ public final class NetworkWorker implements OperationWorker {
   }
 
   @Override
-  public CallSettlement settle(CutOff cutOff, WorkContext context) {
-    try {
-      return switch (cutOff.work()) {
-        case NetworkOperation.Stage stage -> staging.settle(stage);
-        case NetworkOperation.Restage restage -> returning.settle(restage);
-        case NetworkOperation.Apply apply -> applying.settle(apply, cutOff, context);
-        case NetworkOperation.Write write ->
-            new CallSettlement.NotDone(
-                "plan again to see whether " + write.subject() + " matches the manifest");
-        default -> throw new IllegalArgumentException("not about a network: " + cutOff.step());
-      };
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return new CallSettlement.OutOfReach("interrupted");
-    }
+  public CallSettlement settle(CutOff cutOff, WorkContext context) throws InterruptedException {
+    return switch (cutOff.work()) {
+      case NetworkOperation.Stage stage -> staging.settle(stage);
+      case NetworkOperation.Restage restage -> returning.settle(restage);
+      case NetworkOperation.Apply apply -> applying.settle(apply, cutOff, context);
+      case NetworkOperation.Write write ->
+          new CallSettlement.NotDone(
+              "plan again to see whether " + write.subject() + " matches the manifest");
+      default -> throw new IllegalArgumentException("not about a network: " + cutOff.step());
+    };
   }
 }

@@ -1,18 +1,16 @@
 package pivm.engine.run.workers.script;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.observe.preflight.AgentText;
+import pivm.engine.text.PackagedText;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.command.WriteAccess;
@@ -120,16 +118,9 @@ public final class GuestScript {
 
   /** Concatenates the parts. Each part can use the functions defined in earlier ones. */
   public static String read(List<String> parts) {
-    var text = new StringBuilder();
-    for (String part : parts) {
-      try (InputStream script = GuestScript.class.getResourceAsStream(part + ".sh")) {
-        byte[] bytes = Objects.requireNonNull(script, part + ".sh is missing").readAllBytes();
-        text.append(new String(bytes, StandardCharsets.UTF_8));
-      } catch (IOException unreadable) {
-        throw new UncheckedIOException(part + ".sh can't be read", unreadable);
-      }
-    }
-    return text.toString();
+    return parts.stream()
+        .map(part -> PackagedText.of(GuestScript.class, part + ".sh"))
+        .collect(Collectors.joining());
   }
 
   /**

@@ -225,9 +225,7 @@ public final class GuestSession {
             context.proxmox().call(ApiCall.post(path() + "/agent/ping"));
             return null;
           } catch (ProxmoxException booting) {
-            if (booting.concernsAllCalls()) {
-              throw booting;
-            }
+            booting.rethrowIfGeneral();
             return "for its guest agent";
           }
         });

@@ -282,7 +282,7 @@ public record SystemWorker(
 
   /** Nobody has checked an unconfirmed change, so it goes back. */
   @Override
-  public CallSettlement settle(CutOff cutOff, WorkContext context) {
+  public CallSettlement settle(CutOff cutOff, WorkContext context) throws InterruptedException {
     var change = (SystemChange) cutOff.work();
     String node = change.node();
     if (cutOff.marks().isEmpty()) {
@@ -319,9 +319,6 @@ public record SystemWorker(
           .asSettlement(context.logged());
     } catch (IOException away) {
       return unknown(node, away).asSettlement(List.of());
-    } catch (InterruptedException ending) {
-      Thread.currentThread().interrupt();
-      return new CallSettlement.OutOfReach("interrupted");
     }
   }
 }
