@@ -121,55 +121,15 @@ public record ReviewRequest(
   }
 
   public ReviewRequest withHolds(SortedMap<Integer, Hold> held) {
-    return with(draft ->
-        draft.overrides =
-            new GuestOverrides(
-                held, named(), overrides.reset(), overrides.declines(), overrides.undone()));
+    return with(draft -> draft.holds = held);
   }
 
   public ReviewRequest withWindow(WindowState state) {
-    return with(draft -> draft.time = new ReviewTime(now(), state));
-  }
-
-  public ReviewRequest withNamed(SortedSet<Integer> vmids) {
-    return with(draft ->
-        draft.overrides =
-            new GuestOverrides(
-                holds(), vmids, overrides.reset(), overrides.declines(), overrides.undone()));
-  }
-
-  public ReviewRequest withReset(SortedSet<Integer> vmids) {
-    return with(draft ->
-        draft.overrides =
-            new GuestOverrides(holds(), named(), vmids, overrides.declines(), overrides.undone()));
+    return with(draft -> draft.window = state);
   }
 
   public ReviewRequest withDeclines(List<Answer> declines) {
-    return with(draft ->
-        draft.overrides =
-            new GuestOverrides(holds(), named(), overrides.reset(), declines, overrides.undone()));
-  }
-
-  public ReviewRequest withUndone(SortedSet<Integer> vmids) {
-    return with(draft ->
-        draft.overrides =
-            new GuestOverrides(holds(), named(), overrides.reset(), overrides.declines(), vmids));
-  }
-
-  /** Adds the connected user or token. */
-  public ReviewRequest withIdentity(@Nullable String connectedAs) {
-    return with(draft ->
-        draft.access =
-            new ConnectionAccess(
-                connectedAs, access.owner(), access.shells(), access.uses(), access.fromGit()));
-  }
-
-  /** Adds the rights of the user that owns the connected token. */
-  public ReviewRequest withOwner(@Nullable AccessRights ofUser) {
-    return with(draft ->
-        draft.access =
-            new ConnectionAccess(
-                access.identity(), ofUser, access.shells(), access.uses(), access.fromGit()));
+    return with(draft -> draft.declines = declines);
   }
 
   /** Returns the commands that grant missing privileges to the connected user or token. */
@@ -178,24 +138,11 @@ public record ReviewRequest(
   }
 
   public ReviewRequest withUses(@Nullable ConnectionUses uses) {
-    return with(draft ->
-        draft.access =
-            new ConnectionAccess(
-                access.identity(), access.owner(), access.shells(), uses, access.fromGit()));
-  }
-
-  public ReviewRequest withManifestsFromGit(boolean fromGit) {
-    return with(draft ->
-        draft.access =
-            new ConnectionAccess(
-                access.identity(), access.owner(), access.shells(), access.uses(), fromGit));
+    return with(draft -> draft.uses = uses);
   }
 
   public ReviewRequest withShells(SortedSet<String> nodes) {
-    return with(draft ->
-        draft.access =
-            new ConnectionAccess(
-                access.identity(), access.owner(), nodes, access.uses(), access.fromGit()));
+    return with(draft -> draft.shells = nodes);
   }
 
   /**
@@ -205,46 +152,6 @@ public record ReviewRequest(
   public boolean counts(Question permission) {
     return !(actor instanceof Actor.Assistant)
         || approvals.stream().anyMatch(one -> one.isStanding() && one.answers(permission));
-  }
-
-  public ReviewRequest withFormer(SortedMap<Integer, FormerGuestRecord> known) {
-    return with(draft -> draft.former = known);
-  }
-
-  public ReviewRequest withBackupTimes(SortedMap<Integer, Duration> known) {
-    return with(draft -> draft.backupTimes = known);
-  }
-
-  public ReviewRequest withMade(SortedMap<Integer, Instant> known) {
-    return with(draft -> draft.made = known);
-  }
-
-  public ReviewRequest withFormerMemory(Map<FormerMemory.Key, FormerMemory> known) {
-    return with(draft -> draft.memory = known);
-  }
-
-  public ReviewRequest withStaleLocks(Set<Integer> vmids) {
-    return with(draft -> draft.staleLocks = vmids);
-  }
-
-  public ReviewRequest withHalfRestored(Set<Integer> vmids) {
-    return with(draft -> draft.halfRestored = vmids);
-  }
-
-  public ReviewRequest withUnbooted(Set<Integer> vmids) {
-    return with(draft -> draft.unbooted = vmids);
-  }
-
-  public ReviewRequest withInterruptedRestarts(Set<Integer> vmids) {
-    return with(draft -> draft.interruptedRestarts = vmids);
-  }
-
-  public ReviewRequest withBroken(Set<Integer> vmids) {
-    return with(draft -> draft.broken = vmids);
-  }
-
-  public ReviewRequest withDetached(Map<Integer, Map<String, String>> known) {
-    return with(draft -> draft.detached = known);
   }
 
   public ReviewRequest withRefusedValues(List<Verdict> found) {
@@ -259,7 +166,7 @@ public record ReviewRequest(
   public ReviewRequest withInventory(Inventory read, Instant at) {
     return with(draft -> {
       draft.inventory = read;
-      draft.time = new ReviewTime(at, window());
+      draft.now = at;
     });
   }
 
@@ -293,8 +200,9 @@ public record ReviewRequest(
     return inventory.subject(vmid, entry(vmid));
   }
 
-  private ReviewRequest with(Consumer<Draft> change) {
-    var draft = new Draft(this);
+  /** Returns a copy with the values that {@code change} sets. */
+  public ReviewRequest with(Consumer<Draft> change) {
+    var draft = new Draft();
     change.accept(draft);
     return new ReviewRequest(
         draft.plan,
@@ -304,7 +212,7 @@ public record ReviewRequest(
         draft.actor,
         draft.given,
         draft.approvals,
-        draft.overrides,
+        new GuestOverrides(draft.holds, draft.named, draft.reset, draft.declines, draft.undone),
         new GuestBackground(
             draft.preflights,
             draft.former,
@@ -319,57 +227,44 @@ public record ReviewRequest(
             draft.detached,
             draft.refusedValues,
             draft.secretMarks),
-        draft.access,
-        draft.time);
+        new ConnectionAccess(draft.identity, draft.owner, draft.shells, draft.uses, draft.fromGit),
+        new ReviewTime(draft.now, draft.window));
   }
 
   /** A mutable copy that is used to change individual components. */
-  private static final class Draft {
-    private Plan plan;
-    private Inventory inventory;
-    private Actor actor;
-    private List<Answer> given;
-    private List<Answer> approvals;
-    private GuestOverrides overrides;
-    private SortedMap<Integer, Preflight> preflights;
-    private SortedMap<Integer, FormerGuestRecord> former;
-    private SortedMap<Integer, Duration> backupTimes;
-    private SortedMap<Integer, Instant> made;
-    private Map<FormerMemory.Key, FormerMemory> memory;
-    private Set<Integer> staleLocks;
-    private Set<Integer> interruptedRestarts;
-    private Set<Integer> broken;
-    private Set<Integer> halfRestored;
-    private Set<Integer> unbooted;
-    private Map<Integer, Map<String, String>> detached;
-    private List<Verdict> refusedValues;
-    private Map<SecretReference, String> secretMarks;
-    private ConnectionAccess access;
-    private ReviewTime time;
+  public final class Draft {
+    public Plan plan = plan();
+    public Inventory inventory = inventory();
+    public Actor actor = actor();
+    public List<Answer> given = given();
+    public List<Answer> approvals = approvals();
+    public SortedMap<Integer, Hold> holds = overrides.holds();
+    public SortedSet<Integer> named = overrides.named();
+    public SortedSet<Integer> reset = overrides.reset();
+    public List<Answer> declines = overrides.declines();
+    public SortedSet<Integer> undone = overrides.undone();
+    public SortedMap<Integer, Preflight> preflights = background.preflights();
+    public SortedMap<Integer, FormerGuestRecord> former = background.former();
+    public SortedMap<Integer, Duration> backupTimes = background.backupTimes();
+    public SortedMap<Integer, Instant> made = background.made();
+    public Map<FormerMemory.Key, FormerMemory> memory = background.memory();
+    public Set<Integer> staleLocks = background.staleLocks();
+    public Set<Integer> interruptedRestarts = background.interruptedRestarts();
+    public Set<Integer> broken = background.broken();
+    public Set<Integer> halfRestored = background.halfRestored();
+    public Set<Integer> unbooted = background.unbooted();
+    public Map<Integer, Map<String, String>> detached = background.detached();
+    public List<Verdict> refusedValues = background.refusedValues();
+    public Map<SecretReference, String> secretMarks = background.secretMarks();
+    public @Nullable String identity = access.identity();
+    public @Nullable AccessRights owner = access.owner();
+    public SortedSet<String> shells = access.shells();
+    public @Nullable ConnectionUses uses = access.uses();
+    public boolean fromGit = access.fromGit();
+    public Instant now = now();
+    public WindowState window = window();
 
-    Draft(ReviewRequest from) {
-      plan = from.plan;
-      inventory = from.inventory;
-      actor = from.actor;
-      given = from.given;
-      approvals = from.approvals;
-      overrides = from.overrides;
-      preflights = from.background.preflights();
-      former = from.background.former();
-      backupTimes = from.background.backupTimes();
-      made = from.background.made();
-      memory = from.background.memory();
-      staleLocks = from.background.staleLocks();
-      interruptedRestarts = from.background.interruptedRestarts();
-      broken = from.background.broken();
-      halfRestored = from.background.halfRestored();
-      unbooted = from.background.unbooted();
-      detached = from.background.detached();
-      refusedValues = from.background.refusedValues();
-      secretMarks = from.background.secretMarks();
-      access = from.access;
-      time = from.time;
-    }
+    private Draft() {}
   }
 
   /** Returns the dependencies, including the addresses that the pre-flight checks have found. */

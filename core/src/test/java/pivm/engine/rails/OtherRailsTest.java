@@ -138,7 +138,8 @@ class OtherRailsTest {
         .contains("lxc 210 web is not in any manifest");
     var named = new TreeSet<Integer>();
     named.add(210);
-    assertThat(Rails.review(touching.request().withNamed(named)).runnable()).hasSize(2);
+    assertThat(Rails.review(touching.request().with(draft -> draft.named = named)).runnable())
+        .hasSize(2);
   }
 
   private static RailPolicy foreign(RailPolicy.Foreign foreign) {

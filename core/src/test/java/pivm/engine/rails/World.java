@@ -378,7 +378,7 @@ public final class World {
         .withApprovals(approvals)
         .withHolds(holds)
         .withWindow(window)
-        .withIdentity(identity);
+        .with(draft -> draft.identity = identity);
   }
 
   public ReviewedPlan review() {

@@ -15,7 +15,6 @@ import pivm.engine.model.inventory.ExclusiveDisks;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
@@ -175,23 +174,8 @@ public final class MoveReading {
 
   private static ObservedGuest planned(
       Operation.Create create, String node, SortedMap<String, String> values) {
-    return new ObservedGuest(
-        create.type(),
-        create.vmid(),
-        "",
-        node,
-        PowerState.STOPPED,
-        false,
-        null,
-        0,
-        0,
-        0,
-        null,
-        new TreeSet<>(),
-        null,
-        GuestConfig.of(create.type(), values),
-        null,
-        null);
+    return ObservedGuest.blank(create.type(), create.vmid(), "", node)
+        .withConfig(GuestConfig.of(create.type(), values));
   }
 
   /** Suggests a migration from a full node. Guests are only read if there is such a node. */

@@ -222,9 +222,7 @@ public record UnmetChanges(Order order, PlanningResult compared) {
     }
     unmet.replaceAll(one -> MARK + one);
     unmet.addAll(uncompared());
-    PlanReport report =
-        PlanReport.of(
-            compared.reviewed(), compared.inventory(), compared.preflights(), compared.took());
+    PlanReport report = compared.report();
     if (unmet.isEmpty() && !report.inSync()) {
       unmet.add(MARK + report.status());
     }

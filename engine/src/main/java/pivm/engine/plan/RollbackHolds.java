@@ -36,7 +36,6 @@ import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.rails.backup.SafetyCopy;
-import pivm.engine.report.plan.PlanReport;
 import pivm.engine.request.Request;
 import pivm.engine.run.history.History;
 import pivm.engine.run.progress.RunResult;
@@ -189,7 +188,7 @@ public final class RollbackHolds implements PlanRenewal {
     try {
       PlanningResult now =
           new Pipeline(context).plan(new DesiredState(List.of(entry)), Pipeline.ReviewInput.none());
-      return PlanReport.of(now.reviewed(), now.inventory(), now.preflights(), null).inSync();
+      return now.report().inSync();
     } catch (ProxmoxException unread) {
       return false;
     } catch (InterruptedException interrupted) {

@@ -229,9 +229,7 @@ record MergeEffects(
     if (planned == null) {
       return new Summary(true, true, "Nothing changes.", "**The cluster won't change.**\n");
     }
-    PlanReport report =
-        PlanReport.of(
-            planned.reviewed(), planned.inventory(), planned.preflights(), planned.took());
+    PlanReport report = planned.report();
     String text = PlanComment.of(report, dates(), open);
     String status = PlanComment.answer(report, dates());
     // Unlike a hold or a lack of memory, this doesn't pass with time.

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
@@ -45,6 +46,27 @@ public record ObservedGuest(
   public ObservedGuest {
     tags = Collections.unmodifiableSortedSet(new TreeSet<>(tags));
     snapshots = snapshots == null ? null : List.copyOf(snapshots);
+  }
+
+  /** Returns a stopped guest of which nothing else is known. */
+  public static ObservedGuest blank(GuestType type, int vmid, String name, String node) {
+    return new ObservedGuest(
+        type,
+        vmid,
+        name,
+        node,
+        PowerState.STOPPED,
+        false,
+        null,
+        0,
+        0,
+        0,
+        null,
+        new TreeSet<>(),
+        null,
+        null,
+        null,
+        null);
   }
 
   public boolean running() {
@@ -116,11 +138,11 @@ public record ObservedGuest(
   }
 
   public ObservedGuest withConfig(@Nullable GuestConfig read) {
-    return copy(read, snapshots);
+    return with(draft -> draft.config = read);
   }
 
   public ObservedGuest withSnapshots(List<Snapshot> read) {
-    return copy(config, read);
+    return with(draft -> draft.snapshots = read);
   }
 
   /**
@@ -158,23 +180,12 @@ public record ObservedGuest(
   public ObservedGuest afterStop() {
     return !running()
         ? this
-        : new ObservedGuest(
-            type,
-            vmid,
-            name,
-            node,
-            PowerState.STOPPED,
-            template,
-            lock,
-            maxMemory,
-            0,
-            0,
-            pool,
-            tags,
-            ha,
-            config == null ? null : config.afterStop(),
-            snapshots,
-            root);
+        : with(draft -> {
+          draft.power = PowerState.STOPPED;
+          draft.usedMemory = 0;
+          draft.uptime = 0;
+          draft.config = config == null ? null : config.afterStop();
+        });
   }
 
   /** True for what a failed restore leaves behind, since Proxmox writes the configuration last. */
@@ -182,23 +193,10 @@ public record ObservedGuest(
     return config != null && Set.of("memory", "lock").containsAll(config.values().keySet());
   }
 
-  private ObservedGuest copy(@Nullable GuestConfig config, @Nullable List<Snapshot> snapshots) {
-    return new ObservedGuest(
-        type,
-        vmid,
-        name,
-        node,
-        power,
-        template,
-        lock,
-        maxMemory,
-        usedMemory,
-        uptime,
-        pool,
-        tags,
-        ha,
-        config,
-        snapshots,
-        root);
+  /** Returns a copy with the values that {@code change} sets. */
+  public ObservedGuest with(Consumer<ObservedDraft> change) {
+    var draft = new ObservedDraft(this);
+    change.accept(draft);
+    return draft.guest();
   }
 }

@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
@@ -194,51 +195,20 @@ public record DesiredGuest(
 
   /** Returns a copy with what the name of its template means. It declares the same. */
   public DesiredGuest from(Origin meant) {
-    return at(place, doubts, meant);
+    return with(draft -> draft.origin = meant);
   }
 
   private DesiredGuest at(Place other, SortedMap<String, Finding> newWarnings) {
-    return at(other, newWarnings, writtenOrigin());
+    return with(draft -> {
+      draft.place = other;
+      draft.doubts = newWarnings;
+      draft.origin = writtenOrigin();
+    });
   }
 
   /** Returns the origin as the entry gives it, without resolving a name. */
   public Origin writtenOrigin() {
     return named == null ? origin : named;
-  }
-
-  private DesiredGuest at(Place other, SortedMap<String, Finding> newWarnings, Origin source) {
-    return new DesiredGuest(
-        other,
-        type,
-        vmid,
-        hostname,
-        source,
-        settings,
-        shortDisk,
-        newWarnings,
-        creation,
-        defaultStorage,
-        cloudInitDrive,
-        surplusDrive,
-        power,
-        node,
-        nodePolicy,
-        pool,
-        ha,
-        restart,
-        immovable,
-        others,
-        ignored,
-        unsnapshottableAccepted,
-        backedUp,
-        setup,
-        health,
-        needs,
-        backupJob,
-        replication,
-        firewall,
-        files,
-        named);
   }
 
   /**
@@ -270,43 +240,24 @@ public record DesiredGuest(
     held.keySet().removeAll(ignored);
     var remainingWarnings = new TreeMap<>(doubts);
     remainingWarnings.keySet().removeAll(ignored);
-    return new DesiredGuest(
-        place,
-        type,
-        vmid,
-        ignored.contains("hostname") ? null : hostname,
-        origin,
-        held,
-        shortDisk && held.containsKey(type == GuestType.LXC ? "rootfs" : "scsi0"),
-        remainingWarnings,
-        creation,
-        defaultStorage,
-        cloudInitDrive,
-        surplusDrive,
-        ignored.contains("state") ? Power.UNMANAGED : power,
-        ignored.contains("node") ? null : node,
-        ignored.contains("node") ? NodePolicy.ANY : nodePolicy,
-        ignored.contains("pool") ? null : pool,
-        ignored.contains("ha") ? null : ha,
-        restart,
-        immovable,
-        others,
-        ignored,
-        unsnapshottableAccepted,
-        backedUp,
-        setup,
-        health,
-        needs,
-        backupJob,
-        replication,
-        ignored.contains(DeclaredFirewall.FIELD) ? DeclaredFirewall.NONE : firewall,
-        files.only(key -> !ignored.contains(key)),
-        named);
+    return with(draft -> {
+      draft.hostname = ignored.contains("hostname") ? null : hostname;
+      draft.settings = held;
+      draft.shortDisk &= held.containsKey(type == GuestType.LXC ? "rootfs" : "scsi0");
+      draft.doubts = remainingWarnings;
+      draft.power = ignored.contains("state") ? Power.UNMANAGED : power;
+      draft.node = ignored.contains("node") ? null : node;
+      draft.nodePolicy = ignored.contains("node") ? NodePolicy.ANY : nodePolicy;
+      draft.pool = ignored.contains("pool") ? null : pool;
+      draft.ha = ignored.contains("ha") ? null : ha;
+      draft.firewall = ignored.contains(DeclaredFirewall.FIELD) ? DeclaredFirewall.NONE : firewall;
+      draft.files = files.only(key -> !ignored.contains(key));
+    });
   }
 
   /** Returns a copy with the setup replaced. */
   public DesiredGuest withSetup(GuestSetup other) {
-    return with(settings, other, node, power);
+    return with(draft -> draft.setup = other);
   }
 
   /**
@@ -328,73 +279,85 @@ public record DesiredGuest(
   }
 
   public DesiredGuest withSettings(SequencedMap<String, Setting> values) {
-    return with(values, setup, node, power);
+    return with(draft -> draft.settings = values);
   }
 
   public DesiredGuest on(String home) {
-    return with(settings, setup, home, power);
+    return with(draft -> draft.node = home);
   }
 
   /** Returns a copy that must be on its declared node. */
   public DesiredGuest withPin() {
-    return with(settings, setup, node, power, NodePolicy.PIN, files);
+    return with(draft -> draft.nodePolicy = NodePolicy.PIN);
   }
 
   public DesiredGuest withPower(Power wanted) {
-    return with(settings, setup, node, wanted);
-  }
-
-  private DesiredGuest with(
-      SequencedMap<String, Setting> values,
-      @Nullable GuestSetup other,
-      @Nullable String home,
-      Power wanted) {
-    return with(values, other, home, wanted, nodePolicy, files);
+    return with(draft -> draft.power = wanted);
   }
 
   public DesiredGuest withFiles(GuestFiles read) {
-    return with(settings, setup, node, power, nodePolicy, read);
+    return with(draft -> draft.files = read);
   }
 
-  private DesiredGuest with(
-      SequencedMap<String, Setting> values,
-      @Nullable GuestSetup other,
-      @Nullable String home,
-      Power wanted,
-      NodePolicy policy,
-      GuestFiles read) {
+  /** Returns a copy with the values that {@code change} sets. */
+  public DesiredGuest with(Consumer<Draft> change) {
+    var draft = new Draft();
+    change.accept(draft);
     return new DesiredGuest(
-        place,
+        draft.place,
         type,
         vmid,
-        hostname,
-        origin,
-        values,
-        shortDisk,
-        doubts,
+        draft.hostname,
+        draft.origin,
+        draft.settings,
+        draft.shortDisk,
+        draft.doubts,
         creation,
         defaultStorage,
-        cloudInitDrive,
-        surplusDrive,
-        wanted,
-        home,
-        policy,
-        pool,
-        ha,
+        draft.cloudInitDrive,
+        draft.surplusDrive,
+        draft.power,
+        draft.node,
+        draft.nodePolicy,
+        draft.pool,
+        draft.ha,
         restart,
         immovable,
         others,
-        ignored,
+        draft.ignored,
         unsnapshottableAccepted,
         backedUp,
-        other,
+        draft.setup,
         health,
         needs,
         backupJob,
         replication,
-        firewall,
-        read,
+        draft.firewall,
+        draft.files,
         named);
+  }
+
+  /** The values that a copy can replace. */
+  public final class Draft {
+    public Place place = place();
+    public @Nullable String hostname = hostname();
+    public Origin origin = origin();
+    public SequencedMap<String, Setting> settings = settings();
+    public boolean shortDisk = shortDisk();
+    public SortedMap<String, Finding> doubts = doubts();
+    public boolean cloudInitDrive = cloudInitDrive();
+    public SurplusDrive surplusDrive = surplusDrive();
+    public Power power = power();
+    public @Nullable String node = node();
+    public NodePolicy nodePolicy = nodePolicy();
+    public @Nullable String pool = pool();
+    public @Nullable HighAvailability ha = ha();
+    public SortedSet<String> ignored = ignored();
+    public @Nullable GuestSetup setup = setup();
+    public DeclaredFirewall firewall = firewall();
+    public GuestFiles files = files();
+
+    private Draft() {}
   }
 
   /** The guest's name as shown in messages: {@code lxc 210 proxy-01}. */

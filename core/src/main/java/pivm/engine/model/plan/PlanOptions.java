@@ -119,9 +119,9 @@ public record PlanOptions(
     var copy = new Copy();
     change.accept(copy);
     return new PlanOptions(
-        copy.policy,
-        copy.windowOpen,
-        copy.shutdownTimeoutSeconds,
+        policy,
+        windowOpen,
+        shutdownTimeoutSeconds,
         copy.incoming,
         copy.sides,
         copy.setups,
@@ -133,9 +133,7 @@ public record PlanOptions(
   }
 
   private final class Copy {
-    RailPolicy policy = policy();
-    boolean windowOpen = windowOpen();
-    int shutdownTimeoutSeconds = shutdownTimeoutSeconds();
+
     IncomingImages incoming = incoming();
     Sides sides = sides();
     SortedSet<Integer> setups = setups();

@@ -36,7 +36,10 @@ class MissingGuestRailTest {
 
   private String judged(@Nullable Instant known, @Nullable Instant destroyed) {
     var former = new TreeMap<>(Map.of(210, new FormerGuestRecord(known, destroyed)));
-    return said(Rails.review(world.request().withFormer(former)), Rail.DECISION, "210/create");
+    return said(
+        Rails.review(world.request().with(draft -> draft.former = former)),
+        Rail.DECISION,
+        "210/create");
   }
 
   MissingGuestRailTest() {
@@ -81,7 +84,10 @@ class MissingGuestRailTest {
     assertThat(
             said(
                 Rails.review(
-                    world.request().withNamed(new java.util.TreeSet<>(java.util.Set.of(210)))),
+                    world
+                        .request()
+                        .with(
+                            draft -> draft.named = new java.util.TreeSet<>(java.util.Set.of(210)))),
                 Rail.DECISION,
                 "210/create"))
         .isEmpty();

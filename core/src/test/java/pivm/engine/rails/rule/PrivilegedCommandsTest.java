@@ -40,7 +40,7 @@ class PrivilegedCommandsTest {
   private static Set<String> ofRoot(World world, Actor actor, boolean fromGit) {
     world.actor = actor;
     return Rails.review(
-            world.request().withShells(World.set("pve-01")).withManifestsFromGit(fromGit))
+            world.request().withShells(World.set("pve-01")).with(draft -> draft.fromGit = fromGit))
         .personal()
         .root();
   }

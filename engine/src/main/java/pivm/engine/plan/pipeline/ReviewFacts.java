@@ -77,16 +77,16 @@ record ReviewFacts(PipelineContext context) {
     SortedMap<Integer, Instant> lastMade =
         CreationTimes.lastMade(context.proxmox(), inventory, reviewed.losingData());
     if (!lastMade.isEmpty()) {
-      request = request.withMade(lastMade);
+      request = request.with(draft -> draft.made = lastMade);
       reviewed = Rails.review(request);
     }
     if (reviewed.notPermitted()) {
-      request = request.withOwner(owner());
+      request = request.with(draft -> draft.owner = owner());
       reviewed = Rails.review(request);
     }
     SortedMap<Integer, Duration> times = BackupTimes.of(reviewed.plan(), context.proxmox());
     if (!times.isEmpty()) {
-      request = request.withBackupTimes(times);
+      request = request.with(draft -> draft.backupTimes = times);
       reviewed = Rails.review(request);
     }
     Map<SecretReference, String> marks = secretMarks(reviewed);
@@ -121,58 +121,60 @@ record ReviewFacts(PipelineContext context) {
                 context.policy(),
                 context.actor(),
                 now(plan, inventory, holds))
-            .withGiven(input.given())
-            .withApprovals(input.approvals())
-            .withHolds(holds)
-            .withNamed(input.named())
-            .withReset(input.reset())
-            .withDeclines(input.obeysHolds() ? refusals(plan, inventory) : List.of())
-            .withUndone(input.undone())
-            .withWindow(context.window())
-            .withShells(shells(plan, inventory))
-            .withManifestsFromGit(context.settings().fromGit())
-            .withUses(
-                plan.steps().isEmpty()
-                    ? null
-                    : ConnectionFacts.uses(context, plan.steps(), inventory, desired))
-            .withFormer(new VmidHistory(context.store()).of(plan))
-            .withHalfRestored(
-                new HalfRestoredGuests(context.store(), context.time().now()).of(plan, inventory))
-            .withUnbooted(
-                new UnbootedVms(inventory, context.proxmox(), new History(context.store()))
-                    .in(plan))
-            .withDetached(new DetachedDisks(context.store()).of(plan, inventory))
-            .withInterruptedRestarts(
-                plan.steps().stream()
-                        .noneMatch(step ->
-                            step.operation() instanceof Operation.Start
-                                && inventory.cluster().isOutOfService(step.node()))
-                    ? Set.of()
-                    : context.requests().owedStartsSinceDrain())
-            .withBroken(context.requests().broken(plan, inventory, input.undone()))
-            .withFormerMemory(
-                plan.steps().stream().anyMatch(Step::onGuest)
-                    ? new FormerMemories(context.store())
-                        .read(inventory, context.policy(), context.time().now())
-                    : Map.of())
-            .withRefusedValues(
-                Stream.of(
-                        RefusedValues.in(plan, inventory, context.proxmox()),
-                        BootStarts.in(plan, inventory, context.actor(), context.proxmox()),
-                        new VariableFiller(context.proxmox(), context.services().secrets())
-                            .beforeRecreation(plan))
-                    .flatMap(List::stream)
-                    .toList())
-            .withStaleLocks(
-                new StaleLocks(context.proxmox(), context.observer())
-                    .among(
-                        plan.steps().stream()
-                            .map(Step::operation)
-                            .filter(one -> !(one instanceof PowerOperation))
-                            .flatMap(one -> Stream.of(one.guest(), one.secondGuest()))
-                            .toList(),
-                        inventory))
-            .withIdentity(context.connection().user());
+            .with(draft -> {
+              draft.given = input.given();
+              draft.approvals = input.approvals();
+              draft.holds = holds;
+              draft.named = input.named();
+              draft.reset = input.reset();
+              draft.declines = input.obeysHolds() ? refusals(plan, inventory) : List.of();
+              draft.undone = input.undone();
+              draft.window = context.window();
+              draft.shells = shells(plan, inventory);
+              draft.fromGit = context.settings().fromGit();
+              draft.uses =
+                  plan.steps().isEmpty()
+                      ? null
+                      : ConnectionFacts.uses(context, plan.steps(), inventory, desired);
+              draft.former = new VmidHistory(context.store()).of(plan);
+              draft.halfRestored =
+                  new HalfRestoredGuests(context.store(), context.time().now()).of(plan, inventory);
+              draft.unbooted =
+                  new UnbootedVms(inventory, context.proxmox(), new History(context.store()))
+                      .in(plan);
+              draft.detached = new DetachedDisks(context.store()).of(plan, inventory);
+              draft.interruptedRestarts =
+                  plan.steps().stream()
+                          .noneMatch(step ->
+                              step.operation() instanceof Operation.Start
+                                  && inventory.cluster().isOutOfService(step.node()))
+                      ? Set.of()
+                      : context.requests().owedStartsSinceDrain();
+              draft.broken = context.requests().broken(plan, inventory, input.undone());
+              draft.memory =
+                  plan.steps().stream().anyMatch(Step::onGuest)
+                      ? new FormerMemories(context.store())
+                          .read(inventory, context.policy(), context.time().now())
+                      : Map.of();
+              draft.refusedValues =
+                  Stream.of(
+                          RefusedValues.in(plan, inventory, context.proxmox()),
+                          BootStarts.in(plan, inventory, context.actor(), context.proxmox()),
+                          new VariableFiller(context.proxmox(), context.services().secrets())
+                              .beforeRecreation(plan))
+                      .flatMap(List::stream)
+                      .toList();
+              draft.staleLocks =
+                  new StaleLocks(context.proxmox(), context.observer())
+                      .among(
+                          plan.steps().stream()
+                              .map(Step::operation)
+                              .filter(one -> !(one instanceof PowerOperation))
+                              .flatMap(one -> Stream.of(one.guest(), one.secondGuest()))
+                              .toList(),
+                          inventory);
+              draft.identity = context.connection().user();
+            });
     return SshFacts.completed(request, context.shell());
   }
 

@@ -134,40 +134,15 @@ public record PatchResult(
 
   /** Returns the result for a failure that occurred before the script could report anything. */
   public static PatchResult failed(String message) {
-    return new PatchResult(
-        Outcome.FAILED,
-        message,
-        "",
-        "",
-        null,
-        null,
-        List.of(),
-        List.of(),
-        List.of(),
-        null,
-        null,
-        null,
-        List.of(),
-        List.of());
+    return parse(List.of()).with(Outcome.FAILED, message);
   }
 
   /** Returns the preliminary result of a restart that completes an earlier upgrade. */
   static PatchResult restarting(String reason, List<String> services) {
-    return new PatchResult(
-        Outcome.RESTARTED,
-        "restarted for " + reason,
-        "",
-        "",
-        null,
-        null,
-        List.of(),
-        List.of(),
-        List.of(),
-        null,
-        reason,
-        null,
-        services,
-        List.of());
+    var known = new Parser();
+    known.reboot = reason;
+    known.services.addAll(services);
+    return known.result().with(Outcome.RESTARTED, "restarted for " + reason);
   }
 
   PatchResult with(Outcome other, String words) {

@@ -38,7 +38,6 @@ import pivm.engine.rails.backup.BackupFirst;
 import pivm.engine.report.DateText;
 import pivm.engine.report.plan.ConsequenceLine;
 import pivm.engine.report.plan.PlanGroup;
-import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.root.RootEffect;
 import pivm.proxmox.ProxmoxException;
 import pivm.server.manager.ManagerFactory;
@@ -176,7 +175,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
         var dates = new DateText(ZoneId.systemDefault(), manager.time().now(), false);
         // The requested change may require moving other guests.
         var filter = new PlanFilter(planned, person.rights());
-        groups.addAll(filter.of(PlanGroup.of(report(planned), dates)));
+        groups.addAll(filter.of(PlanGroup.of(planned.report(), dates)));
         consequences.addAll(filter.consequences(planned));
         asRoot.addAll(filter.rootEffects(planned));
         planned.questions().forEach(one -> questions.add(filter.text(one.question())));
@@ -220,11 +219,6 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
     return order.edits().stream()
         .anyMatch(edit ->
             !edit.files().isEmpty() && (!edit.isOfGuests() || edit.fields().contains("hook")));
-  }
-
-  private static PlanReport report(PlanningResult planned) {
-    return PlanReport.of(
-        planned.reviewed(), planned.inventory(), planned.preflights(), planned.took());
   }
 
   /** Says why the person can't approve the plan; empty if they can. */

@@ -103,40 +103,18 @@ public final class RequestedEntry {
     ignored.removeIf(
         name -> settings.containsKey(name) || isRemoved(name) || isRequestedName(name));
 
-    return new DesiredGuest(
-        full.place(),
-        full.type(),
-        full.vmid(),
-        full.hostname(),
-        full.origin(),
-        settings,
-        full.shortDisk(),
-        full.doubts(),
-        full.creation(),
-        full.defaultStorage(),
-        full.cloudInitDrive() && requested.has(GuestValues.CLOUD_INIT),
-        requested.has(GuestValues.CLOUD_INIT)
-            ? full.surplusDrive()
-            : DesiredGuest.SurplusDrive.KEEP,
-        requested.has(GuestValues.POWER) ? full.power() : Power.UNMANAGED,
-        requested.has("node") || !full.pinned() ? full.node() : null,
-        full.nodePolicy(),
-        requested.has("pool") ? full.pool() : null,
-        ha(),
-        full.restart(),
-        full.immovable(),
-        full.others(),
-        ignored,
-        full.unsnapshottableAccepted(),
-        full.backedUp(),
-        full.setup(),
-        full.health(),
-        full.needs(),
-        full.backupJob(),
-        full.replication(),
-        full.firewall(),
-        full.files(),
-        full.named());
+    return full.with(draft -> {
+      draft.settings = settings;
+      if (!requested.has(GuestValues.CLOUD_INIT)) {
+        draft.cloudInitDrive = false;
+        draft.surplusDrive = DesiredGuest.SurplusDrive.KEEP;
+      }
+      draft.power = requested.has(GuestValues.POWER) ? full.power() : Power.UNMANAGED;
+      draft.node = requested.has("node") || !full.pinned() ? full.node() : null;
+      draft.pool = requested.has("pool") ? full.pool() : null;
+      draft.ha = ha();
+      draft.ignored = ignored;
+    });
   }
 
   /** True for a key that the request takes out of the entry, which {@code others} then decides. */

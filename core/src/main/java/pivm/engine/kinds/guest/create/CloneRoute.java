@@ -5,13 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.DiskFormats;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.operation.Operation;
@@ -80,23 +78,9 @@ record CloneRoute(@Nullable String storage, @Nullable String format, Operation.M
             ? copied(GuestDisk.read(source.type(), key, value))
             : value);
     var clone =
-        new ObservedGuest(
-            source.type(),
-            move.vmid(),
-            "",
-            source.node(),
-            PowerState.STOPPED,
-            false,
-            null,
-            0,
-            0,
-            0,
-            null,
-            new TreeSet<>(),
-            null,
-            GuestConfig.of(source.type(), values),
-            List.of(),
-            null);
+        ObservedGuest.blank(source.type(), move.vmid(), "", source.node())
+            .withConfig(GuestConfig.of(source.type(), values))
+            .withSnapshots(List.of());
     return new MoveChecker(inventory)
         .ofData(clone, move).stream().map(MigrationObstacles.MigrationObstacle::why).toList();
   }

@@ -278,23 +278,14 @@ record FormerGuest(
     }
 
     ObservedGuest guest(GuestConfig config) {
-      return new ObservedGuest(
-          now.type(),
-          now.vmid(),
-          now.name(),
-          node,
-          power,
-          now.template(),
-          now.lock(),
-          now.maxMemory(),
-          now.usedMemory(),
-          now.uptime(),
-          pool,
-          now.tags(),
-          ha,
-          config,
-          now.snapshots(),
-          null);
+      return now.with(draft -> {
+        draft.node = node;
+        draft.power = power;
+        draft.pool = pool;
+        draft.ha = ha;
+        draft.config = config;
+        draft.root = null;
+      });
     }
   }
 }
