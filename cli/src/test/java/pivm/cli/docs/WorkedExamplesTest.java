@@ -53,17 +53,11 @@ class WorkedExamplesTest extends WorkedExampleFixture {
   }
 
   @Test
-  void aBackupServerIsAddedAndRestoredFrom() throws IOException {
+  void aBackupServerIsAddedAndKeepsItsBackups() throws IOException {
     environment.put("PBS_SECRET", "not a real secret");
     environment.put(
         "PBS_KEY",
         "{\"kdf\": null, \"data\": \"x\", \"fingerprint\": \"" + "5e:".repeat(31) + "9c\"}");
-    before.put(
-        "pivm backup list db-1",
-        cluster -> {
-          cluster.addBackup(310, "pbs", Duration.ofHours(31));
-          cluster.addBackup(310, "pbs", Duration.ofHours(7));
-        });
     check("guides/backups.md", vm(nodes("pve-1"), 310, "db-1"));
   }
 
@@ -215,7 +209,6 @@ class WorkedExamplesTest extends WorkedExampleFixture {
   @Test
   void oneNodeGetsAGuestBackupsARestoreAndUpdates() throws IOException {
     before.put("pivm import", cluster -> call(cluster, SimRequest.of("DELETE", "/storage/ceph")));
-    exits.put("pivm node reboot pve-1 --dry-run", ExitCode.UNCONFIRMED);
     check("guides/one-node.md", vm(container(nodes("pve-1"), 210, "media"), 310, "home"));
   }
 
