@@ -30,6 +30,10 @@ final class ServedPage implements AutoCloseable {
   private static final int ASKED = 300;
   private static final int CHANGES = 6;
   private static final int FIRST_TRIES = 120;
+  private static final int RENEWALS = 10;
+
+  /** The share of a core below which the server counts as idle. */
+  private static final double QUIET = 0.03;
 
   private final Simulation simulation;
   private final AtomicLong calls = new AtomicLong();
@@ -141,12 +145,32 @@ final class ServedPage implements AutoCloseable {
     }
   }
 
-  /** Returns the calls and the CPU time that one request for a page takes. */
+  /**
+   * Returns the calls and the CPU time of one page, with the readings that it starts in the
+   * background. What all pages share has been read by then, for the list of guests.
+   */
   SizeReport.Work work(String path) throws IOException, InterruptedException {
-    long asked = calls.get();
-    double busy = busy();
+    for (int i = 0; i < RENEWALS; i++) {
+      if (untilQuiet("/guests").calls() == 0) {
+        return untilQuiet(path);
+      }
+    }
+    throw new IOException("the list of guests reads the cluster each time");
+  }
+
+  private SizeReport.Work untilQuiet(String path) throws IOException, InterruptedException {
+    var before = new SizeReport.Work(calls.get(), busy());
     page(path);
-    return new SizeReport.Work(calls.get() - asked, busy() - busy);
+    var last = new SizeReport.Work(calls.get(), busy());
+    for (int i = 0; i < FIRST_TRIES; i++) {
+      Thread.sleep(1000);
+      var now = new SizeReport.Work(calls.get(), busy());
+      if (now.calls() == last.calls() && now.busy() - last.busy() < QUIET) {
+        return new SizeReport.Work(last.calls() - before.calls(), last.busy() - before.busy());
+      }
+      last = now;
+    }
+    throw new IOException("the server is still busy after " + path);
   }
 
   /** Returns the time that one request for a page takes. */

@@ -36,10 +36,11 @@ final class SizeReport {
           "list_changes {\"find\":\"ct100\"}",
           "plan_task {\"task\":\"snapshot\",\"targets\":[\"100\"]}");
 
+  /** Only the other guests' configurations tell a preflight which of them use a guest's volumes. */
   private static final List<String> ABOUT_ALL =
-      List.of("plan", "status", "guest list", "history", "list_guests {}");
+      List.of("preflight ct100", "plan", "status", "guest list", "history", "list_guests {}");
 
-  /** Each is opened once, after the server has read the cluster for its first page. */
+  /** Each is opened once, and must make no more calls in a large cluster either. */
   private static final List<String> PAGES = List.of("/guests/100", "/guests/100/edit", "/history");
 
   /**
@@ -74,7 +75,7 @@ final class SizeReport {
                 all.stream()
                     .map(one -> one.calls() + " in " + Rows.milliseconds(one.busy()))
                     .collect(Collectors.joining(", "))),
-            ABOUT_ONE_GUEST.contains(request) ? "1 ×" : "",
+            ABOUT_ALL.contains(request) ? "" : "1 ×",
             ""));
     row(
         "an undo's CPU time relative to its change, with 30, 300 and 3,000 guests",
