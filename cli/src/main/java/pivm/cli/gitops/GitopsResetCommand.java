@@ -14,6 +14,7 @@ import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.network.NetworkOptions;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
@@ -39,23 +40,24 @@ public final class GitopsResetCommand implements Command {
     try (Manager manager = Manager.open(FollowedManifests.workspace(cluster), call.caller())) {
       var kinds = new TreeSet<ResourceKind<?>>();
       List<String> guests = new ArrayList<>();
-      RequestedFields fields = RequestedFields.NONE;
-      boolean single = false;
+      List<ObjectName> objects = new ArrayList<>();
       for (String word : call.parsed().parameters()) {
-        List<ObjectName> named = SelectedResources.objects(manager, word);
-        for (ObjectName one : named) {
-          boolean whole = one.id().isEmpty() && one.kind().planned();
-          kinds.add(one.kind());
-          single |= !whole;
-          fields =
-              fields.and(
-                  (whole ? one : manager.ask(one.listed(manager.ask(InventoryQuery.OUTLINE))))
-                      .fields());
-        }
-        if (named.isEmpty()) {
+        if (!objects.addAll(SelectedResources.objects(manager, word))) {
           kinds.add(ResourceKinds.GUESTS);
           guests.add(word);
         }
+      }
+      Inventory outline =
+          objects.stream().allMatch(GitopsResetCommand::isWhole)
+              ? null
+              : manager.ask(InventoryQuery.OUTLINE);
+      RequestedFields fields = RequestedFields.NONE;
+      for (ObjectName one : objects) {
+        kinds.add(one.kind());
+        fields =
+            fields.and(
+                (outline == null || isWhole(one) ? one : manager.ask(one.listed(outline)))
+                    .fields());
       }
       // A reset also restores the power state of a guest that was started or stopped manually.
       var reset =
@@ -69,8 +71,14 @@ public final class GitopsResetCommand implements Command {
       return new ApplyFlow(
               call,
               manager,
-              single ? reset.only(fields.and(RequestedFields.allOf(reset.guests()))) : reset)
+              outline == null
+                  ? reset
+                  : reset.only(fields.and(RequestedFields.allOf(reset.guests()))))
           .apply();
     }
+  }
+
+  private static boolean isWhole(ObjectName name) {
+    return name.id().isEmpty() && name.kind().planned();
   }
 }

@@ -11,7 +11,6 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.observe.NodeClock;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.result.PlanningResult;
@@ -47,8 +46,7 @@ public record ExpiredCopies() implements Query<Optional<Request.Act>> {
       throws InterruptedException {
     var expire = new GuestActionPlanner.ExpireSnapshots(new OldBefore().answer(cluster, viewer));
     Observer observer = cluster.connection().observer();
-    var guests =
-        new TreeSet<>(observer.observe(ObservationRequest.of(new TreeSet<>())).guests().keySet());
+    var guests = new TreeSet<>(InventoryQuery.OUTLINE.answer(cluster, viewer).guests().keySet());
     guests.removeIf(vmid -> cluster.declared().guests().guest(vmid) == null);
     guests.retainAll(ClusterCopies.read(observer, guests).withExpired(expire.before()));
     if (!guests.isEmpty()) {
