@@ -54,6 +54,9 @@ public final class HiddenPasswords {
   /** The hidden values of the present manifests, by what stands for them. */
   private final Map<String, String> known = new HashMap<>();
 
+  /** The present manifests, until a stored version needs their values. */
+  private Map<String, String> unsearched = Map.of();
+
   /** For PIVM's private records, which keep notes so that an undo can bring them back. */
   public HiddenPasswords() {
     this(false);
@@ -61,6 +64,13 @@ public final class HiddenPasswords {
 
   private HiddenPasswords(boolean forOthers) {
     this.forOthers = forOthers;
+  }
+
+  /** Returns what reveals the values that the present manifests still have. */
+  public static HiddenPasswords knowing(Map<String, String> present) {
+    var passwords = new HiddenPasswords();
+    passwords.unsearched = present;
+    return passwords;
   }
 
   /**
@@ -225,6 +235,11 @@ public final class HiddenPasswords {
 
   /** Returns stored texts with those of their values that {@link #hide} has seen. */
   public Map<String, String> reveal(Map<String, String> stored) {
+    if (!areIn(stored)) {
+      return stored;
+    }
+    hide(unsearched);
+    unsearched = Map.of();
     var texts = new TreeMap<>(stored);
     texts.replaceAll((_, text) ->
         HIDDEN

@@ -247,7 +247,8 @@ public final class ManifestParts {
 
   /** Adding an entry to a list can change the line breaks and commas around it. */
   private boolean onlySpacingDiffers(String file, String one, String other) {
-    return one.replaceAll("[\\s,]+", "").equals(other.replaceAll("[\\s,]+", ""))
-        && changed(Map.of(file, one), Map.of(file, other)).isEmpty();
+    return one.equals(other)
+        || (changed(Map.of(file, one), Map.of(file, other)).isEmpty()
+            && one.replaceAll("[\\s,]+", "").equals(other.replaceAll("[\\s,]+", "")));
   }
 }

@@ -20,7 +20,11 @@ public final class UserText {
    * @throws CharacterCodingException for anything else
    */
   public static String decode(byte[] content) throws CharacterCodingException {
-    String text = charset(content).newDecoder().decode(ByteBuffer.wrap(content)).toString();
+    String text = new String(content, charset(content));
+    // The slower decoder tells whether a replacement character stands for an error.
+    if (text.contains("\uFFFD")) {
+      charset(content).newDecoder().decode(ByteBuffer.wrap(content));
+    }
     // Without its mark, UTF-16 passes for UTF-8 in which every second character is null.
     if (text.startsWith("\0") || text.startsWith("\0", 1)) {
       throw new CharacterCodingException();

@@ -178,8 +178,7 @@ public final class ManifestVersions {
     List<ManifestVersion> versions = new ArrayList<>();
     versions.add(new ManifestVersion("", Event.of(Cause.FOUND), folder.read()));
     Map<String, Map<String, String>> known = new HashMap<>();
-    var passwords = new HiddenPasswords();
-    passwords.hide(versions.getFirst().texts());
+    var passwords = HiddenPasswords.knowing(versions.getFirst().texts());
     boolean found = false;
     for (String id : place.ids().reversed()) {
       try {

@@ -174,6 +174,12 @@ public final class SecretText {
           "^(?!.*\\b(?:ip6?tables|grep|df|cp|cd|rsync|scp|xargs|wget)\\b).*\\h(?-i:-P)\\h++"
               + IS_VALUE);
 
+  /** Most texts have no such name, and one search for it spares the slowest patterns. */
+  private static final Pattern ANY_NAME = compiled(NAME).getFirst();
+
+  private static final List<Pattern> WITHOUT_NAME =
+      SECRETS.stream().filter(one -> !one.pattern().contains(NAME)).toList();
+
   private static final Pattern WHOLE_NAME = Pattern.compile("(?i).*" + NAME);
   private static final Pattern COMMENT = Pattern.compile("\\s*[#;][^=:]*");
   private static final Pattern LABEL = Pattern.compile("\\s*(?:[\\w.-]{1,20} ?[=:] ?(?=[^=\\s]))?");
@@ -192,7 +198,7 @@ public final class SecretText {
   /** Returns a text with {@link RedactedValue#HIDDEN} in the place of each likely secret. */
   public static String masked(String text) {
     String shown = text;
-    for (Pattern secret : SECRETS) {
+    for (Pattern secret : ANY_NAME.matcher(text).find() ? SECRETS : WITHOUT_NAME) {
       shown = secret.matcher(shown).replaceAll("$1" + HIDDEN);
     }
     return shown;
