@@ -2,6 +2,8 @@ package pivm.cli.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.GitFolder;
 import pivm.engine.ExitCode;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.testing.SimulatedProxmox;
 import pivm.proxmox.ApiCall;
 import pivm.simulator.Simulation;
@@ -94,6 +97,30 @@ class FolderCommitsTest {
             "Change wiki (101): cores 3 → 1",
             "Add web in pools",
             "Change nightly in backup jobs: schedule 03:30");
+  }
+
+  @Test
+  void aValueThatIsEditedAgainWhileItIsPlannedStaysOutOfTheCommit() throws Exception {
+    switchedFolder();
+    Path file = git.folder().resolve("compute/guest/proxmox_dsc_state.json");
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          // Only the review of a step asks for these, so the manifest has been read by now.
+          if (request.path().endsWith("/101/snapshot")) {
+            try {
+              SafeFile.write(file, Files.readString(file).replace("777", "888"));
+            } catch (IOException failed) {
+              throw new UncheckedIOException(failed);
+            }
+          }
+          return answer.apply(request);
+        });
+
+    done("guest set wiki swap=777 --apply --yes");
+
+    assertThat(file).content().contains("888");
+    assertThat(git.run("show", "HEAD:compute/guest/proxmox_dsc_state.json")).doesNotContain("888");
   }
 
   @ParameterizedTest

@@ -28,6 +28,7 @@ import pivm.engine.memory.CommitMessage;
 import pivm.engine.memory.FieldSet;
 import pivm.engine.memory.ManifestParts;
 import pivm.engine.memory.Run;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.model.settings.NotificationKeys;
 import pivm.engine.plan.FolderBase;
@@ -72,6 +73,10 @@ public final class FolderCommits {
   private @Nullable Map<String, String> untouched;
 
   private FieldSet verified = FieldSet.NONE;
+
+  /** The fields for which the last run's verification spares the commit a plan of its own. */
+  private FieldSet inSync = FieldSet.NONE;
+
   private boolean appliesManifests;
   private boolean appliesAll;
 
@@ -106,12 +111,20 @@ public final class FolderCommits {
   /** Notes a request's result. */
   public void end(ApplyOutcome outcome, DeclaredResources declared) {
     RunResult run = outcome.run();
+    inSync = FieldSet.NONE;
     if (untouched != null && run != null) {
       runs.add(Run.shortId(run.run()));
       if (run.succeeded() && outcome.left() != null) {
         var fields = new PlannedFields(declared);
-        FieldSet left = fields.unapplied(outcome.left().plan());
+        Plan again = outcome.left().plan();
+        FieldSet left = fields.unapplied(again);
         verified = verified.and(fields.begun(outcome.prepared()).only(one -> !left.touches(one)));
+        if (outcome.prepared().request() instanceof Request.Reconcile apply
+            && left.and(fields.undecided(again)).isEmpty()
+            && again.differences().isEmpty()
+            && new DeclaredResources(workspace.silent()).isSameAs(declared)) {
+          inSync = FieldSet.of(apply.requested());
+        }
       }
     }
   }
@@ -172,6 +185,7 @@ public final class FolderCommits {
       warn(files, "PIVM was interrupted");
     } finally {
       runs.clear();
+      inSync = FieldSet.NONE;
       adoptions.clear();
     }
     return null;
@@ -261,7 +275,9 @@ public final class FolderCommits {
                 committed,
                 now,
                 changed,
-                judge.notInEffect(changed, known),
+                now.equals(before) && !changed.any(one -> !inSync.covers(one))
+                    ? FieldSet.NONE
+                    : judge.notInEffect(changed, known),
                 first || appliesAll ? null : before,
                 judge)
             .separate(folder.privateFiles(now.keySet()));

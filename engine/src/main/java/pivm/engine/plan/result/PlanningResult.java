@@ -159,7 +159,9 @@ public record PlanningResult(
    * been given yet.
    */
   public boolean needsApprovalForAll() {
-    return Rails.review(request.withGiven(List.of()).withApprovals(List.of()))
+    return (request.given().isEmpty() && request.approvals().isEmpty()
+            ? reviewed
+            : Rails.review(request.withGiven(List.of()).withApprovals(List.of())))
         .questionsCoverAllSteps();
   }
 }
