@@ -78,7 +78,7 @@ public final class CommandCall {
             parsed.places(),
             this::printRemark);
     if (!SERVICES.contains(parsed.command())) {
-      local = ofPerson(local, shell);
+      local = ofPerson(local, shell).forRequest();
     }
     this.workspace =
         ManagedClusters.chosen(

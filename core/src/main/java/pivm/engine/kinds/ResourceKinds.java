@@ -27,7 +27,6 @@ import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.manifest.read.FileDigests;
 import pivm.engine.model.manifest.read.FirewallManifest;
 import pivm.engine.model.manifest.read.ImageReader;
-import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.NeedsCheck;
 import pivm.engine.model.manifest.read.NetworkReader;
 import pivm.engine.model.manifest.read.ScriptDigests;
@@ -64,7 +63,7 @@ public final class ResourceKinds {
               (files, context) ->
                   ScriptDigests.add(
                       FileDigests.add(
-                          NeedsCheck.add(ManifestReader.read(files, context.keys())),
+                          NeedsCheck.add(context.guests().apply(files, context.keys())),
                           context.files()),
                       context.files()),
               () -> new DesiredState(List.of()),

@@ -128,7 +128,7 @@ public final class GuestManifests {
           new ManifestReader.Source(
               workspace.relative(file), EntryEdit.apply(SafeFile.read(file), without)));
     }
-    DesiredState inherited = ManifestReader.read(sources, keys).value();
+    DesiredState inherited = workspace.parseGuests(sources, keys).value();
     return edits.stream().map(edit -> edit.simplify(inherited)).toList();
   }
 

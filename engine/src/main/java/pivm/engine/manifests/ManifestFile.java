@@ -156,7 +156,9 @@ public final class ManifestFile<T> {
     if (sources.isEmpty()) {
       return new ReadManifest<>(kind.format().none().get(), List.of());
     }
-    return kind.format().reader().read(sources, new ManifestContext(keys, namedFiles()));
+    return kind.format()
+        .reader()
+        .read(sources, new ManifestContext(keys, namedFiles(), workspace::parseGuests));
   }
 
   /**

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -14,6 +15,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.read.ManifestReader;
+import pivm.engine.model.manifest.read.ReadManifest;
+import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.model.settings.StoreKeys;
@@ -53,6 +58,7 @@ public final class Workspace {
   private boolean loginRead;
   private @Nullable BooleanSupplier personal;
   private SupposedFiles supposed = SupposedFiles.NONE;
+  private @Nullable ParsedGuests parsed;
 
   /**
    * @param directory the current folder
@@ -105,9 +111,37 @@ public final class Workspace {
 
   /** Returns a workspace with the given folder, environment and options. */
   public Workspace with(Path folder, Map<String, String> variables, Map<String, String> others) {
-    var other = new Workspace(folder, home, shipped, variables, others, remarks);
+    return derived(folder, variables, others, remarks);
+  }
+
+  private Workspace derived(
+      Path folder, Map<String, String> variables, Map<String, String> others, Consumer<String> to) {
+    var other = new Workspace(folder, home, shipped, variables, others, to);
     other.personal = personal;
+    other.parsed = parsed;
     return other;
+  }
+
+  /**
+   * Returns a workspace that parses each text of the guests' manifests once, together with those
+   * derived from it. A service takes one for each request, or it would keep them all in memory.
+   */
+  public synchronized Workspace forRequest() {
+    if (parsed != null) {
+      return this;
+    }
+    Workspace other = with(directory, environment, options);
+    other.settings = settings;
+    other.supposed = supposed;
+    other.login = login;
+    other.loginRead = loginRead;
+    other.parsed = new ParsedGuests();
+    return other;
+  }
+
+  /** Reads texts as the guests' manifests, without the files that their entries name. */
+  public ReadManifest<DesiredState> parseGuests(List<ManifestReader.Source> texts, KnownKeys keys) {
+    return parsed == null ? ManifestReader.read(texts, keys) : parsed.of(texts, keys);
   }
 
   /**
@@ -127,7 +161,8 @@ public final class Workspace {
     if (personal == null) {
       return this;
     }
-    var other = new Workspace(directory, home, shipped, environment, options, remarks);
+    Workspace other = with(directory, environment, options);
+    other.personal = null;
     other.supposed = supposed;
     // Settings that are read again would repeat their warnings.
     if (settings != null && !SavedLogin.supplies(settings, SettingKeys.TOKEN)) {
@@ -150,10 +185,9 @@ public final class Workspace {
 
   /** Returns a workspace that reads other texts in place of some files, and shows no warnings. */
   Workspace supposing(SupposedFiles files) {
-    var other = new Workspace(directory, home, shipped, environment, options, _ -> {});
+    Workspace other = derived(directory, environment, options, _ -> {});
     other.settings = settings;
     other.supposed = files;
-    other.personal = personal;
     return other;
   }
 

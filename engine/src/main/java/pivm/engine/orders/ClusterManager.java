@@ -55,7 +55,7 @@ public final class ClusterManager extends ClusterSession implements Manager {
     super(workspace, caller, connection, forPower);
     this.commits =
         new FolderCommits(
-            workspace,
+            workspace(),
             caller.actor(),
             (other, entries, request) -> parts().compared(other, entries, request),
             base());

@@ -78,12 +78,12 @@ public class ClusterSession implements AutoCloseable {
           ExitCode.NOT_PERMITTED,
           "Timers and assistants can't act as root over ssh. Leave out --via cli.");
     }
-    this.workspace = workspace;
+    this.workspace = workspace.forRequest();
     this.caller = caller;
     this.connection = Readings.through(connection);
     this.changes = new ClusterChanges(this.connection, () -> context().store());
-    this.declared = new DeclaredResources(workspace);
-    this.base = new FolderBase(workspace, this::parts);
+    this.declared = new DeclaredResources(this.workspace);
+    this.base = new FolderBase(this.workspace, this::parts);
     this.forPower = forPower;
   }
 

@@ -68,6 +68,7 @@ import pivm.engine.observe.TaskLists;
 import pivm.engine.plan.edit.ManifestEdits;
 import pivm.engine.plan.edit.NamedGuest;
 import pivm.engine.plan.edit.TextReturn;
+import pivm.engine.plan.pipeline.BackgroundObservation;
 import pivm.engine.plan.pipeline.Pipeline;
 import pivm.engine.plan.pipeline.RunIdentities;
 import pivm.engine.plan.record.RequestRecords;
@@ -275,22 +276,21 @@ public record RecoveryRequests(
     RequestRecords records = parts.context().records();
     RequestRecord record = new RunIdentities(parts.context()).toUndo(request.run());
     List<UndoRemainder> remains = new ArrayList<>();
-    RunChanges changes =
-        new RunIdentities(parts.context())
-            .ofOwnGuests(
-                record,
-                record
-                    .changes(
-                        request.guests(),
-                        this::isOff,
-                        new History(parts.context().store())::runsAffecting,
-                        this::lastStart)
-                    .without(kept),
-                remains::add);
+    RunChanges recorded =
+        record
+            .changes(
+                request.guests(),
+                this::isOff,
+                new History(parts.context().store())::runsAffecting,
+                this::lastStart)
+            .without(kept);
     List<Duty.CleanUp> cleanUps =
         record.cleanUps(parts.context().requests().owed(Duty.CleanUp.class));
-    SortedSet<Integer> named = changes.vmids();
-    cleanUps.forEach(one -> named.add(one.vmid()));
+    var seen = BackgroundObservation.at(parts.context().observer(), guests(recorded, cleanUps));
+    RunChanges changes =
+        new RunIdentities(parts.context())
+            .ofOwnGuests(record, recorded, seen.inventory(), remains::add);
+    SortedSet<Integer> named = guests(changes, cleanUps);
     var undone = new AtomicReference<UndoPlanner.Result>();
     var objects = new AtomicReference<CollectionsUndo>();
 
@@ -314,6 +314,7 @@ public record RecoveryRequests(
             .planDirectly(
                 declared.guests(),
                 named,
+                seen,
                 (inventory, all) -> {
                   Function<Inventory, Plan> guests =
                       then -> {
@@ -402,6 +403,12 @@ public record RecoveryRequests(
         workspace,
         declared,
         parts::compared);
+  }
+
+  private static SortedSet<Integer> guests(RunChanges changes, List<Duty.CleanUp> cleanUps) {
+    SortedSet<Integer> vmids = changes.vmids();
+    cleanUps.forEach(one -> vmids.add(one.vmid()));
+    return vmids;
   }
 
   private Inventory withHaState(Inventory seen, RunChanges changes) {

@@ -182,7 +182,8 @@ public record DesiredGuest(
    * True if another entry declares the same values. The entries' positions in the file are ignored.
    */
   public boolean declaresAs(DesiredGuest other) {
-    return at(other.place, other.doubts).equals(other.at(other.place, other.doubts));
+    return equals(other)
+        || at(other.place, other.doubts).equals(other.at(other.place, other.doubts));
   }
 
   /**

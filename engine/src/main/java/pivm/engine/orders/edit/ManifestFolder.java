@@ -66,7 +66,7 @@ public record ManifestFolder(Workspace workspace, Path root) {
     if (variables != null) {
       named.put("--variables", workspace.directory().resolve(variables).toString());
     }
-    return workspace.at(folder, named);
+    return workspace.at(folder, named).forRequest();
   }
 
   /** Copies the folder. Only this user can read the copy. */

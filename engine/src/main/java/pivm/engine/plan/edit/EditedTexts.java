@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,6 +47,7 @@ public final class EditedTexts {
   }
 
   private final Workspace workspace;
+  private final SortedMap<Path, String> found = new TreeMap<>();
   private final SortedMap<Path, Edited> edited = new TreeMap<>();
 
   /** The files to delete, with their texts. */
@@ -64,7 +66,7 @@ public final class EditedTexts {
   void edit(Path file, String empty, UnaryOperator<String> edit, @Nullable Check check)
       throws IOException {
     Edited known = edited.get(file);
-    String read = known != null ? known.read() : Files.exists(file) ? SafeFile.read(file) : null;
+    String read = known != null ? known.read() : read(file);
     String text = known != null ? known.after() : read;
     String before = text == null || text.strip().equals(EMPTY_LIST.strip()) ? empty : text;
     String after = edit.apply(before);
@@ -96,7 +98,7 @@ public final class EditedTexts {
    * @throws IllegalArgumentException if it has neither that text nor the new one
    */
   void rewrite(Path file, String text, String replaces) throws IOException {
-    String read = Files.exists(file) ? SafeFile.read(file) : null;
+    String read = read(file);
     if (!text.equals(read) && !replaces.equals(read == null ? "" : ScriptDigests.of(read))) {
       throw new IllegalArgumentException(
           workspace.relative(file) + " has been edited since the plan was made");
@@ -129,7 +131,15 @@ public final class EditedTexts {
   /** Returns the current text of a file. */
   public String text(Path file) throws IOException {
     Edited known = edited.get(file);
-    return known != null ? known.after() : Files.exists(file) ? SafeFile.read(file) : EMPTY_LIST;
+    return known != null ? known.after() : Objects.requireNonNullElse(read(file), EMPTY_LIST);
+  }
+
+  /** Returns null if there is no such file. Writing checks that it hasn't changed since. */
+  private @Nullable String read(Path file) throws IOException {
+    if (!found.containsKey(file) && Files.exists(file)) {
+      found.put(file, SafeFile.read(file));
+    }
+    return found.get(file);
   }
 
   /** Returns the edited files. */

@@ -63,7 +63,7 @@ record GuestTexts(Workspace workspace, GuestManifests guests, KnownKeys keys, Ed
     for (Path file : files()) {
       sources.add(new ManifestReader.Source(workspace.relative(file), texts.text(file)));
     }
-    return ManifestReader.read(sources, keys).value();
+    return workspace.parseGuests(sources, keys).value();
   }
 
   private List<Finding> guestFaults(String name, String before, String after) {
@@ -76,7 +76,7 @@ record GuestTexts(Workspace workspace, GuestManifests guests, KnownKeys keys, Ed
   }
 
   private ReadManifest<DesiredState> read(String name, String text) {
-    return ManifestReader.read(List.of(new ManifestReader.Source(name, text)), keys);
+    return workspace.parseGuests(List.of(new ManifestReader.Source(name, text)), keys);
   }
 
   private static List<Finding> errors(List<Finding> findings) {

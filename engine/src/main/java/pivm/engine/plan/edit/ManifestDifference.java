@@ -3,6 +3,7 @@ package pivm.engine.plan.edit;
 import pivm.engine.PivmException;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.RequestedFields;
@@ -12,10 +13,13 @@ import pivm.engine.model.plan.RequestedFields;
  * declare, not their text, so a change to a profile counts for every guest that uses the profile.
  *
  * @param was the guests of {@code before}
- * @param now the guests of {@code after}
+ * @param now those guests of {@code after} whose entries are new or have changed
  */
 public record ManifestDifference(
     DeclaredResources before, DesiredState was, DeclaredResources after, DesiredState now) {
+  public ManifestDifference {
+    now = GuestValues.changed(was, now);
+  }
 
   /**
    * Returns what has to be applied to get from one version to the other. If a manifest of the

@@ -25,7 +25,7 @@ public final class BackgroundObservation implements AutoCloseable {
   private volatile @Nullable ClusterOutline outline;
 
   /** The observed cluster, and the time it took to read it. */
-  record Result(Inventory inventory, Duration took) {}
+  public record Result(Inventory inventory, Duration took) {}
 
   private BackgroundObservation(
       Observer observer, ObservationRequest request, Runnable preparation) {
@@ -104,7 +104,7 @@ public final class BackgroundObservation implements AutoCloseable {
   }
 
   /** Reads the cluster now. */
-  static Result at(Observer observer, SortedSet<Integer> wanted) {
+  public static Result at(Observer observer, SortedSet<Integer> wanted) {
     return at(observer, ObservationRequest.of(wanted), _ -> {});
   }
 

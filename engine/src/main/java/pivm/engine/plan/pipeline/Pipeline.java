@@ -317,7 +317,18 @@ public final class Pipeline {
       BiFunction<Inventory, DesiredState, Plan> make,
       ReviewInput input)
       throws InterruptedException {
-    BackgroundObservation.Result first = BackgroundObservation.at(context.observer(), guests);
+    return planDirectly(
+        declared, guests, BackgroundObservation.at(context.observer(), guests), make, input);
+  }
+
+  /** Does the same with a reading that has these guests already. */
+  public PlanningResult planDirectly(
+      DesiredState declared,
+      SortedSet<Integer> guests,
+      BackgroundObservation.Result first,
+      BiFunction<Inventory, DesiredState, Plan> make,
+      ReviewInput input)
+      throws InterruptedException {
     DesiredState desired = templates.sketched(declared, first.inventory().guests());
     BackgroundObservation.Result observed =
         guests.isEmpty() ? first : completed(desired.only(guests), first);

@@ -58,11 +58,10 @@ public final class RunIdentities {
 
   /** Leaves out the changes to guests that have been replaced since, and names each of them. */
   public RunChanges ofOwnGuests(
-      RequestRecord record, RunChanges changes, Consumer<UndoRemainder> left) {
+      RequestRecord record, RunChanges changes, Inventory seen, Consumer<UndoRemainder> left) {
     if (changes.vmids().isEmpty() || record.observed() != null) {
       return changes;
     }
-    Inventory seen = context.observer().observe(ObservationRequest.of(changes.vmids()));
     reader = new IdentityReader(context.proxmox(), seen, context.time().now());
     var guests = new TreeMap<>(changes.guests());
     List<Work> works = new ArrayList<>(changes.works());

@@ -62,17 +62,26 @@ public final class GuestValues {
   /** Returns the guests whose entries are new or have changed, with the fields that differ. */
   public static RequestedFields between(DesiredState before, DesiredState after) {
     var guests = new TreeMap<String, FieldSelection>();
-    for (DesiredGuest now : after.guests()) {
+    for (DesiredGuest now : changed(before, after).guests()) {
       DesiredGuest was = before.guest(now.vmid());
-      if (was == null || !was.declaresAs(now)) {
-        guests.put(
-            Integer.toString(now.vmid()),
-            was == null || was.type() != now.type()
-                ? FieldSelection.ALL
-                : between(was.compared(), now.compared()));
-      }
+      guests.put(
+          Integer.toString(now.vmid()),
+          was == null || was.type() != now.type()
+              ? FieldSelection.ALL
+              : between(was.compared(), now.compared()));
     }
     return RequestedFields.of(ObjectKind.GUESTS, guests);
+  }
+
+  /** Returns the entries that are new or have changed. */
+  public static DesiredState changed(DesiredState before, DesiredState after) {
+    return new DesiredState(
+        after.guests().stream()
+            .filter(now -> {
+              DesiredGuest was = before.guest(now.vmid());
+              return was == null || !was.declaresAs(now);
+            })
+            .toList());
   }
 
   private static FieldSelection between(DesiredGuest was, DesiredGuest now) {

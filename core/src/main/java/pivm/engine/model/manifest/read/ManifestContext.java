@@ -2,6 +2,9 @@ package pivm.engine.model.manifest.read;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.BiFunction;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.schema.KnownKeys;
 
 /**
@@ -9,8 +12,15 @@ import pivm.engine.model.manifest.schema.KnownKeys;
  *
  * @param keys the config keys that a guest can have
  * @param files reads files that entries refer to, such as setup scripts
+ * @param guests parses the guests' manifests, or knows the result already
  */
-public record ManifestContext(KnownKeys keys, NamedFiles files) {
+public record ManifestContext(
+    KnownKeys keys,
+    NamedFiles files,
+    BiFunction<List<ManifestReader.Source>, KnownKeys, ReadManifest<DesiredState>> guests) {
+  public ManifestContext(KnownKeys keys, NamedFiles files) {
+    this(keys, files, ManifestReader::read);
+  }
 
   /** Reads files of the manifest folder. */
   @FunctionalInterface
