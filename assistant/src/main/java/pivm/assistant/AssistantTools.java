@@ -135,7 +135,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
             new Actor.Assistant(UntrustedText.name(client)), version, NetworkConfirmation.NOBODY);
     try (var context =
         COMPARING.contains(tool) || "file".equals(arguments.text("source")) || servesSharedCluster()
-            ? ToolContext.counting(workspace, caller, time.now())
+            ? ToolContext.counting(workspace, caller)
             : new ToolContext(workspace, caller)) {
       ToolAnswer answer;
       try {

@@ -123,7 +123,7 @@ record GitPlans(ToolContext context, ManagerCaller caller, TimeSource time) {
 
   /** The agent counts a commit as applied even if a part of it waits, or isn't compared. */
   private ToolAnswer compared(PlanRecord storedPlan) throws InterruptedException {
-    try (var applied = ToolContext.counting(context.workspace(), caller, time.now())) {
+    try (var applied = ToolContext.counting(context.workspace(), caller)) {
       List<String> lines = new ArrayList<>();
       applied
           .manager()

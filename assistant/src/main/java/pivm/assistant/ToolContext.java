@@ -29,7 +29,6 @@ import pivm.engine.report.DateText;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.request.Request;
 import pivm.gitops.agent.FollowedManifests;
-import pivm.gitops.agent.Following;
 
 /** The state of the cluster, as read during a single tool call. */
 final class ToolContext implements AutoCloseable {
@@ -46,21 +45,10 @@ final class ToolContext implements AutoCloseable {
   /**
    * Opens the active manifests. If the cluster follows a git repository, these are the manifests of
    * the applied commit.
-   *
-   * @param now the current time, used to check whether the agent is suspended
    */
-  static ToolContext counting(Workspace workspace, ManagerCaller caller, Instant now)
+  static ToolContext counting(Workspace workspace, ManagerCaller caller)
       throws InterruptedException {
-    Workspace settings = FollowedManifests.settings(workspace);
-    if (settings == null) {
-      return new ToolContext(workspace, caller);
-    }
-    try (Manager agent = Manager.open(settings, caller)) {
-      boolean follows =
-          agent.ask(Following.SOURCE).filter(source -> source.pauseAt(now) == null).isPresent();
-      return new ToolContext(
-          follows ? agent.ask(FollowedManifests.shown(settings)) : workspace, caller);
-    }
+    return new ToolContext(FollowedManifests.inForce(workspace, caller, false), caller);
   }
 
   Workspace workspace() {

@@ -55,10 +55,7 @@ final class Commands {
             "Plan and apply",
             () ->
                 PlanCommands.entries(
-                    followed,
-                    () ->
-                        RebuildFlow.before(
-                            new ResumeCommand(followed, UpdateCommands::rootCommands)))),
+                    followed, () -> RebuildFlow.before(new ResumeCommand(followed)))),
         new CommandCatalogue.Section("Status and history", InspectionCommands::entries),
         new CommandCatalogue.Section(
             "Guests", () -> withActions(GuestCommands.entries(followed), false)),

@@ -6,6 +6,7 @@ import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -37,20 +38,34 @@ class FrontEndsTest {
 
   @Test
   void noFrontEndReachesPastTheManager() {
+    assertThat(reaching(FrontEndsTest::isFrontEnd)).isEmpty();
+  }
+
+  /** The agent's own state, which says which commit is applied, is in the cluster's store. */
+  @Test
+  void theGitAgentAppliesCommitsThroughTheManager() {
+    assertThat(
+            reaching(name ->
+                name.matches("pivm\\.gitops\\.agent\\.(AgentLoop|CommitRun|DriftWatch)\\b.*")))
+        .isNotEmpty()
+        .allMatch(use -> use.endsWith(" → Store"));
+  }
+
+  private static Set<String> reaching(Predicate<String> isFrontEnd) {
     Set<String> reaching = new TreeSet<>();
     for (JavaClass one : ArchitectureTest.ALL) {
-      if (isFrontEnd(one.getName())) {
+      if (isFrontEnd.test(one.getName())) {
         Stream.concat(
                 one.getDirectDependenciesFromSelf().stream().map(Dependency::getTargetClass),
                 one.getMethodCallsFromSelf().stream()
                     .map(call -> call.getTarget().getRawReturnType()))
-            .filter(used -> used.getName().startsWith("pivm.") && !isFrontEnd(used.getName()))
+            .filter(used -> used.getName().startsWith("pivm.") && !isFrontEnd.test(used.getName()))
             .map(JavaClass::getSimpleName)
             .filter(INSIDE::contains)
             .forEach(used -> reaching.add(one.getSimpleName() + " → " + used));
       }
     }
-    assertThat(reaching).isEmpty();
+    return reaching;
   }
 
   /**

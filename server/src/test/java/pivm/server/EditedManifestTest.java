@@ -16,6 +16,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.run.workers.network.NetworkConfirmation;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.plan.PlanSelection;
+import pivm.simulator.Simulation;
 
 /** A page that was opened before a manifest was edited applies nothing. */
 class EditedManifestTest {
@@ -39,6 +40,25 @@ class EditedManifestTest {
       root.post("/apply", root.answers() + "&answer=rest");
       site.awaitIdle();
       assertThat(site.value(102, "memory")).isEqualTo("640");
+    }
+  }
+
+  @Test
+  void nothingIsAppliedWhileTheSettingsOnlyAllowPlans() throws Exception {
+    try (var site =
+        new Site(
+            folder,
+            ENTRY,
+            Simulation.Options.standard(),
+            false,
+            Map.of("PIVM_PROXMOX_DSC_DRY_RUN", "true"))) {
+      Visitor root = site.root();
+
+      root.post("/apply", root.answers() + "&answer=rest");
+      site.awaitIdle();
+
+      assertThat(site.value(100, "memory")).isEqualTo("512");
+      assertThat(root.get("/run").body()).contains("only allows plans");
     }
   }
 

@@ -1,14 +1,9 @@
 package pivm.cli.gitops;
 
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CommandCall;
-import pivm.engine.ExitCode;
-import pivm.engine.PivmException;
 import pivm.engine.connect.NodeAccess;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.settings.SettingKeys;
@@ -49,34 +44,17 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
   }
 
   @Override
-  public Workspace working(CommandCall call, RootCommands commands)
-      throws IOException, InterruptedException {
+  public Workspace working(CommandCall call) throws InterruptedException {
     ManagedCluster own = pivm.cli.plan.FollowedCluster.usesRepository(call) ? own(call) : null;
     if (own == null) {
       return call.workspace();
     }
-    FollowedManifests.CommitWorkspace applied = FollowedManifests.applied(own);
-    Workspace workspace = call.connected().readingApplied(applied.folder());
-    var added = new ArrayList<>(commands.in(workspace));
-    if (!added.isEmpty()) {
-      added.removeAll(commands.in(call.workspace()));
-    }
-    if (!added.isEmpty()) {
-      throw new PivmException(
-          ExitCode.NOT_PERMITTED,
-          List.of(
-              "Commit "
-                  + applied.commit().title()
-                  + " would run this as root: "
-                  + String.join("; ", added)
-                  + ". Nothing was done.",
-              "To allow that command, add the same setting to the manifest in "
-                  + call.workspace().manifests()
-                  + "."),
-          null);
-    }
+    return reading(call, FollowedManifests.applied(own));
+  }
+
+  private static Workspace reading(CommandCall call, FollowedManifests.CommitWorkspace applied) {
     printCommit(call, applied.commit());
-    return workspace;
+    return applied.with(call.connected(), call.workspace().manifests());
   }
 
   /** Like {@link #working}, for a command that must work without the managers' database. */
@@ -85,9 +63,7 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
     if (own == null) {
       return call.workspace();
     }
-    FollowedManifests.CommitWorkspace applied = FollowedManifests.lastKnown(own);
-    printCommit(call, applied.commit());
-    return call.connected().readingApplied(applied.folder());
+    return reading(call, FollowedManifests.lastKnown(own));
   }
 
   @Override

@@ -8,7 +8,6 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
 
@@ -25,9 +24,7 @@ public final class ImagesSyncCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     try (Manager manager = new FollowedRepository().manager(call)) {
       var flow = new ApplyFlow(call, manager, Request.Reconcile.of(ResourceKinds.IMAGES));
-      if (call.parsed().has("--dry-run")
-          || call.settings().flag(SettingKeys.DRY_RUN)
-          || call.settings().flag(SettingKeys.IMAGE_DRY_RUN)) {
+      if (flow.isDryRun()) {
         flow.show();
         return flow.shown();
       }

@@ -9,7 +9,6 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.NetworkDiff;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.report.PrintableText;
@@ -37,7 +36,7 @@ final class NetworkApplyCommand implements Command {
     Request request = SelectedResources.of(call, List.of(ResourceKinds.NETWORK));
     try (Manager manager = call.manager()) {
       var flow = new ApplyFlow(call, manager, request);
-      if (call.parsed().has("--dry-run") || call.settings().flag(SettingKeys.DRY_RUN)) {
+      if (flow.isDryRun()) {
         diffs(call, manager, flow.show().planned());
         return flow.shown();
       }

@@ -3,13 +3,11 @@ package pivm.cli.nodes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.plan.ApplyFlow;
@@ -25,9 +23,6 @@ import pivm.engine.answers.LastUpdates.Part;
 import pivm.engine.answers.LastUpdates.Progress;
 import pivm.engine.answers.UpdateQueries;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manifests.ManifestFile;
-import pivm.engine.manifests.Workspace;
-import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.PreparedPlan;
@@ -96,8 +91,7 @@ record UpdateCommand(@Nullable Part part) implements Command {
     if (type() != null && call.parsed().has("--waiting")) {
       return waiting(call);
     }
-    try (Manager manager =
-        Manager.open(new FollowedRepository().working(call, this::asRoot), call.caller())) {
+    try (Manager manager = Manager.open(new FollowedRepository().working(call), call.caller())) {
       boolean resume = type() == null && call.parsed().has("--continue");
       if (resume || last) {
         Progress progress = manager.ask(Progress.QUERY);
@@ -120,7 +114,7 @@ record UpdateCommand(@Nullable Part part) implements Command {
         return withoutVms(call);
       }
       var flow = new ApplyFlow(call, manager, request);
-      if (call.parsed().has("--dry-run") || manager.ask(new UpdateQueries.OnlyPlanned(request))) {
+      if (flow.isDryRun()) {
         PreparedPlan shown = flow.show();
         if (part == Part.HOSTS) {
           showPackages(call, shown.packages());
@@ -167,25 +161,6 @@ record UpdateCommand(@Nullable Part part) implements Command {
             "Specify the VMs (pivm update vms 101), or add \"vms\": [\"*\"] to "
                 + ResourceKinds.CONTAINER_UPDATES.path()),
         null);
-  }
-
-  /** Returns the manifests' commands that the update runs as root. */
-  List<String> asRoot(Workspace workspace) {
-    List<String> commands = new ArrayList<>();
-    if (part != Part.HOSTS) {
-      Stream.ofNullable(
-              ManifestFile.of(workspace, ResourceKinds.CONTAINER_UPDATES)
-                  .value(KnownKeys.builtIn())
-                  .healthCheck())
-          .forEach(commands::add);
-    }
-    if (type() == null) {
-      commands.addAll(
-          ManifestFile.of(workspace, ResourceKinds.HOST_UPDATES)
-              .value(KnownKeys.builtIn())
-              .healthChecks());
-    }
-    return commands;
   }
 
   /** Returns null if nodes are updated. */

@@ -1,11 +1,8 @@
 package pivm.cli.nodes;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.CommandEntry;
 import pivm.engine.answers.LastUpdates.Part;
-import pivm.engine.request.Request;
 
 /** The commands to update guests and nodes. */
 public final class UpdateCommands {
@@ -77,15 +74,4 @@ public final class UpdateCommands {
   }
 
   private UpdateCommands() {}
-
-  /** Returns what an update has to check in a commit; null for any other request. */
-  public static FollowedCluster.@Nullable RootCommands rootCommands(Request request) {
-    return switch (request) {
-      case Request.UpdateAll _ -> new UpdateCommand(null)::asRoot;
-      case Request.UpdateHosts _ -> new UpdateCommand(Part.HOSTS)::asRoot;
-      case Request.UpdateContainers _, Request.UpdateVms _ ->
-          new UpdateCommand(Part.CONTAINERS)::asRoot;
-      default -> null;
-    };
-  }
 }

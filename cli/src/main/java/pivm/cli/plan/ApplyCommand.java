@@ -17,7 +17,6 @@ import pivm.engine.answers.CatchUp;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.SafeFile;
-import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.orders.Keeping;
 import pivm.engine.orders.Manager;
 import pivm.engine.rails.Actor;
@@ -79,7 +78,7 @@ public final class ApplyCommand implements Command {
                   && !request.resources().contains(ResourceKinds.NETWORK)
               ? SkippedNetwork.of(call, manager)
               : "";
-      boolean dry = call.parsed().has("--dry-run") || call.settings().flag(SettingKeys.DRY_RUN);
+      boolean dry = flow.isDryRun();
       if (dry) {
         flow.show();
       }

@@ -27,6 +27,7 @@ import pivm.engine.orders.apply.ApplyClient;
 import pivm.engine.orders.apply.LoginNeed;
 import pivm.engine.orders.apply.PlanDecision;
 import pivm.engine.orders.edit.ManifestCopy;
+import pivm.engine.plan.DryRuns;
 import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
@@ -146,6 +147,7 @@ public final class ApplyFlow implements ApplyClient {
    * @return false if it isn't to run; {@link #shown} then has the exit code
    */
   public boolean agreesTo(ManifestCopy draft) throws InterruptedException {
+    manager.checkApplicable(request);
     try (Manager other = manager.with(draft.workspace())) {
       return agreesTo(other);
     }
@@ -221,6 +223,11 @@ public final class ApplyFlow implements ApplyClient {
   public ApplyFlow silentOnSuccess() {
     manner.printsResult = false;
     return this;
+  }
+
+  /** True if an option, a setting or a manifest only allows the plan to be shown. */
+  public boolean isDryRun() {
+    return call.isDryRun() || DryRuns.areRequired(request, manager.workspace(), manager.declared());
   }
 
   /** Shows the plan and changes nothing. */

@@ -192,9 +192,6 @@ public final class EditFlow {
                 : "The manifest was edited, which changes nothing in Proxmox.");
         return ExitCode.DONE;
       }
-      if (EditOffer.isOnlyPlanned(call, request)) {
-        throw call.parsed().usage("the setting DRY_RUN only allows plans here; leave out " + APPLY);
-      }
       ApplyFlow flow = new ApplyFlow(call, manager, request.in(RunOptionFlags.of(call))).speltOut();
       boolean agreed = !new Prompt(call).present() || flow.agreesTo(draft);
       if (agreed || draft.lines().isEmpty()) {

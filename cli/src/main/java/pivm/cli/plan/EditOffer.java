@@ -12,13 +12,13 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.connect.DeclaredResources;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.settings.FolderKeys;
-import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.orders.Manager;
 import pivm.engine.orders.ManifestHome;
 import pivm.engine.orders.edit.ManifestCopy;
+import pivm.engine.plan.DryRuns;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
@@ -76,20 +76,14 @@ public record EditOffer(CommandCall call, ManifestHome home, String next) {
     try {
       Request.Reconcile request = draft.request(named, SelectedResources.network(call));
       return request == null
-              || isOnlyPlanned(call, request)
+              || DryRuns.areRequired(
+                  request, call.workspace(), new DeclaredResources(draft.workspace()))
               || !EditFlow.errors(draft.workspace()).isEmpty()
           ? null
           : request.in(RunOptionFlags.of(call));
     } catch (PivmException | UncheckedIOException unusable) {
       return null;
     }
-  }
-
-  /** True if the settings forbid applying a request. */
-  static boolean isOnlyPlanned(CommandCall call, Request.Reconcile request) {
-    return call.settings().flag(SettingKeys.DRY_RUN)
-        || (request.resources().contains(ResourceKinds.IMAGES)
-            && call.settings().flag(SettingKeys.IMAGE_DRY_RUN));
   }
 
   private ExitCode make(ManifestCopy draft, Request request, Writer writer)

@@ -1,7 +1,5 @@
 package pivm.cli.plan;
 
-import java.io.IOException;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.manifests.Workspace;
@@ -36,17 +34,9 @@ public interface FollowedCluster {
    * commit. This method is used for actions that only this machine may perform, such as package
    * updates.
    *
-   * @param commands the commands that manifests run as root. A repository may only use commands
-   *     that also appear in this machine's own manifests
-   * @throws pivm.engine.PivmException if that commit can't be read, or contains other commands
+   * @throws pivm.engine.PivmException if that commit can't be read
    */
-  Workspace working(CommandCall call, RootCommands commands)
-      throws IOException, InterruptedException;
-
-  /** The commands that a manifest tells PIVM to run as root. */
-  interface RootCommands {
-    List<String> in(Workspace workspace) throws IOException;
-  }
+  Workspace working(CommandCall call) throws InterruptedException;
 
   /**
    * True if the command uses the manifests from the cluster's git repository, which it does unless

@@ -1,5 +1,6 @@
 package pivm.cli.plan;
 
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
@@ -45,6 +46,13 @@ public record ProposalPrinter(CommandCall call) {
                     + one.sentence().replaceFirst("\\.$", ", or until you run pivm guest release ")
                     + guests.entries().getFirst().vmid()
                     + ".");
+        case Finished.HeldForTime(HeldUntilMerged guests, Instant until) ->
+            call.printProgress(
+                "The manifest stays as it is. Applies leave %s alone until %s, or until you run pivm guest release %d."
+                    .formatted(
+                        guests.subjects(),
+                        call.output().dates().moment(until),
+                        guests.entries().getFirst().vmid()));
         case Finished.Proposed proposal -> {
           if (!call.output().json()) {
             printChange(proposal.lines(), proposal.planned());
@@ -52,6 +60,7 @@ public record ProposalPrinter(CommandCall call) {
           printSent(proposal);
         }
         case Finished.NotProposed(PivmException why) -> why.lines().forEach(call::printProgress);
+        case Finished.Unread _ -> call.printReason("warning: " + one.sentence());
         case Finished.NotWritten(RuntimeException why) -> throw why;
       }
     }

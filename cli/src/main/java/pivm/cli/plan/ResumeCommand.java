@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -29,17 +28,9 @@ import pivm.engine.request.Request;
 public final class ResumeCommand implements Command {
 
   private final FollowedCluster followed;
-  private final Function<Request, FollowedCluster.@Nullable RootCommands> rootCommands;
 
-  /**
-   * @param rootCommands gives the commands that a request's manifests have run as root; null if the
-   *     request is no update
-   */
-  public ResumeCommand(
-      FollowedCluster followed,
-      Function<Request, FollowedCluster.@Nullable RootCommands> rootCommands) {
+  public ResumeCommand(FollowedCluster followed) {
     this.followed = followed;
-    this.rootCommands = rootCommands;
   }
 
   @Override
@@ -119,12 +110,13 @@ public final class ResumeCommand implements Command {
 
     /** Under git, work on guests and nodes goes on with the applied commit's manifests. */
     @Override
-    public Workspace inGit(Request request) throws IOException, InterruptedException {
-      FollowedCluster.RootCommands asRoot = rootCommands.apply(request);
-      if (asRoot != null) {
-        return followed.working(call, asRoot);
-      }
+    public Workspace inGit(Request request) throws InterruptedException {
       return switch (request) {
+        case Request.UpdateAll _,
+            Request.UpdateHosts _,
+            Request.UpdateContainers _,
+            Request.UpdateVms _ ->
+            followed.working(call);
         case Request.Reconcile _,
             Request.Rebuild _,
             Request.RevertNetwork _,

@@ -33,9 +33,12 @@ import pivm.proxmox.json.Json;
  */
 record ScheduleFlow(CommandCall call, Manager manager, boolean followsGit) {
 
-  ExitCode run(Request request, String time) throws InterruptedException {
+  ExitCode run(Request asked, String time) throws InterruptedException {
     Instant now = manager.time().now();
-    Order order = Order.of(request).startingAt(start(time, now));
+    Instant start = start(time, now);
+    Request request =
+        asked instanceof Request.Act act ? ActionFlow.lasting(call, act, start) : asked;
+    Order order = Order.of(request).startingAt(start);
     Actor actor = call.caller().actor();
     try (PlanDraft draft = PlanDraft.of(manager.workspace(), List.of(order), call.caller())) {
       PlanningResult planned = Objects.requireNonNull(draft.next().prepared()).planned();

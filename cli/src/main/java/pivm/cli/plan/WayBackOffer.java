@@ -7,7 +7,6 @@ import pivm.cli.terminal.Prompt;
 import pivm.engine.answers.FollowsGit;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.orders.Manager;
-import pivm.engine.orders.Resumption;
 import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
@@ -34,11 +33,13 @@ record WayBackOffer(CommandCall call, Manager manager) {
                 guests.size() == 1
                     ? "Go back to the settings that it last started with, and start it?"
                     : "Go back to the settings that they last started with, and start them?")) {
-      manager.carryOut(Resumption.LEAVE);
-      new ApplyFlow(call, manager, new Request.Undo(run.run(), guests))
-          .withoutConfirmations()
-          .unasked()
-          .apply();
+      // The way back is a request of its own, even after a resume.
+      try (Manager fresh = manager.with(manager.workspace())) {
+        new ApplyFlow(call, fresh, new Request.Undo(run.run(), guests))
+            .withoutConfirmations()
+            .unasked()
+            .apply();
+      }
     }
   }
 

@@ -11,11 +11,15 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import pivm.assistant.AssistantTools;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.FollowedScene;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manifests.Workspace;
+import pivm.proxmox.TimeSource;
+import pivm.proxmox.json.Json;
 
 /**
  * On a cluster that follows git, timers ignore manifests that were installed earlier on the node.
@@ -44,14 +48,32 @@ class FollowingTimersTest extends FollowedScene {
   }
 
   private InProcess.Result timer(boolean root, String... words) throws IOException {
+    var variables = variables(root);
+    variables.put("PIVM_ACTOR", "timer:pivm-updates");
+    return new InProcess(installed, Map.copyOf(variables), Terminal.none(), "").run(words);
+  }
+
+  private String assistantsUpdate() throws Exception {
+    var workspace =
+        new Workspace(installed, installed, installed, variables(true), Map.of(), _ -> {});
+    try (var tools = new AssistantTools(workspace, "test", TimeSource.system())) {
+      Json.Obj task =
+          Json.object()
+              .put("task", "update")
+              .put("targets", Json.array(List.of(Json.of("all_containers"))))
+              .build();
+      return tools.call("gemini-cli", "plan_task", task).text();
+    }
+  }
+
+  private Map<String, String> variables(boolean root) throws IOException {
     var variables = new HashMap<>(environment());
     if (root) {
       variables.keySet().removeIf(name -> name.matches("PIVM_(ENDPOINT|TOKEN|FINGERPRINT)"));
       variables.putAll(InProcess.onNode(simulation, folder));
     }
     variables.put("PIVM_SETUP_INSTALL_DIR", installed.toString());
-    variables.put("PIVM_ACTOR", "timer:pivm-updates");
-    return new InProcess(installed, Map.copyOf(variables), Terminal.none(), "").run(words);
+    return variables;
   }
 
   @Test
@@ -68,12 +90,28 @@ class FollowingTimersTest extends FollowedScene {
   }
 
   @Test
+  void soDoAnAssistantsUpdates() throws Exception {
+    assertThat(assistantsUpdate()).contains("lxc 100").doesNotContain("lxc 102");
+  }
+
+  @Test
   void soDoesWhatLooksForDriftAndWhatFetchesImages() throws Exception {
     assertThat(timer(false, "drift", "--quiet").out())
         .contains("Manifests of commit " + git.head().substring(0, 7), "in sync");
     InProcess.Result images = timer(false, "images", "sync", "--yes", "--quiet");
     assertThat(images.exit()).as(images.toString()).isEqualTo(ExitCode.DONE);
     assertThat(timer(false, "apply", "guests", "--yes").exit()).isEqualTo(ExitCode.BLOCKED);
+    assertThat(memoryOf(100)).isEqualTo("640");
+  }
+
+  @Test
+  void theAgentAppliesNothingWhileTheSettingsOnlyAllowPlans() throws Exception {
+    commit("More", memory(100, 768));
+    var variables = new HashMap<>(environment());
+    variables.put("PIVM_PROXMOX_DSC_DRY_RUN", "true");
+
+    assertThat(pivm().with(variables).run("gitops", "run", "--once").toString())
+        .contains("only allows plans");
     assertThat(memoryOf(100)).isEqualTo("640");
   }
 
@@ -101,6 +139,7 @@ class FollowingTimersTest extends FollowedScene {
       assertThat(refused.exit()).as(refused.toString()).isEqualTo(ExitCode.NOT_PERMITTED);
       assertThat(refused.err()).contains("touch /root/owned");
     }
+    assertThat(assistantsUpdate()).contains("would run this as root: touch /root/owned");
   }
 
   @Test

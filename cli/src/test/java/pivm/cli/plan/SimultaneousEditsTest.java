@@ -131,6 +131,7 @@ class SimultaneousEditsTest extends GuestsFixture {
   @Test
   void anEditDoesNotHoldUpOtherRunsWhileItsPersonLogsIn() {
     var meanwhile = new AtomicReference<InProcess.Result>();
+    var seenByTimer = new AtomicReference<String>();
     var screen = new ByteArrayOutputStream();
     var person =
         new InputStream() {
@@ -143,6 +144,7 @@ class SimultaneousEditsTest extends GuestsFixture {
           public int read(byte[] into, int from, int length) {
             if (screen.toString(StandardCharsets.UTF_8).contains("Password of root@pam")) {
               meanwhile.set(pivm.run("snapshot", "100", "meanwhile", "--yes", "--no-wait"));
+              seenByTimer.set(pivm.run("plan").out());
               return -1;
             }
             System.arraycopy("yes\n".getBytes(StandardCharsets.UTF_8), 0, into, from, 4);
@@ -166,6 +168,7 @@ class SimultaneousEditsTest extends GuestsFixture {
 
     assertThat(meanwhile.get()).as("%s", result).isNotNull();
     assertThat(meanwhile.get().exit()).as("%s", meanwhile).isEqualTo(ExitCode.DONE);
+    assertThat(seenByTimer.get()).doesNotContain("j1");
     assertThat(result.err()).contains("taken back");
   }
 

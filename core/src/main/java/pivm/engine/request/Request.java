@@ -1,5 +1,6 @@
 package pivm.engine.request;
 
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -245,6 +246,13 @@ public sealed interface Request {
 
     public Act(int vmid, GuestActionPlanner action) {
       this(new TreeSet<>(List.of(vmid)), action);
+    }
+
+    /** See {@link RunOptions#until}. */
+    public Act lasting(Instant until) {
+      RunOptions other = manner == null ? RunOptions.USUAL : manner;
+      return new Act(
+          vmids, action, new RunOptions(other.oneByOne(), other.growFileSystems(), until));
     }
   }
 

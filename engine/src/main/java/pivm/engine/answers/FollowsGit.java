@@ -16,8 +16,7 @@ public enum FollowsGit implements Query.Brief<Boolean> {
 
   @Override
   public Boolean answer(ClusterSession cluster, Visibility viewer) {
-    GitSource source = cluster.source();
-    return source != null && (this == AT_ALL || source.pauseAt(cluster.time().now()) == null);
+    return (this == AT_ALL ? cluster.source() : cluster.activeSource()) != null;
   }
 
   /**

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.LastUpdates.Part;
@@ -15,14 +14,12 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.HostUpdates;
-import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.report.UpdateStatus;
 import pivm.engine.report.UpdateStatus.LastUpdate;
 import pivm.engine.report.UpdateStatus.NodeUpdates;
 import pivm.engine.report.UpdateStatus.WaitingUpdates;
-import pivm.engine.request.Request;
 import pivm.engine.text.calendar.CalendarExpression;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
@@ -125,33 +122,5 @@ public final class UpdateQueries {
               CalendarExpression.parse(guests, zone).next(cluster.time().now()),
               hosts.hold());
         };
-  }
-
-  /** True for an apply or update that a manifest or a setting restricts to dry runs. */
-  public record OnlyPlanned(Request request) implements Query<Boolean> {
-    @Override
-    public Boolean answer(ClusterSession cluster, Visibility viewer) {
-      return switch (request) {
-        case Request.UpdateAll _ -> guests(cluster) || nodes(cluster);
-        case Request.UpdateContainers _, Request.UpdateVms _ -> guests(cluster);
-        case Request.UpdateHosts _ -> nodes(cluster);
-        case Request.Reconcile apply ->
-            !cluster.caller().rebuilds()
-                && (cluster.workspace().settings().flag(SettingKeys.DRY_RUN)
-                    || (apply.resources().equals(Set.of(ResourceKinds.IMAGES))
-                        && cluster.workspace().settings().flag(SettingKeys.IMAGE_DRY_RUN)));
-        default -> false;
-      };
-    }
-
-    private static boolean guests(ClusterSession cluster) {
-      return cluster.declared().of(ResourceKinds.CONTAINER_UPDATES).dryRun()
-          || cluster.workspace().settings().flag(SettingKeys.LXC_DRY_RUN);
-    }
-
-    private static boolean nodes(ClusterSession cluster) {
-      return cluster.declared().of(ResourceKinds.HOST_UPDATES).dryRun()
-          || cluster.workspace().settings().flag(SettingKeys.HOST_DRY_RUN);
-    }
   }
 }

@@ -38,8 +38,14 @@ public final class Workspace {
   /** The option that names the original of a copied manifest folder. */
   public static final String ORIGINAL = "original folder";
 
-  /** The option that marks the manifests of the commit that the git agent has applied. */
+  /**
+   * The option that marks the manifests of the commit that the git agent has applied, with its
+   * title.
+   */
   public static final String APPLIED_COMMIT = "applied commit";
+
+  /** The option that names this machine's own manifests, in whose place a commit's are read. */
+  public static final String OWN_MANIFESTS = "own manifests";
 
   /** The option that selects a cluster. */
   public static final String CLUSTER = "--cluster";
@@ -196,10 +202,15 @@ public final class Workspace {
     return supposing(supposed);
   }
 
-  /** Like {@link #reading}, for the folder of the commit that the git agent has applied. */
-  public Workspace readingApplied(Path manifests) {
+  /**
+   * Like {@link #reading}, for the folder of the commit that the git agent has applied.
+   *
+   * @param own the manifest folder of this machine
+   */
+  public Workspace readingApplied(Path manifests, String commit, Path own) {
     var other = new HashMap<>(options);
-    other.put(APPLIED_COMMIT, "");
+    other.put(APPLIED_COMMIT, commit);
+    other.put(OWN_MANIFESTS, own.toString());
     return with(directory, environment, other).reading(manifests);
   }
 

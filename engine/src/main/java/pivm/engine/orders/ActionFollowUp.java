@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manifests.Workspace;
@@ -27,9 +28,12 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.observe.Observer;
 import pivm.engine.orders.apply.ActionHolds;
+import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.edit.ManifestTexts;
 import pivm.engine.plan.pipeline.EntryIdentities;
 import pivm.engine.plan.result.ApplyOutcome;
+import pivm.engine.plan.result.Finished;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.engine.request.Request;
 import pivm.proxmox.ProxmoxException;
@@ -43,12 +47,14 @@ import pivm.proxmox.ProxmoxException;
  * @param destroyed the guests whose entries go, with their last names if these are known
  * @param cause the reason why the guests are held until git has the same values
  * @param done what was done: {@code moved to pve-2}
+ * @param unread the guests of which it isn't known whether the action has taken effect
  */
 public record ActionFollowUp(
     SortedMap<Integer, List<String>> fields,
     Map<Integer, String> destroyed,
     Hold.Cause cause,
-    String done) {
+    String done,
+    List<Finished> unread) {
 
   /**
    * Follows an apply. An action can take effect although its run fails or is stopped, such as a
@@ -56,20 +62,21 @@ public record ActionFollowUp(
    */
   static ActionFollowUp of(ClusterManager manager, Request.Act act, ApplyOutcome outcome) {
     SortedSet<Integer> done = outcome.wellDone(act.vmids());
+    List<Finished> unread = new ArrayList<>();
     // An empty plan needs no approval, so it must not let an assistant's command edit entries.
     if (outcome.run() != null
-        || (outcome.prepared().planned().plan().isEmpty() && !manager.isAssistantsCommand())) {
+        || (outcome.prepared().planned().plan().isEmpty()
+            && !isAssistantsCommand(manager.caller()))) {
       var others = new TreeSet<>(act.vmids());
       others.removeAll(done);
       others.removeAll(outcome.unsettled());
-      done.addAll(reached(manager, others, act.action()));
+      done.addAll(reached(manager, others, act.action(), unread));
     }
-    try {
-      return of(manager, done, act.action(), outcome.prepared().planned().inventory());
-    } catch (ProxmoxException unread) {
-      manager.keepHolds();
-      throw unread;
-    }
+    return of(manager, done, act.action(), outcome.prepared().planned().inventory(), unread);
+  }
+
+  private static boolean isAssistantsCommand(ManagerCaller caller) {
+    return caller.actor() instanceof Actor.Assistant && !caller.hasTurn();
   }
 
   /**
@@ -91,7 +98,7 @@ public record ActionFollowUp(
       fields.put(vmid, ActionHolds.switched(entry, DesiredGuest.Power.RUNNING));
       fields.values().removeIf(List::isEmpty);
     }
-    return new ActionFollowUp(fields, Map.of(), Hold.Cause.CHANGED, "restored");
+    return new ActionFollowUp(fields, Map.of(), Hold.Cause.CHANGED, "restored", List.of());
   }
 
   /** Adds the guests of a later run. */
@@ -100,7 +107,12 @@ public record ActionFollowUp(
     allFields.putAll(later.fields);
     var allDestroyed = new TreeMap<>(destroyed);
     allDestroyed.putAll(later.destroyed);
-    return new ActionFollowUp(allFields, allDestroyed, cause, done);
+    return new ActionFollowUp(
+        allFields,
+        allDestroyed,
+        cause,
+        done,
+        Stream.concat(unread.stream(), later.unread.stream()).distinct().toList());
   }
 
   /** Follows an action whose process was killed. */
@@ -109,14 +121,20 @@ public record ActionFollowUp(
         manager.source() != null
             ? act.vmids()
             : new ActionHolds(manager.books()).among(act.vmids(), manager.declared().guests());
-    return of(manager, reached(manager, held, act.action()), act.action(), null);
+    List<Finished> unread = new ArrayList<>();
+    return of(manager, reached(manager, held, act.action(), unread), act.action(), null, unread);
   }
 
   /**
    * Returns the guests that are seen in the state that the action leads to, unlike their entries.
+   *
+   * @param unread receives those that can't be read
    */
   private static SortedSet<Integer> reached(
-      ClusterManager manager, SortedSet<Integer> vmids, GuestActionPlanner action) {
+      ClusterManager manager,
+      SortedSet<Integer> vmids,
+      GuestActionPlanner action,
+      List<Finished> unread) {
     var reached = new TreeSet<Integer>();
     for (int vmid : vmids) {
       DesiredGuest entry = manager.declared().guests().guest(vmid);
@@ -128,18 +146,11 @@ public record ActionFollowUp(
               : action.settled(seen) != null) {
             reached.add(vmid);
           } else if (seen != null && seen.config() == null) {
-            manager.keepHolds();
+            unread.add(new Finished.Unread(vmid, "its node doesn't answer"));
           }
         }
-      } catch (ProxmoxException unread) {
-        manager.keepHolds();
-        manager
-            .workspace()
-            .remark(
-                "warning: the entry of guest "
-                    + vmid
-                    + " stays as it is, because the guest can't be read: "
-                    + unread.getMessage());
+      } catch (ProxmoxException failed) {
+        unread.add(new Finished.Unread(vmid, String.valueOf(failed.getMessage())));
       }
     }
     return reached;
@@ -149,7 +160,8 @@ public record ActionFollowUp(
       ClusterManager manager,
       SortedSet<Integer> vmids,
       GuestActionPlanner action,
-      @Nullable Inventory before) {
+      @Nullable Inventory before,
+      List<Finished> unread) {
     String done =
         switch (action) {
           case GuestActionPlanner.Start _ -> "started";
@@ -169,7 +181,8 @@ public record ActionFollowUp(
             ? names(vmids, before == null ? Map.of() : before.guests())
             : Map.of(),
         action.power() == null ? Hold.Cause.CHANGED : Hold.Cause.SWITCHED,
-        done);
+        done,
+        List.copyOf(unread));
   }
 
   /** Leaves out the entries whose VMIDs other guests may have now. */

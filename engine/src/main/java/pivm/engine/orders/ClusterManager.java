@@ -9,12 +9,10 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.Query;
-import pivm.engine.answers.UpdateQueries;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.Workspace;
-import pivm.engine.memory.OpenRequest;
 import pivm.engine.memory.Owed;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.Step;
@@ -28,6 +26,7 @@ import pivm.engine.orders.apply.Turn;
 import pivm.engine.orders.assistant.AssistantGate;
 import pivm.engine.orders.keep.OfferLog;
 import pivm.engine.plan.ClusterSession;
+import pivm.engine.plan.DryRuns;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.books.AnswerStore;
 import pivm.engine.plan.books.GitSource;
@@ -47,12 +46,18 @@ import pivm.engine.store.Store;
  */
 public final class ClusterManager extends ClusterSession implements Manager {
   private final FolderCommits commits;
-  private int outdatedEntries;
-  private @Nullable Owed resumed;
+
+  /** The unfinished request that this manager's runs are part of; null if they are new requests. */
+  private final @Nullable Owed resumed;
 
   ClusterManager(
-      Workspace workspace, ManagerCaller caller, ClusterConnection connection, boolean forPower) {
+      Workspace workspace,
+      ManagerCaller caller,
+      ClusterConnection connection,
+      boolean forPower,
+      @Nullable Owed resumed) {
     super(workspace, caller, connection, forPower);
+    this.resumed = resumed;
     this.commits =
         new FolderCommits(
             workspace(),
@@ -73,7 +78,13 @@ public final class ClusterManager extends ClusterSession implements Manager {
   static ClusterManager open(
       Workspace given, ManagerCaller caller, boolean manyReads, boolean forPower) {
     Workspace workspace = usable(given, caller);
-    return new ClusterManager(workspace, caller, connect(workspace, manyReads), forPower);
+    return new ClusterManager(workspace, caller, connect(workspace, manyReads), forPower, null);
+  }
+
+  static ClusterManager resuming(Workspace given, ManagerCaller caller, Owed request) {
+    Workspace workspace = usable(given, caller);
+    return new ClusterManager(
+        workspace, caller, connect(workspace, caller.rebuilds()), false, request);
   }
 
   @Override
@@ -96,14 +107,7 @@ public final class ClusterManager extends ClusterSession implements Manager {
   public ApplyOutcome apply(
       @Nullable EditRun edit, Request request, List<String> ids, ApplyClient client)
       throws InterruptedException {
-    checkManifestsApply(request);
-
-    if (resumed == null && ask(new UpdateQueries.OnlyPlanned(request))) {
-      throw new PivmException(
-          ExitCode.BLOCKED,
-          "Nothing was changed: DRY_RUN in the settings, or dry_run in an update's manifest, only allows plans.");
-    }
-
+    checkApplicable(request);
     RequestApplier applier = applier();
     try (Turn turn = applier.turn(request, client)) {
       EditRun.Run run = () -> run(applier, request, ids, client, turn);
@@ -113,14 +117,11 @@ public final class ClusterManager extends ClusterSession implements Manager {
         PlanningResult planned = outcome.prepared().planned();
         books().applied().begin(planned.inventory(), planned.plan().comparison().kept());
       }
-      int before = outdatedEntries;
-      try {
-        return outcome.accepted() ? outcome.with(finish(outcome, client)) : outcome;
-      } finally {
-        if (outdatedEntries > before) {
-          turn.atEnd(() -> {});
-        }
+      List<Finished> finished = outcome.accepted() ? finish(outcome, client) : List.of();
+      if (!Finished.owesEntries(finished)) {
+        turn.finished();
       }
+      return outcome.with(finished);
     }
   }
 
@@ -162,31 +163,6 @@ public final class ClusterManager extends ClusterSession implements Manager {
     return resumed != null && resumed.open().request() instanceof Request.Act act
         ? finishing.afterKill(resumed.open(), act, outcome, client)
         : finishing.after(outcome, client);
-  }
-
-  /** Lets the manifests follow an action that was killed, and has nothing left to run. */
-  public List<Finished> finishKilled(OpenRequest begun, Request.Act act)
-      throws InterruptedException {
-    return new Finishing(this, caller()).afterKill(begun, act);
-  }
-
-  /** Makes this manager's next runs part of an unfinished request; null for new requests. */
-  public void resume(@Nullable Owed request) {
-    resumed = request;
-  }
-
-  /** Keeps the guests of the last action on hold, because their entries couldn't be updated. */
-  void keepHolds() {
-    outdatedEntries++;
-  }
-
-  /** True if the entries of an action's guests couldn't be updated. */
-  public boolean hasOutdatedEntries() {
-    return outdatedEntries > 0;
-  }
-
-  boolean isAssistantsCommand() {
-    return caller().actor() instanceof Actor.Assistant && !caller().hasTurn();
   }
 
   /**
@@ -235,6 +211,18 @@ public final class ClusterManager extends ClusterSession implements Manager {
     return Turn.awaitIdleCluster(context(), client, purpose);
   }
 
+  @Override
+  public void checkApplicable(Request request) {
+    checkManifestsApply(request);
+    if (resumed == null
+        && !caller().rebuilds()
+        && DryRuns.areRequired(request, workspace(), declared())) {
+      throw new PivmException(
+          ExitCode.BLOCKED,
+          "Nothing was changed: DRY_RUN in the settings, or dry_run in an update's manifest, only allows plans.");
+    }
+  }
+
   private void checkManifestsApply(Request request) {
     if (caller().rebuilds()) {
       return;
@@ -243,8 +231,8 @@ public final class ClusterManager extends ClusterSession implements Manager {
     if (request instanceof Request.Reconcile
         && !(caller().actor() instanceof Actor.Commit)
         && workspace().settings().text(GitKeys.URL) == null) {
-      GitSource source = books().source().read();
-      if (source != null && source.pauseAt(context().time().now()) == null) {
+      GitSource source = activeSource();
+      if (source != null) {
         throw source.refusal();
       }
     }

@@ -115,10 +115,20 @@ public final class EditRun {
 
   ApplyOutcome around(Run run, ClusterManager manager, Turn turn, ApplyClient client)
       throws InterruptedException {
-    turn.takeWhenIdle();
-    client.hasTurn();
-    declare();
-    manager.declared().forget();
+    turn.takeFor(
+        new Turn.Edit() {
+          @Override
+          public void declare() throws InterruptedException {
+            client.hasTurn();
+            EditRun.this.declare();
+            manager.declared().forget();
+          }
+
+          @Override
+          public void takeBack() {
+            EditRun.this.takeBack();
+          }
+        });
     boolean stays = false;
     ApplyOutcome outcome = null;
     try {
@@ -130,10 +140,16 @@ public final class EditRun {
       throw refused;
     } finally {
       if (!stays && (outcome != null || !turn.hasStarted() || isInVain(manager))) {
-        Objects.requireNonNull(back).run();
-        takenBack = true;
+        takeBack();
         manager.declared().forget();
       }
+    }
+  }
+
+  private void takeBack() {
+    if (!takenBack) {
+      Objects.requireNonNull(back).run();
+      takenBack = true;
     }
   }
 

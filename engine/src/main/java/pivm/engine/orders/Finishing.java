@@ -3,6 +3,7 @@ package pivm.engine.orders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -38,11 +39,7 @@ record Finishing(ClusterManager manager, ManagerCaller caller) {
   List<Finished> after(ApplyOutcome outcome, ApplyClient client) throws InterruptedException {
     List<Finished> finished =
         switch (outcome.prepared().request()) {
-          case Request.Act act -> {
-            ActionFollowUp followUp = ActionFollowUp.of(manager, act, outcome);
-            Instant until = act.action().power() == null ? null : client.switchesPowerUntil();
-            yield until == null ? save(followUp) : holdUntil(followUp, until);
-          }
+          case Request.Act act -> follow(act, ActionFollowUp.of(manager, act, outcome));
           case Request.Restore restore -> save(ActionFollowUp.of(manager, restore, outcome));
           case Request.Undo undo when isCommit() -> proposeUndone(undo, outcome);
           default -> List.of();
@@ -73,7 +70,7 @@ record Finishing(ClusterManager manager, ManagerCaller caller) {
 
   /** Finishes an action whose process was killed after its last step. */
   List<Finished> afterKill(OpenRequest begun, Request.Act act) throws InterruptedException {
-    return save(ofKilled(begun, act));
+    return follow(act, ofKilled(begun, act));
   }
 
   /** Finishes it together with the run that has done the rest. */
@@ -82,7 +79,8 @@ record Finishing(ClusterManager manager, ManagerCaller caller) {
       throws InterruptedException {
     ActionFollowUp followUp = ofKilled(begun, act);
     List<Finished> finished =
-        save(
+        follow(
+            act,
             rest.run() != null && rest.prepared().request() instanceof Request.Act last
                 ? followUp.and(ActionFollowUp.of(manager, last, rest))
                 : followUp);
@@ -97,6 +95,23 @@ record Finishing(ClusterManager manager, ManagerCaller caller) {
 
   private boolean isCommit() {
     return manager.context().settings().fromGit();
+  }
+
+  private List<Finished> follow(Request.Act act, ActionFollowUp followUp)
+      throws InterruptedException {
+    Instant until = act.manner() == null ? null : act.manner().until();
+    List<Finished> finished = new ArrayList<>(followUp.unread());
+    if (until == null) {
+      finished.addAll(save(followUp));
+    } else if (until.isAfter(manager.time().now()) && !followUp.fields().isEmpty()) {
+      var guests = new TreeSet<>(followUp.fields().keySet());
+      finished.add(
+          new Finished.HeldForTime(
+              ActionHolds.against(
+                  manager, caller.actor(), followUp.cause(), followUp.done(), guests, until),
+              until));
+    }
+    return List.copyOf(finished);
   }
 
   private List<Finished> save(ActionFollowUp followUp) throws InterruptedException {
@@ -124,7 +139,7 @@ record Finishing(ClusterManager manager, ManagerCaller caller) {
 
   /** An action's own holds stay until a resume writes its entries. A restore has none. */
   private List<Finished> notWritten(ActionFollowUp followUp, RuntimeException why) {
-    manager.keepHolds();
+
     var unheld = new TreeSet<>(followUp.fields().keySet());
     unheld.removeAll(new ActionHolds(manager.books()).among(unheld, manager.declared().guests()));
     hold(followUp.cause(), followUp.done(), unheld);
@@ -132,28 +147,7 @@ record Finishing(ClusterManager manager, ManagerCaller caller) {
   }
 
   private HeldUntilMerged hold(Hold.Cause cause, String done, SortedSet<Integer> guests) {
-    return ActionHolds.untilMerged(manager, caller.actor(), cause, done, guests);
-  }
-
-  private List<Finished> holdUntil(ActionFollowUp followUp, Instant until) {
-    Instant now = manager.context().time().now();
-    String reason = followUp.done() + " by " + caller.actor().displayName();
-    if (until.isAfter(now) && !followUp.fields().isEmpty()) {
-      manager
-          .books()
-          .hold(
-              manager
-                  .declared()
-                  .guests()
-                  .only(new TreeSet<>(followUp.fields().keySet()))
-                  .guests()
-                  .stream()
-                  .map(one ->
-                      new Hold(
-                          one.vmid(), now, Hold.Cause.SWITCHED, reason, Hold.entry(one), until))
-                  .toList());
-    }
-    return List.of();
+    return ActionHolds.against(manager, caller.actor(), cause, done, guests, null);
   }
 
   /** One proposal holds all edits, since a guest's and a rule's may only be valid together. */

@@ -38,7 +38,7 @@ public sealed interface Manager extends AutoCloseable permits ClusterManager {
    * get that person's token too, since they must foretell what its runs will do.
    */
   static Manager openForOwnPage(Workspace workspace, ManagerCaller caller) {
-    return new ClusterManager(workspace, caller, ClusterConnection.open(workspace), false);
+    return new ClusterManager(workspace, caller, ClusterConnection.open(workspace), false, null);
   }
 
   /** See {@link ClusterConnection#forManyReads}. */
@@ -91,6 +91,13 @@ public sealed interface Manager extends AutoCloseable permits ClusterManager {
   /** Plans for display, and only reads the guests again that seem to have changed. */
   PreparedPlan plan(Request.Reconcile request, EarlierObservation earlier)
       throws InterruptedException;
+
+  /**
+   * Lets a front end refuse before it asks about an edit; an apply checks this too.
+   *
+   * @throws PivmException if these manifests or settings only allow the request to be planned
+   */
+  void checkApplicable(Request request);
 
   /**
    * Applies part or all of a request. A change is made if the client permits it, and if it is

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.ServiceLoader;
 import pivm.engine.answers.kind.FirewallAdoption;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.manifests.Workspace;
@@ -39,10 +38,7 @@ public record ManifestHome(Workspace workspace, Kind kind, ManagerCaller caller)
   }
 
   private ManifestRepository.Branch branch() {
-    return ServiceLoader.load(ManifestRepository.class)
-        .findFirst()
-        .orElseThrow()
-        .open(workspace, caller.version());
+    return ManifestRepository.provided().orElseThrow().open(workspace, caller.version());
   }
 
   /** Returns the manifests that an edit starts from. */

@@ -1,9 +1,12 @@
 package pivm.engine.orders;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.result.Finished;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Actor;
@@ -14,6 +17,19 @@ public interface ManifestRepository {
    * @param settings the git agent's, with any manifests
    */
   Branch open(Workspace settings, String version);
+
+  /**
+   * Returns the applied commit's manifests while this machine's git agent is in charge of the
+   * cluster, and otherwise the given ones.
+   *
+   * @param updates true to keep this machine's connection, which may be root's
+   */
+  Workspace inForce(Workspace own, ManagerCaller caller, boolean updates)
+      throws InterruptedException;
+
+  static Optional<ManifestRepository> provided() {
+    return ServiceLoader.load(ManifestRepository.class).findFirst();
+  }
 
   /** The branch that a cluster follows. */
   interface Branch extends NewestManifests {

@@ -54,6 +54,10 @@ import pivm.engine.request.RequestParts;
 public final class OrderDraft implements AutoCloseable {
 
   private final Workspace workspace;
+
+  /** The applied commit for a task under git; otherwise the workspace. */
+  private final Workspace manifests;
+
   private final Order order;
   private final Depth depth;
   private final boolean follows;
@@ -74,15 +78,23 @@ public final class OrderDraft implements AutoCloseable {
       Order order,
       boolean follows,
       ManagerCaller caller,
-      Map<ObjectSecret, SecretReference> typed) {
+      Map<ObjectSecret, SecretReference> typed)
+      throws InterruptedException {
     this.typed = typed;
     this.order = order;
     this.follows = follows;
     this.depth = Depth.of(order, follows);
-    this.workspace = order.request() == null ? ManifestFolder.of(workspace).workspace() : workspace;
+    ManifestRepository git =
+        order.task() == null ? null : ManifestRepository.provided().orElse(null);
+    Workspace commit =
+        git == null ? workspace : git.inForce(workspace, caller, order.is(Action.UPDATE));
+    boolean inFolder = commit.equals(workspace);
+    this.workspace =
+        order.request() == null && inFolder ? ManifestFolder.of(workspace).workspace() : workspace;
+    this.manifests = inFolder ? this.workspace : commit;
     this.copy =
         order.edits().isEmpty() || order.removesGuests() ? null : ManifestCopy.of(workspace);
-    Workspace drafted = copy == null ? this.workspace : copy.workspace();
+    Workspace drafted = copy == null ? manifests : copy.workspace();
     this.manager =
         ClusterManager.open(lacksSecrets() ? OpenSecret.withStandIn(drafted) : drafted, caller);
   }
@@ -296,9 +308,14 @@ public final class OrderDraft implements AutoCloseable {
     return manager;
   }
 
-  /** The workspace with the real manifests. */
+  /** The caller's workspace, without the edits. */
   Workspace workspace() {
     return workspace;
+  }
+
+  /** The workspace with which it runs. */
+  Workspace manifests() {
+    return manifests;
   }
 
   /** Returns true if any image is declared. */

@@ -76,7 +76,7 @@ public final class PlanNotes {
       lines.addAll(
           replacedTexts(
               prepared.planned().plan(),
-              new DeclaredResources(draft.workspace()),
+              new DeclaredResources(draft.manifests()),
               draft.manager()));
       if (prepared.renewal() instanceof RollbackHolds holds) {
         lines.addAll(holds.outlook(prepared.planned()));

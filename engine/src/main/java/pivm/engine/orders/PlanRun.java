@@ -300,7 +300,7 @@ public final class PlanRun {
     }
     Request request = prepared.request();
     watched.restrictTo(draft, plan, login);
-    try (ClusterManager own = ClusterManager.open(draft.workspace(), caller)) {
+    try (ClusterManager own = ClusterManager.open(draft.manifests(), caller)) {
       Instant began = now();
       ApplyOutcome outcome = own.apply(edit, request, List.of(), watched);
       if (draft.order().isScheduled() && InterruptedPlans.rebootsThisNode(outcome, own)) {

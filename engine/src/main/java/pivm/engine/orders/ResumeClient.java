@@ -1,6 +1,5 @@
 package pivm.engine.orders;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +63,7 @@ public interface ResumeClient {
   Manager withAppliedCommit() throws InterruptedException;
 
   /** Returns the manifests with which a request goes on if the cluster follows git. */
-  Workspace inGit(Request request) throws IOException, InterruptedException;
+  Workspace inGit(Request request) throws InterruptedException;
 
   /** Says what became of the manifests. */
   void show(List<Finished> finished);

@@ -20,9 +20,9 @@ import pivm.engine.memory.Run;
 import pivm.engine.migration.FormerJournals;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.orders.apply.ActionHolds;
+import pivm.engine.orders.apply.ApplyClient;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.RollbackHolds;
-import pivm.engine.plan.books.GitSource;
 import pivm.engine.plan.pipeline.RunIdentities;
 import pivm.engine.plan.record.OpenRequests;
 import pivm.engine.plan.result.ApplyOutcome;
@@ -38,13 +38,6 @@ import pivm.engine.store.Store;
  * instance serves one {@code pivm resume}.
  */
 public final class Resumption {
-  /** Makes a manager's next runs new requests, instead of parts of the one that it resumes. */
-  public static final Instruction.Brief<Boolean> LEAVE =
-      manager -> {
-        manager.resume(null);
-        return true;
-      };
-
   private final Set<String> warned = new HashSet<>();
 
   /** The plans of the runs that this command has worked on, or made. */
@@ -67,6 +60,14 @@ public final class Resumption {
     this.manager = manager;
     this.caller = caller;
     this.client = client;
+  }
+
+  /** Only finds out what interrupted runs have done, and rolls back the guests that they broke. */
+  public static Instruction<Boolean> settling(ApplyClient client) {
+    return manager -> {
+      manager.settle(client);
+      return true;
+    };
   }
 
   public ExitCode run() throws IOException, InterruptedException {
@@ -222,8 +223,7 @@ public final class Resumption {
     Workspace workspace =
         manager.source() == null ? inFolder(begun) : client.inGit(begun.request());
     ExitCode ended = null;
-    try (ClusterManager own = ClusterManager.open(workspace, caller)) {
-      own.resume(owed);
+    try (ClusterManager own = ClusterManager.resuming(workspace, caller, owed)) {
       ExitCode exit = ExitCode.DONE;
       ApplyOutcome outcome = null;
       boolean waits = false;
@@ -237,7 +237,7 @@ public final class Resumption {
       if (outcome != null && outcome.accepted()) {
         finished = outcome.finished();
       } else if (begun.request() instanceof Request.Act act) {
-        finished = own.finishKilled(begun, act);
+        finished = new Finishing(own, caller).afterKill(begun, act);
         client.show(finished);
       }
       // The rest may have started them, or have failed to.
@@ -255,7 +255,7 @@ public final class Resumption {
           && (rest instanceof Request.Undo || !begun.request().equals(rest))) {
         exit = apply(own, sets);
       }
-      if (own.hasOutdatedEntries()) {
+      if (Finished.owesEntries(finished)) {
         client.warn("A guest can't be read, so it stays on hold. Try again later: pivm resume");
         return ExitCode.of(List.of(exit, ExitCode.PARTLY_DONE));
       }
@@ -310,8 +310,7 @@ public final class Resumption {
 
   /** The git agent finishes its commits itself, and nobody else may apply manifests meanwhile. */
   private boolean isLeftToGit(Request rest) {
-    GitSource source = rest instanceof Request.Reconcile ? manager.source() : null;
-    return source != null && source.pauseAt(manager.context().time().now()) == null;
+    return rest instanceof Request.Reconcile && manager.activeSource() != null;
   }
 
   /** Another run or a person has taken over some of the work, so it must not be done again. */

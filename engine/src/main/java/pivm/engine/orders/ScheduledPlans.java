@@ -220,7 +220,7 @@ public record ScheduledPlans(Store store) {
   }
 
   /** Takes care of the due plans that {@linkplain #isForAnyProcess any process} may run. */
-  public void runDue(ClusterManager manager, RunObserver observer) throws InterruptedException {
+  private void runDue(ClusterManager manager, RunObserver observer) throws InterruptedException {
     TimeSource time = manager.context().time();
     settle(manager, time.now()).forEach(ended -> manager.workspace().remark(result(ended)));
     for (PlanRecord plan : due(time.now())) {

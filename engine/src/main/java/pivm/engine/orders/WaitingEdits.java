@@ -63,12 +63,15 @@ public record WaitingEdits(ClusterSession manager) {
    *
    * @param attended true if somebody can answer a question that the action alone wouldn't raise
    */
-  public Request with(Request.Act act, boolean attended) throws InterruptedException {
-    return manager.context().actor() instanceof Actor.Human ? including(act, attended) : act;
+  public static Query<Request> with(Request.Act act, boolean attended) {
+    return (cluster, _) ->
+        cluster.caller().actor() instanceof Actor.Human
+            ? new WaitingEdits(cluster).including(act, attended)
+            : act;
   }
 
   /** Variant for an assistant's stored plan, whose restart a person has to approve as shown. */
-  public Request inPlan(Request.Act act) throws InterruptedException {
+  Request inPlan(Request.Act act) throws InterruptedException {
     return including(act, false);
   }
 
@@ -217,7 +220,4 @@ public record WaitingEdits(ClusterSession manager) {
         .findFirst()
         .orElse(null);
   }
-
-  public static final Query.Brief<WaitingEdits> OF_CLUSTER =
-      (cluster, _) -> new WaitingEdits(cluster);
 }

@@ -291,6 +291,15 @@ public class ClusterSession implements AutoCloseable {
     return books().source().read();
   }
 
+  /**
+   * Returns the repository whose commits alone may change the cluster now; null if there is none,
+   * or it is suspended.
+   */
+  public @Nullable GitSource activeSource() {
+    GitSource source = source();
+    return source == null || source.pauseAt(time().now()) != null ? null : source;
+  }
+
   public ClusterChanges changes() {
     return changes;
   }

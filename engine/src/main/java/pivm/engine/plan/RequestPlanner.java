@@ -86,6 +86,7 @@ public final class RequestPlanner {
   }
 
   public PreparedPlan plan(Request request, PlanApprovals answers) throws InterruptedException {
+    CommitCommands.check(request, workspace);
     return switch (request) {
       case Request.Reconcile reconcile -> {
         try (BackgroundObservation observation =

@@ -1,45 +1,37 @@
 package pivm.gitops.agent;
 
+import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
-import pivm.engine.connect.ClusterConnection;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.kinds.guest.EntryErrors;
-import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manifests.Workspace;
-import pivm.engine.memory.Duty;
-import pivm.engine.memory.JournalRecord;
-import pivm.engine.memory.Owed;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.model.plan.FieldSelection;
-import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.settings.RailPolicy;
-import pivm.engine.observe.ObservationRequest;
-import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.Decision;
+import pivm.engine.orders.Manager;
+import pivm.engine.orders.Resumption;
 import pivm.engine.orders.RunObserver;
 import pivm.engine.orders.ScheduledPlans;
 import pivm.engine.orders.apply.CausingCommit;
 import pivm.engine.plan.ManagerCaller;
-import pivm.engine.plan.books.ClusterBooks;
 import pivm.engine.plan.books.ClusterZone;
 import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.rails.Actor;
-import pivm.engine.rails.Answer;
 import pivm.engine.rails.MaintenanceTime;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.WindowState;
@@ -84,6 +76,10 @@ record CommitRun(
         NetworkConfirmation.NOBODY);
   }
 
+  private ManagerCaller ownCaller() {
+    return new ManagerCaller(new Actor.Timer("git agent"), version, NetworkConfirmation.NOBODY);
+  }
+
   private Request.Reconcile request(RequestedFields fields) {
     return CommitWork.request(fields, settings);
   }
@@ -104,9 +100,8 @@ record CommitRun(
     if (possible.isEmpty()) {
       return null;
     }
-    try (ClusterManager manager = ClusterManager.open(tree.workspace(), caller(tree.commit()))) {
-      var request = ObservationRequest.of(possible);
-      tree.check(before, now, manager.context().observer().observe(request));
+    try (Manager manager = Manager.open(tree.workspace(), caller(tree.commit()))) {
+      tree.check(before, now, manager.ask(InventoryQuery.of(possible)));
       return null;
     } catch (PivmException | ProxmoxException refused) {
       return refused(tree.commit(), state, refused);
@@ -146,8 +141,8 @@ record CommitRun(
     if (known != null) {
       return known;
     }
-    try (ClusterConnection connection = ClusterConnection.open(settings)) {
-      return ClusterBooks.of(connection, store, null, settings::remark).zone();
+    try (Manager manager = Manager.open(settings, ownCaller())) {
+      return manager.ask(CommitWork.ZONE);
     } catch (PivmException | ProxmoxException away) {
       // The planning step that follows will report the cause.
       return ZoneId.systemDefault();
@@ -159,23 +154,22 @@ record CommitRun(
    * succeeds.
    */
   void settle(CommitTree tree, ShutdownSignal shutdown) throws InterruptedException {
-    try (ClusterManager manager = ClusterManager.open(tree.workspace(), caller(tree.commit()))) {
-      manager.settle(new UnattendedClient(shutdown, events));
-    } catch (PivmException | ProxmoxException later) {
-      // The planning step that follows will report the cause.
+    try (Manager manager = Manager.open(tree.workspace(), caller(tree.commit()))) {
+      manager.carryOut(Resumption.settling(new UnattendedClient(shutdown, events)));
+    } catch (IOException
+        | PivmException
+        | ProxmoxException later) { // The planning step that follows will report the cause.
     }
   }
 
   /** Runs the scheduled plans that are due. The next check tries again if that fails. */
-  void startDue(ScheduledPlans scheduled, ShutdownSignal shutdown) throws InterruptedException {
+  void startDue(ShutdownSignal shutdown) throws InterruptedException {
     var stop = new StopSignal();
     shutdown.during(stop);
-    var caller =
-        new ManagerCaller(new Actor.Timer("git agent"), version, NetworkConfirmation.NOBODY);
-    try (ClusterManager manager =
-        ClusterManager.open(FollowedManifests.shown(settings, scheduled.store()), caller)) {
-      scheduled.runDue(manager, new RunObserver(stop, events::on, _ -> events.follows(stop)));
-    } catch (PivmException | ProxmoxException later) {
+    try (Manager manager = Manager.open(FollowedManifests.shown(settings, store), ownCaller())) {
+      manager.carryOut(
+          ScheduledPlans.runningDue(new RunObserver(stop, events::on, _ -> events.follows(stop))));
+    } catch (IOException | PivmException | ProxmoxException later) {
       settings.remark("warning: a scheduled plan can't start yet: " + later.getMessage());
     } finally {
       shutdown.after();
@@ -199,7 +193,7 @@ record CommitRun(
       throws InterruptedException {
     Commit commit = tree.commit();
     Instant now = time.now();
-    try (ClusterManager manager = ClusterManager.open(tree.workspace(), caller(commit))) {
+    try (Manager manager = Manager.open(tree.workspace(), caller(commit))) {
       PreparedPlan prepared = manager.plan(request(delta));
       CommitResult predicted =
           CommitResult.of(commit, false, new ApplyOutcome(prepared, null, null), settings);
@@ -209,7 +203,7 @@ record CommitRun(
               == remaining.guests().size() + remaining.resources().size()) {
         return state.applied(commit.id(), remaining, predicted.status(remaining, null, now), now);
       }
-      manager.approvals().keep(prepared);
+      manager.carryOut(new Decision.AskLater(prepared));
       String plan = prepared.planned().plan().id();
       return state.applied(commit.id(), remaining, scheduled(commit, predicted, plan, window), now);
     } catch (PivmException | ProxmoxException refused) {
@@ -253,14 +247,14 @@ record CommitRun(
       throws InterruptedException {
     Commit commit = tree.commit();
     Instant now = time.now();
-    try (ClusterManager manager = ClusterManager.open(tree.workspace(), caller(commit))) {
+    try (Manager manager = Manager.open(tree.workspace(), caller(commit))) {
       IntPredicate runs =
           vmid -> {
             DesiredGuest entry =
                 delta.guests().contains(vmid) ? manager.declared().guests().guest(vmid) : null;
             return entry != null && entry.power() == DesiredGuest.Power.RUNNING;
           };
-      RequestedFields wanted = delta.and(owedStarts(manager, runs));
+      RequestedFields wanted = delta.and(manager.ask(CommitWork.owedStarts(runs)));
       Request request = request(wanted);
       List<Change> approved = approvedFirst(tree, manager, wanted, shutdown);
       ApplyOutcome outcome = apply(tree, manager, wanted, shutdown);
@@ -272,7 +266,7 @@ record CommitRun(
               wanted,
               run == null || run.succeeded()
                   ? RequestedFields.NONE
-                  : owedStarts(manager, runs.and(applied::isStopped)));
+                  : manager.ask(CommitWork.owedStarts(runs.and(applied::isStopped))));
       String approve =
           applied.questions().isEmpty()
               ? null
@@ -284,25 +278,9 @@ record CommitRun(
     }
   }
 
-  /**
-   * Unlike a guest that a person shut down, one that a commit has left off is started by the next
-   * attempt.
-   */
-  private static RequestedFields owedStarts(ClusterManager manager, IntPredicate guests) {
-    var power = new TreeMap<String, FieldSelection>();
-    for (Owed owed : manager.context().requests().owed(Duty.Start.class)) {
-      JournalRecord.RunStarted start = owed.run().started();
-      owed.starts().stream()
-          .filter(vmid -> start != null && start.commit() != null && guests.test(vmid))
-          .forEach(
-              vmid -> power.put(vmid.toString(), FieldSelection.of(List.of(GuestValues.POWER))));
-    }
-    return RequestedFields.of(ObjectKind.GUESTS, power);
-  }
-
   /** Makes one run, in the name of the commit that causes it. */
   private ApplyOutcome apply(
-      CommitTree tree, ClusterManager manager, RequestedFields fields, ShutdownSignal shutdown)
+      CommitTree tree, Manager manager, RequestedFields fields, ShutdownSignal shutdown)
       throws InterruptedException {
     Request request = request(fields);
     var client = new UnattendedClient(shutdown, events, lastCheck.apply(tree.commit()));
@@ -310,13 +288,13 @@ record CommitRun(
     if (cause.equals(tree.commit())) {
       return manager.apply(request, List.of(), client);
     }
-    try (ClusterManager named = ClusterManager.open(tree.workspace(), caller(cause))) {
+    try (Manager named = Manager.open(tree.workspace(), caller(cause))) {
       named.declared().startFrom(manager.declared());
       return named.apply(request, List.of(), client);
     }
   }
 
-  private Commit cause(CommitTree tree, ClusterManager manager, RequestedFields fields)
+  private Commit cause(CommitTree tree, Manager manager, RequestedFields fields)
       throws InterruptedException {
     List<RequestedFields.CommitPart> parts = fields.commits();
     String id =
@@ -370,12 +348,9 @@ record CommitRun(
    * needs a new approval, but that must not delay the changes that are already approved.
    */
   private List<Change> approvedFirst(
-      CommitTree tree, ClusterManager manager, RequestedFields delta, ShutdownSignal shutdown)
+      CommitTree tree, Manager manager, RequestedFields delta, ShutdownSignal shutdown)
       throws InterruptedException {
-    var approved = new TreeSet<Integer>();
-    for (Answer approval : manager.answers().approvals()) {
-      approved.addAll(approval.question().guests());
-    }
+    SortedSet<Integer> approved = manager.ask(CommitWork.APPROVED_GUESTS);
     approved.retainAll(delta.guests());
     if (!approved.isEmpty() && !approved.equals(delta.guests())) {
       ApplyOutcome outcome =
@@ -391,13 +366,13 @@ record CommitRun(
   /**
    * Stores the rest of the plan under an id, so that a person can answer the plan's open questions.
    */
-  private static String asked(ClusterManager manager, Request request, ApplyOutcome outcome)
+  private static String asked(Manager manager, Request request, ApplyOutcome outcome)
       throws InterruptedException {
     if (outcome.run() == null) {
       return outcome.prepared().planned().plan().id();
     }
     var rest = manager.plan(request);
-    manager.approvals().keep(rest);
+    manager.carryOut(new Decision.AskLater(rest));
     return rest.planned().plan().id();
   }
 

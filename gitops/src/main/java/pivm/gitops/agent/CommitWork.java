@@ -1,16 +1,22 @@
 package pivm.gitops.agent;
 
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.Query;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manifests.Workspace;
+import pivm.engine.memory.Duty;
+import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.Owed;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.FieldSelection;
@@ -30,7 +36,35 @@ import pivm.gitops.git.Commit;
  */
 public final class CommitWork {
 
+  /** The guests for which a person has approved a change. */
+  static final Query<SortedSet<Integer>> APPROVED_GUESTS =
+      (cluster, _) ->
+          cluster.answers().approvals().stream()
+              .flatMap(one -> one.question().guests().stream())
+              .collect(Collectors.toCollection(TreeSet::new));
+
+  /** The time zone in which the maintenance window is read. */
+  static final Query.Brief<ZoneId> ZONE = (cluster, _) -> cluster.books().zone();
+
   private CommitWork() {}
+
+  /**
+   * Unlike a guest that a person shut down, one that a commit has left off is started by the next
+   * attempt.
+   */
+  static Query.Brief<RequestedFields> owedStarts(IntPredicate guests) {
+    return (cluster, _) -> {
+      var power = new TreeMap<String, FieldSelection>();
+      for (Owed owed : cluster.context().requests().owed(Duty.Start.class)) {
+        JournalRecord.RunStarted start = owed.run().started();
+        owed.starts().stream()
+            .filter(vmid -> start != null && start.commit() != null && guests.test(vmid))
+            .forEach(
+                vmid -> power.put(vmid.toString(), FieldSelection.of(List.of(GuestValues.POWER))));
+      }
+      return RequestedFields.of(ObjectKind.GUESTS, power);
+    };
+  }
 
   /**
    * Returns the fields in which a commit differs from an earlier one.

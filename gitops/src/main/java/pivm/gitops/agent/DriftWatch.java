@@ -5,41 +5,24 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import pivm.engine.answers.CatchUp;
-import pivm.engine.answers.DriftAuthors;
-import pivm.engine.answers.HealthNotices;
 import pivm.engine.answers.PromiseReport;
-import pivm.engine.answers.kind.Differences;
-import pivm.engine.answers.kind.KindContract;
 import pivm.engine.connect.ClusterName;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manifests.PromiseFiles;
-import pivm.engine.manifests.Workspace;
-import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.PromiseResult;
 import pivm.engine.model.plan.Change;
-import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.model.plan.Difference;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.RequestedFields;
-import pivm.engine.model.plan.Side;
-import pivm.engine.model.settings.GitKeys;
-import pivm.engine.orders.ClusterManager;
-import pivm.engine.plan.books.AppliedRecord;
+import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.report.DateText;
-import pivm.engine.request.Request;
 import pivm.engine.run.history.DriftLog;
 import pivm.engine.run.history.DriftLog.Field;
 import pivm.engine.store.Store;
@@ -77,49 +60,20 @@ record DriftWatch(CommitRun runs, Store store) {
       return state.compared(state.outcome(), now);
     }
 
-    PlanningResult planned;
-    SortedSet<Integer> corrected;
-    PromiseReport promises;
-    List<Change> objects;
-    List<UnreadPart> unread;
-    SortedSet<Field> differ;
-    SortedMap<Field, Instant> since;
-    var log = new DriftLog(store);
-    try (ClusterManager manager =
-        ClusterManager.open(tree.workspace(), runs.caller(tree.commit()))) {
-      planned =
-          manager
-              .plan(Request.Reconcile.unattended(kinds, compared, runs.settings().settings()))
-              .planned();
-      objects = new ArrayList<>(objects(planned.plan(), state));
-      unread = new ArrayList<>(planned.plan().coverage().unseen());
-      if (images) {
-        Differences missing = KindContract.of(ResourceKinds.IMAGES).differences(manager);
-        objects.addAll(missing.changes());
-        unread.addAll(missing.unread());
-      }
-      corrected = corrected(manager, planned);
-      manager.books().share(planned.request(), Set.of());
-      Workspace settings = runs.settings();
-      manager.ask(new CatchUp(CatchUp.Occasion.AGENT, planned.inventory()));
-      HealthNotices.send(manager, planned.inventory(), ClusterName.notices(settings), "");
-      promises = PromiseReport.read(manager, planned.inventory());
-      differ = DriftLog.fields(planned.plan());
-      since = new TreeMap<>(log.seen(differ, compared, planned.inventory(), now));
-      differ.removeIf(field -> GuestValues.covers(left.ofGuest(field.vmid()), field.path()));
-      since.keySet().retainAll(differ);
-      if (!differ.isEmpty()) {
-        manager.ask(new DriftAuthors(planned.inventory()));
-      }
+    DriftCheck.Found found;
+    try (Manager manager = Manager.open(tree.workspace(), runs.caller(tree.commit()))) {
+      found = manager.ask(new DriftCheck(runs.settings(), state, kinds, images, compared, now));
     }
-    if (promises.isBroken() && differ.isEmpty() && objects.isEmpty()) {
+    PromiseReport promises = found.promises();
+    var log = new DriftLog(store);
+    if (promises.isBroken() && found.differing().isEmpty() && found.objects().isEmpty()) {
       // A new status sends its own notification.
       return state.compared(broken(promises, now), now);
     }
     promises.notify(ClusterName.notices(runs.settings()), now);
-    SortedSet<Field> back = new TreeSet<>(differ);
-    back.removeIf(
-        field -> !corrected.contains(field.vmid()) || state.left().guests().contains(field.vmid()));
+    SortedSet<Field> back = new TreeSet<>(found.differing());
+    back.removeIf(field ->
+        !found.corrected().contains(field.vmid()) || state.left().guests().contains(field.vmid()));
     // Don't revert the same field again: a person or program keeps changing it, so someone has to
     // resolve the conflict.
     back.stream()
@@ -135,47 +89,19 @@ record DriftWatch(CommitRun runs, Store store) {
       RequestedFields both = left.and(RequestedFields.allOf(guests));
       return runs.apply(tree, both, state, shutdown).comparedAt(now);
     }
-    SyncStatus status = status(tree, planned, objects, since, state, now);
+    SyncStatus status = status(tree, found.planned(), found.objects(), found.since(), state, now);
     return state.compared(
         status.state() == SyncStatus.State.APPLIED
             ? status.and(
                 Stream.concat(
                         promises.problems().stream().map(PromiseResult::sentence),
-                        unread.stream()
+                        found.unread().stream()
                             .filter(one -> !one.onlyByRoot())
                             .limit(MOST_DETAILS)
                             .map(one -> "Not checked: " + one.subject() + ": " + one.reason()))
                     .toList())
             : status,
         now);
-  }
-
-  /** Returns the guests to revert automatically. What a person has done with PIVM stays. */
-  private SortedSet<Integer> corrected(ClusterManager manager, PlanningResult planned) {
-    var guests = new TreeSet<>(selected(manager));
-    if (!guests.isEmpty()) {
-      AppliedRecord applied = manager.books().applied();
-      List<Difference> ofRuns =
-          planned.plan().differences().stream()
-              .filter(one -> one.side() != Side.MANIFEST && applied.explains(one))
-              .toList();
-      applied.begin(planned.inventory(), ofRuns);
-      ofRuns.forEach(one -> guests.remove(one.about().address().vmid()));
-    }
-    return guests;
-  }
-
-  private SortedSet<Integer> selected(ClusterManager manager) {
-    String setting = runs.settings().settings().text(GitKeys.CORRECT);
-    if (setting == null || setting.equals("none")) {
-      return new TreeSet<>();
-    }
-    if (setting.equals("all")) {
-      var all = new TreeSet<Integer>();
-      manager.declared().guests().guests().forEach(guest -> all.add(guest.vmid()));
-      return all;
-    }
-    return manager.guests(List.of(setting.strip().split("[,\\s]+")));
   }
 
   private SyncStatus broken(PromiseReport promises, Instant now) {
@@ -253,19 +179,6 @@ record DriftWatch(CommitRun runs, Store store) {
                     + command("drift")),
         details.stream().limit(MOST_DETAILS).toList(),
         now);
-  }
-
-  /**
-   * Returns the storages, pools and other objects that differ from git, except those that are still
-   * waiting for a commit to be applied.
-   */
-  private static List<Change> objects(Plan plan, AgentState state) {
-    return plan.changes().stream()
-        .filter(change ->
-            change.vmid() == null
-                && change.action() != ChangeAction.REPORT
-                && !state.left().resources().contains(change.kind().word()))
-        .toList();
   }
 
   private String command(String words) {

@@ -13,6 +13,9 @@ import pivm.engine.answers.Query;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.settings.GitKeys;
+import pivm.engine.orders.ClusterManager;
+import pivm.engine.plan.ManagerCaller;
 import pivm.engine.store.Store;
 import pivm.engine.store.StoreUnavailable;
 import pivm.gitops.cluster.ManagedCluster;
@@ -31,6 +34,22 @@ public final class FollowedManifests {
   public static @Nullable Workspace settings(Workspace workspace) {
     ManagedCluster own = new ManagedClusters(workspace).own();
     return own == null ? null : own.settings();
+  }
+
+  /** See {@link pivm.engine.orders.ManifestRepository#inForce}. */
+  public static Workspace inForce(Workspace own, ManagerCaller caller, boolean updates)
+      throws InterruptedException {
+    Workspace settings = own.settings().text(GitKeys.URL) == null ? settings(own) : null;
+    if (settings == null) {
+      return own;
+    }
+    try (var agent = ClusterManager.open(settings, caller)) {
+      Store store = agent.context().store();
+      if (agent.activeSource() == null) {
+        return own;
+      }
+      return updates ? applied(settings, store).with(own, own.manifests()) : shown(settings, store);
+    }
   }
 
   /**
@@ -128,7 +147,16 @@ public final class FollowedManifests {
    * @param folder the manifest folder
    * @param workspace reads them, with the agent's settings
    */
-  public record CommitWorkspace(Commit commit, Path folder, Workspace workspace) {}
+  public record CommitWorkspace(Commit commit, Path folder, Workspace workspace) {
+    /**
+     * Reads them with other settings than the agent's, since its token can't install updates.
+     *
+     * @param own the manifest folder of this machine
+     */
+    public Workspace with(Workspace settings, Path own) {
+      return settings.readingApplied(folder, commit.title(), own);
+    }
+  }
 
   /**
    * This variant is for callers that only display the cluster. The workspace it returns is empty

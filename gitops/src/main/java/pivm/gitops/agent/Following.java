@@ -162,12 +162,13 @@ public final class Following {
     try (ClusterManager manager =
         agent.with(FollowedManifests.confirmed(agent.workspace(), store))) {
       var held =
-          ActionHolds.untilMerged(
+          ActionHolds.against(
               manager,
               manager.caller().actor(),
               Hold.Cause.CHANGED,
               "manual changes kept",
-              changed(manager, store));
+              changed(manager, store),
+              null);
       return new Ended(held.entries().isEmpty() ? "" : held.subjects(), null);
     } catch (PivmException | ProxmoxException unread) {
       return new Ended("", String.valueOf(unread.getMessage()));

@@ -111,7 +111,7 @@ public final class GitAgent {
     }
     var scheduled = new ScheduledPlans(store);
     if (!scheduled.due(time.now()).isEmpty() || !scheduled.running().isEmpty()) {
-      runs.startDue(scheduled, shutdown);
+      runs.startDue(shutdown);
     }
     return after.status();
   }

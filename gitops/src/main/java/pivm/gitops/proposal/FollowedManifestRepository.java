@@ -2,6 +2,8 @@ package pivm.gitops.proposal;
 
 import pivm.engine.manifests.Workspace;
 import pivm.engine.orders.ManifestRepository;
+import pivm.engine.plan.ManagerCaller;
+import pivm.gitops.agent.FollowedManifests;
 import pivm.proxmox.TimeSource;
 
 /** Lets the engine propose edits. */
@@ -9,5 +11,11 @@ public final class FollowedManifestRepository implements ManifestRepository {
   @Override
   public Branch open(Workspace settings, String version) {
     return new GitProposals(settings, version, TimeSource.system());
+  }
+
+  @Override
+  public Workspace inForce(Workspace own, ManagerCaller caller, boolean updates)
+      throws InterruptedException {
+    return FollowedManifests.inForce(own, caller, updates);
   }
 }

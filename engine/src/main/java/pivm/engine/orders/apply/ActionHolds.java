@@ -12,6 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
@@ -145,9 +146,18 @@ public record ActionHolds(ClusterBooks books) {
     return hold.awaitsResume() && guests.contains(hold.vmid());
   }
 
-  /** Puts the given guests on hold if they are declared. */
-  public static HeldUntilMerged untilMerged(
-      ClusterSession manager, Actor by, Hold.Cause cause, String done, SortedSet<Integer> guests) {
+  /**
+   * Holds the declared ones of some guests against their entries.
+   *
+   * @param until null to hold them until their entries change
+   */
+  public static HeldUntilMerged against(
+      ClusterSession manager,
+      Actor by,
+      Hold.Cause cause,
+      String done,
+      SortedSet<Integer> guests,
+      @Nullable Instant until) {
     // An empty selection would mean all guests.
     List<DesiredGuest> entries =
         guests.isEmpty() ? List.of() : manager.declared().guests().only(guests).guests();
@@ -161,11 +171,12 @@ public record ActionHolds(ClusterBooks books) {
       boolean holdsMore =
           before != null
               && before.outlastsActions()
-              && before.until() == null
+              && (until == null ? before.until() == null : !before.hasExpired(until))
               && before.isActive(entry, now);
       if (!holdsMore) {
         holds.add(
-            new Hold(entry.vmid(), now, cause, done + " by " + by.label(), Hold.entry(entry)));
+            new Hold(
+                entry.vmid(), now, cause, done + " by " + by.label(), Hold.entry(entry), until));
       }
     }
     manager.books().hold(holds);

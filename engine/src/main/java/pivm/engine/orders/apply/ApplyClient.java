@@ -1,6 +1,5 @@
 package pivm.engine.orders.apply;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -83,14 +82,6 @@ public interface ApplyClient {
 
     @Override
     void close();
-  }
-
-  /**
-   * Returns the time until which a start or stop is meant to last. Its guests are held until then,
-   * and their entries stay. With null, the entries follow the action.
-   */
-  default @Nullable Instant switchesPowerUntil() {
-    return null;
   }
 
   /** Returns the person who has approved a stored plan; null if there is none. */

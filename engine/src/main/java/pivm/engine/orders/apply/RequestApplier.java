@@ -129,7 +129,7 @@ public record RequestApplier(
       follow(request, shown, ran);
       return verified(request, ran, answers, client, turn);
     } catch (PivmException failure) {
-      turn.atEnd(() -> {});
+
       throw afterChanges(failure, ran.result());
     }
   }
@@ -257,7 +257,7 @@ public record RequestApplier(
     try {
       RunResult result = run(turn, approved, answers, begun.line());
       held.removeAll(new ApplyOutcome(approved, result, null).unsettled());
-      turn.atEnd(() -> {
+      turn.whenFinished(() -> {
         holds.release(held);
         if (result.succeeded()) {
           recorder.succeeded(begun.open());
@@ -340,7 +340,7 @@ public record RequestApplier(
       answers.keep(prepared);
       admit(prepared, client);
       if (client.asksPerson(prepared)) {
-        turn.close();
+        turn.pause();
       }
       Instant shown = parts.context().time().now();
       PlanDecision decision = client.decide(prepared);
@@ -350,11 +350,16 @@ public record RequestApplier(
       OwnLogin login = login(prepared, decision, client);
       // A run on another machine leaves no journal here.
       boolean aged = parts.context().time().now().isAfter(shown.plus(FRESH));
-      if (!(decision instanceof PlanDecision.Run run)
-          || prepared.planned().plan().steps().isEmpty()) {
+      if (!(decision instanceof PlanDecision.Run run)) {
         return new Decided(prepared, decision, login);
       }
-      turn.take();
+      boolean idle = prepared.planned().plan().steps().isEmpty();
+      if (!idle || turn.hasEdit()) {
+        turn.take();
+      }
+      if (idle) {
+        return new Decided(prepared, decision, login);
+      }
       boolean overtaken = !store.journalsVersion().equals(runs);
       if (overtaken) {
         settled(turn, client);

@@ -48,11 +48,19 @@ public final class Turn implements AutoCloseable {
   private final boolean given;
   private @Nullable PlanApplier applier;
   private volatile boolean started;
-  private @Nullable Runnable last;
+  private Runnable release = () -> {};
+  private @Nullable Edit edit;
   private @Nullable OwnLogin login;
 
   /** The cluster's lock, if it was acquired for a run that hasn't begun yet. */
   private ClusterLock.@Nullable Held ahead;
+
+  /** An edit of the manifests, which must only stand while no timer can apply it. */
+  public interface Edit {
+    void declare() throws InterruptedException;
+
+    void takeBack();
+  }
 
   /**
    * @param given true if the caller already holds the result of {@link #await}
@@ -79,6 +87,12 @@ public final class Turn implements AutoCloseable {
               ? () -> {}
               : await(context, client, purpose, request instanceof Request.StartCluster);
       applier = new PlanApplier(context.withLock(this::clusterLock), lock);
+      if (edit != null) {
+        if (!given) {
+          awaitOtherMachines(context, client);
+        }
+        edit.declare();
+      }
     }
     return applier;
   }
@@ -133,12 +147,22 @@ public final class Turn implements AutoCloseable {
     }
   }
 
-  /** Takes the turn, and waits until no manager on another machine is at work. */
-  public void takeWhenIdle() throws InterruptedException {
+  /** Takes the turn, and declares an edit once no manager on another machine is at work. */
+  public void takeFor(Edit own) throws InterruptedException {
+    edit = own;
     take();
-    if (!given) {
-      awaitOtherMachines(context, client);
+  }
+
+  /** Lets other runs go ahead while a person is asked. */
+  void pause() {
+    if (edit != null) {
+      edit.takeBack();
     }
+    close();
+  }
+
+  boolean hasEdit() {
+    return edit != null;
   }
 
   private static void awaitOtherMachines(PipelineContext context, ApplyClient client)
@@ -252,9 +276,14 @@ public final class Turn implements AutoCloseable {
     login = person;
   }
 
-  /** Sets what is done just before the next run may begin. */
-  public void atEnd(Runnable action) {
-    last = action;
+  /** Sets what is done once the request is {@link #finished}. */
+  void whenFinished(Runnable action) {
+    release = action;
+  }
+
+  /** Says that the manifests agree with the run. Otherwise, that is left to a resume. */
+  public void finished() {
+    release.run();
   }
 
   /** Lets the next run begin. The turn can be taken again. */
@@ -264,10 +293,6 @@ public final class Turn implements AutoCloseable {
         PlanApplier _ = applier) {
       ahead = null;
       applier = null;
-      if (last != null) {
-        last.run();
-        last = null;
-      }
     }
   }
 

@@ -1,5 +1,6 @@
 package pivm.engine.plan.result;
 
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
@@ -10,6 +11,11 @@ public sealed interface Finished {
   /** Says it in a sentence that names no command. */
   String sentence();
 
+  /** True if a resume has yet to update some entries. */
+  static boolean owesEntries(List<Finished> finished) {
+    return finished.stream().anyMatch(one -> one instanceof Unread || one instanceof NotWritten);
+  }
+
   /** A file of the folder was edited. */
   record Written(String sentence) implements Finished {}
 
@@ -19,6 +25,16 @@ public sealed interface Finished {
     public String sentence() {
       return "Git declares %s differently. The agent leaves %s alone until a commit changes the entry."
           .formatted(guests.subjects(), guests.entries().size() == 1 ? "it" : "them");
+    }
+  }
+
+  /** Guests are held for the time that their start or stop is meant to last. */
+  record HeldForTime(HeldUntilMerged guests, Instant until) implements Finished {
+    @Override
+    public String sentence() {
+      return "The manifest stays as it is. Applies leave "
+          + guests.subjects()
+          + " alone for the chosen time.";
     }
   }
 
@@ -51,6 +67,17 @@ public sealed interface Finished {
     @Override
     public String sentence() {
       return "The change could not be proposed in git: " + String.join(" ", why.lines());
+    }
+  }
+
+  /** A guest couldn't be read after its action. It stays on hold until a resume has read it. */
+  record Unread(int vmid, String why) implements Finished {
+    @Override
+    public String sentence() {
+      return "The entry of guest "
+          + vmid
+          + " stays as it is, because the guest can't be read: "
+          + why;
     }
   }
 

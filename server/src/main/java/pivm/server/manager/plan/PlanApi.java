@@ -1,6 +1,5 @@
 package pivm.server.manager.plan;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -150,9 +149,8 @@ public final class PlanApi implements PlanService {
     return starter.start(
         new RunStarter.RunOrder(
             visitor,
-            request(request, choice, view.next()),
+            timed(request(request, choice, view.next()), request, chosen),
             choice,
-            until(request, chosen),
             again -> against(visitor, again)),
         chosen,
         view.dates());
@@ -195,7 +193,6 @@ public final class PlanApi implements PlanService {
                   visitor,
                   edit.view().prepared().request(),
                   choice,
-                  null,
                   again -> against(visitor, again)),
               new EditRun(draft),
               plan,
@@ -459,9 +456,13 @@ public final class PlanApi implements PlanService {
   }
 
   /** The page only switches the power for a time, which it asks for if entries say otherwise. */
-  private Instant until(PageRequest request, PlanningResult chosen) {
-    return PageRequests.against(request, chosen.desired()).isEmpty()
-        ? time.now()
-        : PageRequests.until(request.detail(), time.now());
+  private Request timed(Request asked, PageRequest request, PlanningResult chosen) {
+    if (!(asked instanceof Request.Act act) || act.action().power() == null) {
+      return asked;
+    }
+    return act.lasting(
+        PageRequests.against(request, chosen.desired()).isEmpty()
+            ? time.now()
+            : PageRequests.until(request.detail(), time.now()));
   }
 }

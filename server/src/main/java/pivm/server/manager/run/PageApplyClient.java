@@ -1,13 +1,11 @@
 package pivm.server.manager.run;
 
-import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.connect.OwnLogin;
 import pivm.engine.orders.apply.ApplyClient;
 import pivm.engine.orders.apply.LoginNeed;
@@ -35,7 +33,6 @@ record PageApplyClient(
     Function<PlanningResult, String> against,
     StopSignal cancelled,
     Runnable turn,
-    @Nullable Instant switchesPowerUntil,
     Supplier<OwnLogin> session)
     implements ApplyClient {
 

@@ -1,7 +1,6 @@
 package pivm.server.manager.run;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Set;
@@ -68,14 +67,12 @@ public final class RunStarter {
   /**
    * A run to be started.
    *
-   * @param until see {@link ApplyClient#switchesPowerUntil}
    * @param against see {@link PageApplyClient#against}
    */
   public record RunOrder(
       LoggedInUser visitor,
       Request request,
       PlanSelection choice,
-      @Nullable Instant until,
       Function<PlanningResult, String> against) {}
 
   /** What was cancelled can be ordered again at once. */
@@ -139,7 +136,6 @@ public final class RunStarter {
         runOrder.against(),
         own.cancelled(),
         () -> hasTurn(own),
-        runOrder.until(),
         () -> visitors.ownLogin(runOrder.visitor()));
   }
 
