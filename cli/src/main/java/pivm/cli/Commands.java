@@ -57,9 +57,14 @@ final class Commands {
                 PlanCommands.entries(
                     followed, () -> RebuildFlow.before(new ResumeCommand(followed)))),
         new CommandCatalogue.Section("Status and history", InspectionCommands::entries),
+        new CommandCatalogue.Section("Guests", () -> GuestCommands.entries(followed)),
         new CommandCatalogue.Section(
-            "Guests", () -> withActions(GuestCommands.entries(followed), false)),
-        new CommandCatalogue.Section("Updates", () -> withActions(UpdateCommands.entries(), true)),
+            "Updates",
+            () ->
+                both(
+                    UpdateCommands.entries(),
+                    ActionCommand.entries(
+                        followed, action -> action.target() == Action.Target.NODE))),
         new CommandCatalogue.Section(
             "Datacenter",
             () -> both(ObjectCommands.collections(followed), List.of(TokenIssueCommand.entry()))),
@@ -82,15 +87,6 @@ final class Commands {
 
   private static List<CommandEntry> both(List<CommandEntry> some, List<CommandEntry> more) {
     return Stream.concat(some.stream(), more.stream()).toList();
-  }
-
-  /** Adds the commands of the declared actions: either those on nodes, or all others. */
-  private static List<CommandEntry> withActions(List<CommandEntry> entries, boolean onNodes) {
-    return both(
-        entries,
-        ActionCommand.entries(
-            new FollowedRepository(),
-            action -> (action.target() == Action.Target.NODE) == onNodes));
   }
 
   private static List<CommandEntry> assistants() {

@@ -11,11 +11,13 @@ import java.util.stream.Collectors;
 import pivm.cli.nodes.StayingOptions;
 import pivm.cli.plan.ActionFlow;
 import pivm.cli.plan.FollowedCluster;
+import pivm.cli.plan.RunOptionFlags;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEntry;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
@@ -29,6 +31,7 @@ import pivm.engine.request.Request;
  * options.
  */
 public record ActionCommand(Action action, FollowedCluster followed) implements Command {
+  private static final String TIMEOUT = "--timeout";
 
   /** Returns the commands of the actions that declare one. */
   public static List<CommandEntry> entries(FollowedCluster followed, Predicate<Action> which) {
@@ -71,7 +74,20 @@ public record ActionCommand(Action action, FollowedCluster followed) implements 
             + required().stream()
                 .map(one -> "; then " + one.meaning())
                 .collect(Collectors.joining()));
-    optional().forEach(one -> options.value(one.option(), one.placeholder(), one.meaning()));
+    optional().forEach(one -> options.value(one.option(), one.placeholder(), one.help()));
+    if (action.is(Action.Trait.TIMED)) {
+      options.value(
+          TIMEOUT,
+          "SECONDS",
+          "how long the guest may take to shut down (default "
+              + GuestActionPlanner.SHUTDOWN_SECONDS
+              + ")");
+    } else if (action.is(Action.Trait.SWITCHES_POWER)) {
+      options.ignored(TIMEOUT, 1);
+    }
+    if (action.is(Action.Trait.ONE_BY_ONE)) {
+      RunOptionFlags.declare(options);
+    }
     if (action.is(Action.Trait.MOVES_ALL_GUESTS)) {
       StayingOptions.declare(options);
     }
@@ -89,32 +105,40 @@ public record ActionCommand(Action action, FollowedCluster followed) implements 
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     List<String> words = call.parsed().parameters();
     List<String> targets = words.subList(0, words.size() - required().size());
+    Map<Parameter, String> values = values(call, words.subList(targets.size(), words.size()));
     try (Manager manager = followed.acting(call)) {
-      Request request;
-      try {
-        request =
-            ActionRequests.of(
-                action,
-                new ActionRequests.Details(
-                    action.isOnGuests() ? manager.guests(targets) : new TreeSet<>(),
-                    action.isOnGuests() ? List.of() : targets,
-                    values(call, words.subList(targets.size(), words.size())),
-                    "",
-                    NetworkOptions.DEFAULT,
-                    action.is(Action.Trait.MOVES_ALL_GUESTS)
-                        ? StayingOptions.choose(
-                            call, manager, targets.getFirst(), action == Action.REBOOT_NODE)
-                        : StayingGuests.NONE));
-      } catch (IllegalArgumentException wrong) {
-        throw call.parsed().usage("This can't be done: " + wrong.getMessage());
-      }
+      Request request =
+          request(
+              call,
+              action,
+              new ActionRequests.Details(
+                  action.isOnGuests() ? manager.guests(targets) : new TreeSet<>(),
+                  action.isOnGuests() ? List.of() : targets,
+                  values,
+                  "",
+                  NetworkOptions.DEFAULT,
+                  action.is(Action.Trait.MOVES_ALL_GUESTS)
+                      ? StayingOptions.choose(
+                          call, manager, targets.getFirst(), action == Action.REBOOT_NODE)
+                      : StayingGuests.NONE));
       var flow = new ActionFlow(call, manager, followed);
       if (call.parsed().has(DiskOriginal.OPTION)) {
         return new DiskOriginal(flow, manager.guests(targets), words.get(targets.size()))
             .deleteAfter(request);
       }
       return flow.run(
-          call.parsed().has("--continue") ? ActionRequests.continuing(request) : request);
+          call.parsed().has("--continue")
+              ? request.continuing()
+              : request.in(RunOptionFlags.of(call)));
+    }
+  }
+
+  /** Translates an action; a wrong detail is a wrong use of the command. */
+  public static Request request(CommandCall call, Action action, ActionRequests.Details details) {
+    try {
+      return ActionRequests.of(action, details);
+    } catch (IllegalArgumentException wrong) {
+      throw call.parsed().usage("This can't be done: " + wrong.getMessage());
     }
   }
 
@@ -124,6 +148,7 @@ public record ActionCommand(Action action, FollowedCluster followed) implements 
       values.put(required().get(i), words.get(i));
     }
     optional().forEach(one -> values.computeIfAbsent(one, _ -> call.parsed().given(one.option())));
+    values.computeIfAbsent(Parameter.TIMEOUT, _ -> call.parsed().given(TIMEOUT));
     return values;
   }
 }

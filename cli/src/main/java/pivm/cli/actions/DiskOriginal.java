@@ -3,15 +3,12 @@ package pivm.cli.actions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import pivm.cli.plan.ActionFlow;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.InventoryQuery;
-import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.plan.ActionRequests;
@@ -41,14 +38,7 @@ record DiskOriginal(ActionFlow flow, SortedSet<Integer> vmids, String disk) {
     ExitCode deleted =
         flow.runNext(
             ActionRequests.of(
-                Action.DELETE_VOLUME,
-                new ActionRequests.Details(
-                    new TreeSet<>(),
-                    originals,
-                    Map.of(),
-                    "",
-                    NetworkOptions.DEFAULT,
-                    StayingGuests.NONE)));
+                Action.DELETE_VOLUME, ActionRequests.Details.of(originals, StayingGuests.NONE)));
     if (deleted == ExitCode.DONE) {
       return deleted;
     }

@@ -1,10 +1,10 @@
 package pivm.cli.guests;
 
 import java.util.List;
+import java.util.stream.Stream;
+import pivm.cli.actions.ActionCommand;
 import pivm.cli.plan.FollowedCluster;
-import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandEntry;
-import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.action.Action;
 
 /** The commands for individual guests. */
@@ -14,6 +14,15 @@ public final class GuestCommands {
    * @param followed finds the manifests of a cluster that follows git
    */
   public static List<CommandEntry> entries(FollowedCluster followed) {
+    return Stream.of(
+            lifeCycle(followed),
+            ActionCommand.entries(followed, action -> action.target() != Action.Target.NODE),
+            others(followed))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private static List<CommandEntry> lifeCycle(FollowedCluster followed) {
     return List.of(
         CommandEntry.of(
             "guest list",
@@ -106,15 +115,6 @@ public final class GuestCommands {
             "pivm guest remove 210",
             "shows what will be lost, and asks you to type the guest's name"),
         CommandEntry.of(
-            "guest backup",
-            "back up guests now",
-            "The backup is protected from automatic pruning, so it stays until you run pivm volume delete.",
-            () -> new GuestBackupCommand(followed),
-            "pivm guest backup 210",
-            "to the storage of its backup job",
-            "pivm guest backup tag:web --storage nas",
-            "several guests"),
-        CommandEntry.of(
             "backup list",
             "list backups, newest first",
             "To find guests that lack a recent backup, run pivm backups.",
@@ -158,37 +158,11 @@ public final class GuestCommands {
             "New guests run their setup once automatically. Use this command if the setup failed or was interrupted, or if you have changed the setup since it ran.",
             () -> new GuestSetupCommand(followed),
             "pivm guest setup 210",
-            "takes a snapshot, installs packages, runs the script"),
-        action(
-            "start",
-            "start a guest",
-            new GuestActionCommand(Action.START, followed, _ -> new GuestActionPlanner.Start())),
-        action(
-            "shutdown",
-            "shut down a guest",
-            new GuestActionCommand(
-                Action.SHUTDOWN,
-                followed,
-                call -> new GuestActionPlanner.Shutdown(GuestActionCommand.timeout(call)))),
-        action(
-            "stop",
-            "power off a guest immediately",
-            new GuestActionCommand(Action.POWER_OFF, followed, _ -> new GuestActionPlanner.Stop())),
-        action(
-            "reboot",
-            "restart a guest and apply its pending changes",
-            new GuestActionCommand(
-                Action.RESTART,
-                followed,
-                call -> new GuestActionPlanner.Reboot(GuestActionCommand.timeout(call)))),
-        CommandEntry.of(
-            "guest migrate",
-            "move guests to another node",
-            "Migrates live if possible. Running containers have to restart, which needs your approval."
-                + " If the manifest declares the guest's node, the manifest is updated too.",
-            () -> new GuestMigrateCommand(followed),
-            "pivm guest migrate build-06 pve-2",
-            "the guest keeps running if its disks allow live migration"),
+            "takes a snapshot, installs packages, runs the script"));
+  }
+
+  private static List<CommandEntry> others(FollowedCluster followed) {
+    return List.of(
         CommandEntry.of(
             "guest console",
             "open a guest's console",
@@ -270,16 +244,6 @@ public final class GuestCommands {
             () -> new NextIdCommand(followed),
             "pivm next-id",
             "a VMID for a new guest"));
-  }
-
-  private static CommandEntry action(String word, String summary, Command command) {
-    return CommandEntry.of(
-        "guest " + word,
-        summary,
-        "Uses the same safety rails as any plan. If the manifest declares the guest's state, the manifest is updated too.",
-        () -> command,
-        "pivm guest " + word + " 210",
-        summary);
   }
 
   private GuestCommands() {}

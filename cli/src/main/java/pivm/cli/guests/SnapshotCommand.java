@@ -2,14 +2,18 @@ package pivm.cli.guests;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import pivm.cli.actions.ActionCommand;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.model.action.Action;
+import pivm.engine.model.action.Parameter;
 import pivm.engine.orders.Manager;
+import pivm.engine.plan.ActionRequests.Details;
 import pivm.engine.request.Request;
 
 /** {@code pivm snapshot}. */
@@ -36,20 +40,17 @@ public final class SnapshotCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     List<String> words = call.parsed().parameters();
-    String name = words.get(1);
-    if (!GuestActionPlanner.isSnapshotName(name)) {
-      throw call.parsed()
-          .usage(
-              "NAME is "
-                  + name
-                  + "; it must be 2 to 40 letters, digits, - and _, starting with a letter");
-    }
-    GuestActionPlanner action =
-        call.parsed().has("--delete")
-            ? new GuestActionPlanner.DeleteSnapshot(name)
-            : new GuestActionPlanner.Snapshot(name, call.parsed().text("--description", ""));
+    boolean deletes = call.parsed().has("--delete");
+    Map<Parameter, String> values =
+        Map.of(
+            deletes ? Parameter.SNAPSHOT : Parameter.NEW_SNAPSHOT,
+            words.get(1),
+            Parameter.NOTE,
+            call.parsed().text("--description", ""));
     try (Manager manager = followed.acting(call)) {
-      var request = new Request.Act(manager.guests(List.of(words.getFirst())), action);
+      var details = Details.of(manager.guests(List.of(words.getFirst())), values);
+      Request request =
+          ActionCommand.request(call, deletes ? Action.DELETE_SNAPSHOT : Action.SNAPSHOT, details);
       return new ApplyFlow(call, manager, request).apply();
     }
   }

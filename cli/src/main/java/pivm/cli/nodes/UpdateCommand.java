@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.gitops.FollowedRepository;
@@ -23,8 +25,13 @@ import pivm.engine.answers.LastUpdates.Part;
 import pivm.engine.answers.LastUpdates.Progress;
 import pivm.engine.answers.UpdateQueries;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.network.NetworkOptions;
+import pivm.engine.model.action.Action;
+import pivm.engine.model.action.Parameter;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.orders.Manager;
+import pivm.engine.plan.ActionRequests;
+import pivm.engine.plan.ActionRequests.Details;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.procedures.guestupdate.ContainerPatching;
 import pivm.engine.procedures.hostupdate.HostUpdate;
@@ -138,14 +145,20 @@ record UpdateCommand(@Nullable Part part) implements Command {
       throws InterruptedException {
     List<String> words = call.parsed().parameters();
     if (type() != null) {
-      SortedSet<Integer> named = manager.guests(words);
-      return part == Part.VMS ? new Request.UpdateVms(named) : new Request.UpdateContainers(named);
+      return ActionRequests.of(
+          part == Part.VMS ? Action.UPDATE_VMS : Action.UPDATE_CONTAINERS,
+          Details.of(manager.guests(words), Map.of()));
     }
+    Map<Parameter, String> values =
+        call.parsed().has("--all-vms") ? Map.of(Parameter.ALL_VMS, "") : Map.of();
     Function<StayingGuests, Request> request =
-        staying ->
-            part == null
-                ? new Request.UpdateAll(resume, staying, call.parsed().has("--all-vms"))
-                : new Request.UpdateHosts(words, resume, staying);
+        staying -> {
+          Request update =
+              ActionRequests.of(
+                  part == null ? Action.UPDATE : Action.UPDATE_NODES,
+                  new Details(new TreeSet<>(), words, values, "", NetworkOptions.DEFAULT, staying));
+          return resume ? update.continuing() : update;
+        };
     return request.apply(StayingOptions.choose(call, manager, request));
   }
 

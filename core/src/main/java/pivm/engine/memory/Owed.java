@@ -79,10 +79,7 @@ public record Owed(OpenRequest open, Run run) {
     }
     SortedSet<Integer> guests = unfinishedGuests();
     return switch (open.request()) {
-      case Request.UpdateAll update ->
-          new Request.UpdateAll(true, update.staying(), update.allVms());
-      case Request.UpdateHosts update ->
-          new Request.UpdateHosts(update.nodes(), true, update.staying());
+      case Request.UpdateAll _, Request.UpdateHosts _ -> open.request().continuing();
       case Request.RebootNode reboot ->
           new Request.RebootNode(
               reboot.node(),

@@ -14,10 +14,15 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.PowerEffect;
+import pivm.engine.model.operation.Work;
+import pivm.engine.model.operation.WorkDescription;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.EffectTable;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StoredChanges;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
@@ -64,11 +69,37 @@ public record PendingChange(
     }
   }
 
+  /** Returns the effect of a guest's pending changes if its steps apply them; otherwise null. */
+  public static @Nullable ChangeEffect effectOf(List<Step> steps, ObservedGuest guest) {
+    List<Operation> all = steps.stream().map(Step::operation).toList();
+    boolean stops =
+        all.stream()
+            .anyMatch(one -> one.stopsGuest() || (one instanceof Operation.SetHa ha && ha.stops()));
+    boolean starts = all.stream().anyMatch(one -> one.power() == PowerEffect.START);
+    if (all.stream().anyMatch(PendingChange::reboots) || (stops && starts)) {
+      return ChangeEffect.RESTART;
+    }
+    if (starts) {
+      return atStart(guest);
+    }
+    return !stops
+        ? null
+        : guest.type() == GuestType.QEMU ? ChangeEffect.LIVE : ChangeEffect.PENDING;
+  }
+
+  private static boolean reboots(Operation operation) {
+    return switch (operation) {
+      case Operation.Migrate move -> move.power().restarts();
+      case Work work -> work.has(WorkDescription.Trait.RESTARTS_GUEST);
+      default -> operation.power() == PowerEffect.REBOOT;
+    };
+  }
+
   /**
    * Returns their effect when a guest starts; null for a hibernated VM, which resumes without them
    * (qemu-server, src/PVE/QemuServer.pm {@code vm_start_nolock}).
    */
-  public static @Nullable ChangeEffect atStart(ObservedGuest guest) {
+  private static @Nullable ChangeEffect atStart(ObservedGuest guest) {
     return guest.power() == PowerState.SUSPENDED ? null : ChangeEffect.NONE;
   }
 

@@ -89,6 +89,16 @@ public sealed interface Request {
     };
   }
 
+  /** Returns the request that only finishes what an interrupted run of this one has begun. */
+  default Request continuing() {
+    return switch (this) {
+      case RebootNode(var node, var staying, _) -> new RebootNode(node, staying, true);
+      case UpdateAll(_, var staying, var allVms) -> new UpdateAll(true, staying, allVms);
+      case UpdateHosts(var nodes, _, var staying) -> new UpdateHosts(nodes, true, staying);
+      default -> this;
+    };
+  }
+
   /** True if this request takes precedence over other runs and can run without quorum. */
   default boolean urgent() {
     return this instanceof ShutDownCluster down && down.options().unattended();

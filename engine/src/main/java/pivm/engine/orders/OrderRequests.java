@@ -1,6 +1,8 @@
 package pivm.engine.orders;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -22,6 +24,7 @@ import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.ActionRequests;
+import pivm.engine.plan.ActionRequests.Details;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.plan.stored.Order;
@@ -123,7 +126,7 @@ public final class OrderRequests {
       Request request =
           ActionRequests.of(
               action,
-              new ActionRequests.Details(
+              new Details(
                   action.isOnGuests() ? guests(targets, manager) : new TreeSet<>(),
                   action.isOnGuests()
                       ? List.of()
@@ -175,30 +178,37 @@ public final class OrderRequests {
     }
   }
 
+  /** The targets say which of the updates is meant. */
   private static Request update(List<String> targets, ClusterSession manager) {
-    if (targets.equals(List.of(CONTAINERS))) {
-      return new Request.UpdateContainers(new TreeSet<>());
+    Set<String> named = Set.copyOf(targets);
+    Details all = Details.of(new TreeSet<>(), Map.of());
+    Action whole =
+        Map.of(
+                CONTAINERS,
+                Action.UPDATE_CONTAINERS,
+                NODES,
+                Action.UPDATE_NODES,
+                "all",
+                Action.UPDATE)
+            .get(String.join(" ", targets));
+    if (whole != null) {
+      return ActionRequests.of(whole, all);
     }
-    if (targets.equals(List.of(NODES))) {
-      return new Request.UpdateHosts(List.of(), false);
+    if (Set.of(Set.of("all", VMS), Set.of(CONTAINERS, VMS, NODES)).contains(named)) {
+      return ActionRequests.of(
+          Action.UPDATE, Details.of(all.guests(), Map.of(Parameter.ALL_VMS, "")));
     }
-    if (targets.equals(List.of("all"))) {
-      return new Request.UpdateAll(false, null, null);
-    }
-    if (Set.of(Set.of("all", VMS), Set.of(CONTAINERS, VMS, NODES)).contains(Set.copyOf(targets))) {
-      return new Request.UpdateAll(false, null, true);
-    }
-    if (targets.size() > 1
-        && targets.stream().anyMatch(Set.of(CONTAINERS, VMS, NODES, "all")::contains)) {
+    if (targets.size() > 1 && !Collections.disjoint(named, Set.of(CONTAINERS, VMS, NODES, "all"))) {
       throw Order.refused(UPDATE_SEPARATELY);
     }
     Inventory seen =
         manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
     if (targets.equals(List.of(VMS))) {
-      return new Request.UpdateVms(allVms(seen, manager));
+      return ActionRequests.of(Action.UPDATE_VMS, Details.of(allVms(seen, manager), Map.of()));
     }
     if (seen.nodes().keySet().containsAll(targets)) {
-      return new Request.UpdateHosts(List.copyOf(new TreeSet<>(targets)), false);
+      return ActionRequests.of(
+          Action.UPDATE_NODES, Details.of(List.copyOf(new TreeSet<>(targets)), StayingGuests.NONE));
     }
     SortedSet<Integer> guests = manager.guests(targets);
     long vms =
@@ -209,7 +219,8 @@ public final class OrderRequests {
     if (vms > 0 && vms < guests.size()) {
       throw Order.refused(UPDATE_SEPARATELY);
     }
-    return vms == 0 ? new Request.UpdateContainers(guests) : new Request.UpdateVms(guests);
+    return ActionRequests.of(
+        vms == 0 ? Action.UPDATE_CONTAINERS : Action.UPDATE_VMS, Details.of(guests, Map.of()));
   }
 
   /**

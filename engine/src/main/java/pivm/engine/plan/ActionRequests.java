@@ -16,6 +16,8 @@ import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.backup.SafetyCopy;
@@ -42,6 +44,16 @@ public final class ActionRequests {
       NetworkOptions network,
       StayingGuests staying) {
 
+    /** Returns the details of an action that only has guests and values. */
+    public static Details of(SortedSet<Integer> guests, Map<Parameter, String> values) {
+      return new Details(guests, List.of(), values, "", NetworkOptions.DEFAULT, StayingGuests.NONE);
+    }
+
+    /** Returns the details of an action on nodes or volumes. */
+    public static Details of(List<String> names, StayingGuests staying) {
+      return new Details(new TreeSet<>(), names, Map.of(), "", NetworkOptions.DEFAULT, staying);
+    }
+
     private String value(Parameter parameter) {
       return values.getOrDefault(parameter, "");
     }
@@ -57,7 +69,7 @@ public final class ActionRequests {
   public static Request of(Action action, Details details) {
     check(action, details);
     SortedSet<Integer> guests = details.guests();
-    int seconds = GuestActionPlanner.SHUTDOWN_SECONDS;
+
     return switch (action) {
       case APPLY ->
           guests.isEmpty()
@@ -66,8 +78,8 @@ public final class ActionRequests {
                       new TreeSet<ResourceKind<?>>(List.of(ResourceKinds.GUESTS)), guests)
                   .askingRestarts();
       case START -> new Request.Act(guests, new GuestActionPlanner.Start());
-      case SHUTDOWN -> new Request.Act(guests, new GuestActionPlanner.Shutdown(seconds));
-      case RESTART -> new Request.Act(guests, new GuestActionPlanner.Reboot(seconds));
+      case SHUTDOWN -> new Request.Act(guests, new GuestActionPlanner.Shutdown(seconds(details)));
+      case RESTART -> new Request.Act(guests, new GuestActionPlanner.Reboot(seconds(details)));
       case UNLOCK -> new Request.Act(guests, new GuestActionPlanner.Unlock());
       case POWER_OFF -> new Request.Act(guests, new GuestActionPlanner.Stop());
       case SNAPSHOT ->
@@ -116,9 +128,12 @@ public final class ActionRequests {
               false);
       case REBOOT_NODE ->
           new Request.RebootNode(details.names().getFirst(), details.staying(), false);
-      case UPDATE -> new Request.UpdateAll(false, details.staying(), null);
+      case UPDATE ->
+          new Request.UpdateAll(
+              false, details.staying(), details.values().containsKey(Parameter.ALL_VMS));
       case UPDATE_NODES -> new Request.UpdateHosts(details.names(), false, details.staying());
       case UPDATE_CONTAINERS -> new Request.UpdateContainers(guests);
+      case UPDATE_VMS -> new Request.UpdateVms(guests);
       case UNDO -> new Request.Undo(details.names().getFirst(), guests);
     };
   }
@@ -142,11 +157,13 @@ public final class ActionRequests {
     return new Request.Restore(guests.first(), RestoreOptions.rollingBackTo(target));
   }
 
-  /** Returns the request that only finishes an earlier run; see {@link Action.Trait#CONTINUES}. */
-  public static Request continuing(Request request) {
-    return request instanceof Request.RebootNode(var node, var staying, _)
-        ? new Request.RebootNode(node, staying, true)
-        : request;
+  /** False if an action without parameters would be refused for a guest, or has nothing to do. */
+  public static boolean suits(Action action, ObservedGuest guest, Inventory inventory) {
+    return !action.isOnGuests()
+        || !action.parameters().isEmpty()
+        || !(of(action, Details.of(new TreeSet<>(Set.of(guest.vmid())), Map.of()))
+            instanceof Request.Act(_, var planner, _))
+        || (planner.obstacle(guest, inventory) == null && planner.settled(guest) == null);
   }
 
   /**
@@ -210,6 +227,18 @@ public final class ActionRequests {
         details.values().get(Parameter.NEW_VMID),
         null,
         null);
+  }
+
+  private static int seconds(Details details) {
+    String text = details.values().get(Parameter.TIMEOUT);
+    if (text == null) {
+      return GuestActionPlanner.SHUTDOWN_SECONDS;
+    }
+    int seconds = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
+    if (seconds < 1 || seconds > 7200) {
+      throw new IllegalArgumentException("the timeout must be a number of seconds from 1 to 7200");
+    }
+    return seconds;
   }
 
   private static String snapshot(String name) {

@@ -16,6 +16,7 @@ import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.plan.ActionRequests;
 import pivm.engine.report.StorageContent;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.plan.GuestOffers;
@@ -66,7 +67,7 @@ record ActionForms(AccessRights rights) {
     Inventory seen = view.planned().inventory();
     List<ActionForm> forms = new ArrayList<>();
     for (Action action : new GuestOffers(view, rights).on(guest.vmid())) {
-      if (isDerived(action) && (action != Action.UNLOCK || guest.lock() != null)) {
+      if (isDerived(action) && ActionRequests.suits(action, guest, seen)) {
         forms.add(
             new ActionForm(
                 action,

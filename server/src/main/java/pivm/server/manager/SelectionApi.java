@@ -13,6 +13,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.plan.ActionRequests;
 import pivm.proxmox.GuestType;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.plan.GuestOffers;
@@ -50,6 +51,7 @@ record SelectionApi(ClusterCache cache, GuestOverview overview, AccessRights rig
       List<ObservedGuest> suited =
           guests.stream()
               .filter(one -> suits(action, one, unsaved) && offers.permits(action, one.vmid()))
+              .filter(one -> ActionRequests.suits(action, one, view.planned().inventory()))
               .toList();
       if (suited.isEmpty()) {
         continue;
@@ -83,8 +85,6 @@ record SelectionApi(ClusterCache cache, GuestOverview overview, AccessRights rig
    */
   private static boolean suits(Action action, ObservedGuest guest, Set<Integer> unsaved) {
     return switch (action) {
-      case START -> !guest.running();
-      case SHUTDOWN, POWER_OFF, RESTART -> guest.running();
       case REHEARSE -> !unsaved.contains(guest.vmid());
       case UPDATE_CONTAINERS -> guest.running() && guest.type() == GuestType.LXC;
       // Its choices are the disks of one guest.

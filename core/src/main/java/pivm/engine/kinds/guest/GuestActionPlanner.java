@@ -1,11 +1,12 @@
 package pivm.engine.kinds.guest;
 
+import static pivm.engine.model.plan.ChangeEffect.LIVE;
+import static pivm.engine.model.plan.ChangeEffect.NONE;
+import static pivm.engine.model.plan.ChangeEffect.RESTART;
+
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -13,41 +14,69 @@ import pivm.engine.kinds.guest.change.FirstSetup;
 import pivm.engine.kinds.guest.change.GuestRemoval;
 import pivm.engine.kinds.guest.compare.CloudInitDrive;
 import pivm.engine.kinds.guest.compare.EffectRules;
-import pivm.engine.kinds.guest.compare.StepChain;
+import pivm.engine.kinds.guest.restore.RestoreAdvice;
+import pivm.engine.model.inventory.GuestAgent;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.GuestSetup;
-import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.LockRemoval;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.SetupOperation;
-import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.model.plan.FieldChange;
-import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
-import pivm.engine.model.plan.PlanBasis;
-import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.RequestedFields;
-import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.rails.backup.SafetyCopy;
-import pivm.engine.rails.backup.SnapshotAbility;
-import pivm.engine.rails.backup.SnapshotReplication;
 import pivm.proxmox.GuestType;
 
 /**
  * Plans a single action that a user has requested for one guest ({@code pivm guest stop 210}).
- * These plans go through the same safety rails and executor as any other plan.
+ * These plans go through the same safety rails and executor as any other plan. The records are
+ * stored by their names and components, and their text is part of a plan's id.
  */
 public sealed interface GuestActionPlanner {
   /** The default time that a guest is given to shut down. */
   int SHUTDOWN_SECONDS = 180;
+
+  /** Adds the steps and what the plan shows of them, and returns the kind of change. */
+  ChangeAction steps(ActionSteps plan);
+
+  /** Returns why the action is impossible for this guest; null if no problem is known. */
+  default @Nullable String problem(ObservedGuest guest, Inventory inventory) {
+    return null;
+  }
+
+  /** Like {@link #problem}, with advice. */
+  default @Nullable Obstacle obstacle(ObservedGuest guest, Inventory inventory) {
+    String problem = problem(guest, inventory);
+    return problem == null ? null : new Obstacle(guest.asSubject(), problem, Advice.NONE);
+  }
+
+  /** Returns a message if the guest is already as requested; null if there is something to do. */
+  default @Nullable String settled(ObservedGuest guest) {
+    return null;
+  }
+
+  /** Variant that also says what can't be known. */
+  default @Nullable String settled(ObservedGuest guest, Inventory inventory) {
+    return settled(guest);
+  }
+
+  /** Returns the power state that the guest is switched to; null if it keeps its state. */
+  default DesiredGuest.@Nullable Power power() {
+    return null;
+  }
+
+  /** Plans the action for this guest; the plan is empty if there is nothing to do. */
+  default Plan plan(ObservedGuest guest, Inventory inventory) {
+    return new ActionSteps(guest, inventory, false).planned(this);
+  }
 
   /**
    * @param edits the fields of entries that have waited for a restart, and are {@linkplain
@@ -58,7 +87,29 @@ public sealed interface GuestActionPlanner {
       this(null);
     }
 
-    /** A plan's id includes this text, and stored plans keep their ids. */
+    @Override
+    public ChangeAction steps(ActionSteps plan) {
+      plan.add("start", new Operation.Start(plan.type, plan.vmid), NONE, plan.guest.maxMemory());
+      plan.show("power", "stopped", "running", LIVE, "");
+      return ChangeAction.START;
+    }
+
+    @Override
+    public @Nullable String problem(ObservedGuest guest, Inventory inventory) {
+      return guest.template() ? "it is a template, which can't be started; clone it instead" : null;
+    }
+
+    @Override
+    public @Nullable String settled(ObservedGuest guest) {
+      return guest.running() ? guest.subject() + " is already running" : null;
+    }
+
+    @Override
+    public DesiredGuest.Power power() {
+      return DesiredGuest.Power.RUNNING;
+    }
+
+    /** Stored plans keep their ids. */
     @Override
     public String toString() {
       return "Start[]";
@@ -68,19 +119,125 @@ public sealed interface GuestActionPlanner {
   /**
    * @param timeoutSeconds the step fails after this time
    */
-  record Shutdown(int timeoutSeconds) implements GuestActionPlanner {}
+  record Shutdown(int timeoutSeconds) implements SwitchingOff {
+    @Override
+    public ChangeAction steps(ActionSteps plan) {
+      return plan.switchOff(
+          "shutdown", new Operation.Shutdown(plan.type, plan.vmid, timeoutSeconds));
+    }
+  }
 
   /** Stops the guest immediately, like pulling the power plug. */
-  record Stop() implements GuestActionPlanner {}
+  record Stop() implements SwitchingOff {
+    @Override
+    public ChangeAction steps(ActionSteps plan) {
+      return plan.switchOff("stop", new Operation.Stop(plan.type, plan.vmid));
+    }
+  }
 
-  record Reboot(int timeoutSeconds) implements GuestActionPlanner {}
+  /** An action after which the guest stays off. */
+  sealed interface SwitchingOff extends GuestActionPlanner {
+    @Override
+    default @Nullable String settled(ObservedGuest guest) {
+      return guest.power() == PowerState.STOPPED && !ActionSteps.isWantedByHa(guest)
+          ? guest.subject() + " is already stopped"
+          : null;
+    }
 
-  record Snapshot(String name, String description) implements GuestActionPlanner {}
+    @Override
+    default @Nullable String settled(ObservedGuest guest, Inventory inventory) {
+      String reason = settled(guest);
+      return reason != null && inventory.cluster().hidesHaOf(guest.vmid())
+          ? reason + ", but HA may start it: its HA settings can't be read"
+          : reason;
+    }
 
-  record DeleteSnapshot(String name) implements GuestActionPlanner {}
+    @Override
+    default DesiredGuest.Power power() {
+      return DesiredGuest.Power.STOPPED;
+    }
+  }
+
+  record Reboot(int timeoutSeconds) implements GuestActionPlanner {
+    @Override
+    public ChangeAction steps(ActionSteps plan) {
+      plan.add("reboot", new Operation.Reboot(plan.type, plan.vmid, timeoutSeconds), RESTART);
+      plan.show("power", "running", "running", RESTART, "rebooted");
+      return ChangeAction.RESTART;
+    }
+
+    @Override
+    public @Nullable Obstacle obstacle(ObservedGuest guest, Inventory inventory) {
+      return guest.power() == PowerState.STOPPED
+          ? needsStart(guest, "it is stopped, so there is nothing to restart")
+          : null;
+    }
+  }
+
+  record Snapshot(String name, String description) implements GuestActionPlanner {
+    @Override
+    public ChangeAction steps(ActionSteps plan) {
+      plan.add(
+          "snapshot",
+          new Operation.TakeSnapshot(plan.type, plan.vmid, name, description),
+          plan.snapshotEffect());
+      plan.show("snapshot", null, name, NONE, "");
+      return ChangeAction.CHANGE;
+    }
+
+    @Override
+    public @Nullable String problem(ObservedGuest guest, Inventory inventory) {
+      if (name.matches(
+          guest.type() == GuestType.QEMU ? "current|(?i:pending)" : "current|vzdump")) {
+        return "Proxmox reserves the snapshot name " + name + "; use another name";
+      }
+      return guest.snapshots() != null && missing(guest, name) == null
+          ? "it already has a snapshot " + name + "; use another name, or delete the old one first"
+          : null;
+    }
+  }
+
+  record DeleteSnapshot(String name) implements GuestActionPlanner {
+    @Override
+    public ChangeAction steps(ActionSteps plan) {
+      plan.deleteSnapshot(name);
+      return ChangeAction.CHANGE;
+    }
+
+    @Override
+    public @Nullable String problem(ObservedGuest guest, Inventory inventory) {
+      return missing(guest, name);
+    }
+  }
 
   /** Deletes the safety copies that were taken before a time. */
-  record ExpireSnapshots(Instant before) implements GuestActionPlanner {}
+  record ExpireSnapshots(Instant before) implements GuestActionPlanner {
+    @Override
+    public ChangeAction steps(ActionSteps plan) {
+      for (SafetyCopy copy :
+          SafetyCopies.of(plan.guest, plan.inventory).expired(before).reversed()) {
+        if (copy.form() == SafetyCopy.Form.SNAPSHOT) {
+          plan.deleteSnapshot(copy.id());
+        } else {
+          plan.removeBackup(copy.id());
+        }
+      }
+      return ChangeAction.CHANGE;
+    }
+
+    @Override
+    public @Nullable String problem(ObservedGuest guest, Inventory inventory) {
+      return guest.snapshots() == null ? "its snapshots can't be read" : null;
+    }
+
+    @Override
+    public @Nullable String settled(ObservedGuest guest, Inventory inventory) {
+      return guest.snapshots() != null
+              && SafetyCopies.of(guest, inventory).expired(before).isEmpty()
+          ? guest.subject() + " has no such snapshot"
+          : null;
+    }
+  }
 
   /** Rolls back to a snapshot. A guest that was running is started again. */
   record Rollback(String name) implements GuestActionPlanner {
@@ -91,37 +248,165 @@ public sealed interface GuestActionPlanner {
      */
     public Plan plan(
         ObservedGuest guest, Inventory inventory, List<String> unlisted, boolean owedStart) {
+      var plan = new ActionSteps(guest, inventory, owedStart);
       return unlisted.isEmpty()
-          ? ((GuestActionPlanner) this).checked(guest, inventory, owedStart)
-          : withoutSteps(
-              List.of(new RollbackSteps(guest, name, inventory).refusal(unlisted)), inventory);
+          ? plan.planned(this)
+          : plan.without(new RollbackSteps(guest, name, inventory).refusal(unlisted));
+    }
+
+    @Override
+    public ChangeAction steps(ActionSteps plan) {
+      new RollbackSteps(plan.guest, name, plan.inventory)
+          .add(plan.guest.running() || plan.owedStart, plan.chain, plan.fields, plan.notes);
+      return ChangeAction.CHANGE;
+    }
+
+    @Override
+    public @Nullable Obstacle obstacle(ObservedGuest guest, Inventory inventory) {
+      String missing = missing(guest, name);
+      if (missing == null) {
+        return new RollbackSteps(guest, name, inventory).obstacle();
+      }
+      SafetyCopy backup = SafetyCopies.of(guest, inventory).backups().wayBack();
+      return new Obstacle(
+          guest.asSubject(),
+          missing + (backup == null ? "" : RestoreAdvice.of(backup, guest)),
+          Advice.NONE);
     }
   }
 
   /**
    * Sends a secret again. PIVM can't detect a changed secret, because Proxmox never returns its
-   * value.
+   * value. A running VM reads it from its cloud-init drive at the next boot, so the drive is
+   * regenerated. For a stopped VM, Proxmox does that when the VM starts.
    *
    * @param key the VM's config key
    */
-  record SendSecret(String key, Setting.Secret secret) implements GuestActionPlanner {}
+  record SendSecret(String key, Setting.Secret secret) implements GuestActionPlanner {
+    @Override
+    public ChangeAction steps(ActionSteps plan) {
+      ObservedGuest guest = plan.guest;
+      ChangeEffect effect = guest.running() ? ChangeEffect.PENDING : NONE;
+      var set = new TreeMap<String, Setting>(Map.of(key, secret));
+      plan.add(
+          "configure", new Operation.Configure(plan.type, plan.vmid, set, new TreeSet<>()), effect);
+      if (guest.running() && guest.config() != null && CloudInitDrive.present(guest.config())) {
+        plan.add("cloud-init", new Operation.RegenerateCloudInit(plan.type, plan.vmid), NONE);
+      }
+      plan.show(
+          key,
+          null,
+          "(secret " + secret.reference().shown() + ")",
+          effect,
+          "the guest reads it from its cloud-init drive at its next boot");
+      return ChangeAction.CHANGE;
+    }
+  }
 
-  record Destroy() implements GuestActionPlanner {}
+  record Destroy() implements GuestActionPlanner {
+    @Override
+    public ChangeAction steps(ActionSteps plan) {
+      if (plan.guest.running()) {
+        var shutdown = new Operation.Shutdown(plan.type, plan.vmid, SHUTDOWN_SECONDS);
+        plan.add("shutdown", shutdown, LIVE, -plan.guest.maxMemory());
+      }
+      plan.add("destroy", new Operation.Destroy(plan.type, plan.vmid), NONE);
+      plan.fields.addAll(GuestRemoval.disks(plan.guest));
+      return ChangeAction.DESTROY;
+    }
+  }
 
   /** Removes a lock that no task owns. */
-  record Unlock() implements GuestActionPlanner {}
+  record Unlock() implements GuestActionPlanner {
+    @Override
+    public ChangeAction steps(ActionSteps plan) {
+      String lock = plan.guest.lock();
+      plan.add("unlock", new LockRemoval(plan.type, plan.vmid, String.valueOf(lock)), NONE);
+      plan.show("lock", lock, null, NONE, "");
+      return ChangeAction.CHANGE;
+    }
 
-  record Migrate(String target) implements GuestActionPlanner {}
+    @Override
+    public @Nullable String settled(ObservedGuest guest) {
+      return guest.lock() == null ? guest.subject() + " isn't locked" : null;
+    }
+  }
+
+  record Migrate(String target) implements GuestActionPlanner {
+    @Override
+    public ChangeAction steps(ActionSteps plan) {
+      boolean running = plan.guest.running();
+      ChangeEffect effect = !running ? NONE : EffectRules.movesLive(plan.type) ? LIVE : RESTART;
+      var move = new Operation.Migrate(plan.type, plan.vmid, target, running);
+      plan.add("migrate", move, effect, running ? plan.guest.maxMemory() : 0);
+      plan.show("node", plan.guest.node(), target, effect, "");
+      return ChangeAction.MIGRATE;
+    }
+
+    @Override
+    public @Nullable String problem(ObservedGuest guest, Inventory inventory) {
+      return inventory.node(target) != null
+          ? null
+          : "there is no node %s; the cluster has %s"
+              .formatted(target, String.join(", ", inventory.nodes().keySet()));
+    }
+
+    @Override
+    public @Nullable String settled(ObservedGuest guest) {
+      return guest.node().equals(target) ? guest.subject() + " is already on " + target : null;
+    }
+  }
 
   /** Moves a disk to another storage. */
   record MoveDisk(String disk, String storage) implements GuestActionPlanner {
-    DiskMove of(ObservedGuest guest) {
-      return new DiskMove(guest, disk, storage);
+    @Override
+    public ChangeAction steps(ActionSteps plan) {
+      new DiskMove(plan.guest, disk, storage)
+          .add(plan.inventory, plan.chain, plan.fields, plan.notes);
+      return ChangeAction.CHANGE;
+    }
+
+    @Override
+    public @Nullable String problem(ObservedGuest guest, Inventory inventory) {
+      return new DiskMove(guest, disk, storage).problem(inventory);
+    }
+
+    @Override
+    public @Nullable String settled(ObservedGuest guest) {
+      return new DiskMove(guest, disk, storage).isDone()
+          ? disk + " of " + guest.subject() + " is already on " + storage
+          : null;
     }
   }
 
   /** Runs a guest's setup, even if it has run before. */
-  record SetUp(GuestSetup setup) implements GuestActionPlanner {}
+  record SetUp(GuestSetup setup) implements GuestActionPlanner {
+    @Override
+    public ChangeAction steps(ActionSteps plan) {
+      plan.add("setup", SetupOperation.of(plan.type, plan.vmid, setup, true), LIVE);
+      plan.fields.addAll(FirstSetup.shown(setup));
+      return ChangeAction.CHANGE;
+    }
+
+    @Override
+    public @Nullable Obstacle obstacle(ObservedGuest guest, Inventory inventory) {
+      return guest.running()
+          ? GuestActionPlanner.super.obstacle(guest, inventory)
+          : needsStart(guest, "the setup runs inside the guest, so start the guest first");
+    }
+
+    @Override
+    public @Nullable String problem(ObservedGuest guest, Inventory inventory) {
+      if (guest.type() == GuestType.QEMU
+          && (guest.config() == null || !GuestAgent.on(guest.config()))) {
+        return "its setup runs through the guest agent, which is disabled; add \"options\": {\"agent\":"
+            + " 1}, and install qemu-guest-agent in the VM";
+      }
+      return setup.isScriptMissing()
+          ? "its setup.script " + setup.script() + " can't be read"
+          : null;
+    }
+  }
 
   /**
    * Returns true if Proxmox accepts the name for a snapshot (pve-configid, at most 40 characters).
@@ -130,296 +415,21 @@ public sealed interface GuestActionPlanner {
     return name.matches("[A-Za-z][A-Za-z0-9_-]{1,39}");
   }
 
-  /** Returns the power state that the guest is switched to; null if it keeps its state. */
-  default DesiredGuest.@Nullable Power power() {
-    return switch (this) {
-      case Start _ -> DesiredGuest.Power.RUNNING;
-      case Shutdown _, Stop _ -> DesiredGuest.Power.STOPPED;
-      default -> null;
-    };
+  private static Obstacle needsStart(ObservedGuest guest, String problem) {
+    return new Obstacle(guest.asSubject(), problem, Advice.guest(": ", "start", guest.vmid()));
   }
 
-  /**
-   * Returns a message if the guest is already in the requested state, or null if there is something
-   * to do.
-   */
-  default @Nullable String settled(ObservedGuest guest) {
-    boolean still = guest.power() == PowerState.STOPPED && !isWantedByHa(guest);
-    return switch (this) {
-      case Start _ when guest.running() -> guest.subject() + " is already running";
-
-      case Unlock() when guest.lock() == null -> guest.subject() + " isn't locked";
-      case Shutdown _, Stop _ when still -> guest.subject() + " is already stopped";
-      case Migrate(String target) when guest.node().equals(target) ->
-          guest.subject() + " is already on " + target;
-      case MoveDisk move when move.of(guest).isDone() ->
-          move.disk() + " of " + guest.subject() + " is already on " + move.storage();
-      default -> null;
-    };
-  }
-
-  /** Variant that also says what can't be known. */
-  default @Nullable String settled(ObservedGuest guest, Inventory inventory) {
-    if (this instanceof ExpireSnapshots(Instant before)
-        && guest.snapshots() != null
-        && SafetyCopies.of(guest, inventory).expired(before).isEmpty()) {
-      return guest.subject() + " has no such snapshot";
+  /** Says that the guest has no such snapshot; null if it has, or its snapshots weren't read. */
+  private static @Nullable String missing(ObservedGuest guest, String name) {
+    if (guest.snapshots() == null) {
+      return null;
     }
-    String reason = settled(guest);
-    return reason != null
-            && power() == DesiredGuest.Power.STOPPED
-            && inventory.cluster().hidesHaOf(guest.vmid())
-        ? reason + ", but HA may start it: its HA settings can't be read"
-        : reason;
-  }
-
-  /** True for a stopped guest that HA tries to start. */
-  private static boolean isWantedByHa(ObservedGuest guest) {
-    return guest.power() == PowerState.STOPPED && guest.ha() != null && guest.ha().keepsRunning();
-  }
-
-  /** Plans the action for this guest; the plan is empty if there is nothing to do. */
-  default Plan plan(ObservedGuest guest, Inventory inventory) {
-    return checked(guest, inventory, false);
-  }
-
-  private Plan checked(ObservedGuest guest, Inventory inventory, boolean owedStart) {
-    Obstacle problem = GuestActionProblems.of(this, guest, inventory);
-    if (problem != null || settled(guest, inventory) != null) {
-      List<Obstacle> obstacles = problem == null ? List.of() : List.of(problem);
-      return withoutSteps(obstacles, inventory);
-    }
-    return doing(guest, inventory, owedStart);
-  }
-
-  private static Plan withoutSteps(List<Obstacle> obstacles, Inventory inventory) {
-    return Planner.refused(obstacles, inventory.unknown());
-  }
-
-  private Plan doing(ObservedGuest guest, Inventory inventory, boolean owedStart) {
-    var chain = new StepChain(guest.vmid(), guest.node());
-    List<FieldChange> fields = new ArrayList<>();
-    List<String> notes = new ArrayList<>();
-    ChangeAction action = steps(guest, inventory, owedStart, chain, fields, notes);
-    List<PendingChange> pending = pending(guest);
-    if (this instanceof Rollback && !pending.isEmpty()) {
-      notes.add(
-          "pending changes in Proxmox are dropped: "
-              + String.join(", ", pending.stream().map(PendingChange::key).toList()));
-    } else {
-      ChangeEffect effect = pendingEffect(guest);
-      pending.forEach(one -> fields.addAll(effect == null ? List.of() : one.fields(effect)));
-    }
-    var change =
-        Change.of(
-            guest,
-            action,
-            "asked",
-            fields,
-            notes,
-            this instanceof MoveDisk ? MarkedNote.prominent(notes) : List.of());
-    var basis = new TreeMap<Integer, PlanBasis>();
-    // Raw lines that were read in addition aren't part of what a run compares.
-    ObservedGuest listed = Objects.requireNonNullElse(inventory.guest(guest.vmid()), guest);
-    basis.put(guest.vmid(), GuestBasis.of(guest.vmid(), listed));
-    return Planner.assemble(
-        List.of(change), chain.steps(), List.of(), inventory.unknown(), basis, List.of(toString()));
-  }
-
-  private static List<PendingChange> pending(ObservedGuest guest) {
-    return guest.config() == null ? List.of() : PendingChange.of(guest.config());
-  }
-
-  /**
-   * Returns the effect of the guest's pending changes if this action applies them; null if it
-   * doesn't.
-   */
-  private @Nullable ChangeEffect pendingEffect(ObservedGuest guest) {
-    boolean vm = guest.type() == GuestType.QEMU;
-    return switch (this) {
-      case Reboot _ -> ChangeEffect.RESTART;
-      case Start _ -> PendingChange.atStart(guest);
-      case Shutdown _, Stop _ -> vm ? ChangeEffect.LIVE : ChangeEffect.PENDING;
-      case MoveDisk move -> move.of(guest).restarts() ? ChangeEffect.RESTART : null;
-      case Migrate _ -> vm || !guest.running() ? null : ChangeEffect.RESTART;
-      default -> null;
-    };
-  }
-
-  private ChangeAction steps(
-      ObservedGuest guest,
-      Inventory inventory,
-      boolean owedStart,
-      StepChain chain,
-      List<FieldChange> fields,
-      List<String> notes) {
-    GuestType type = guest.type();
-    int vmid = guest.vmid();
-    long memory = guest.maxMemory();
-    return switch (this) {
-      case Start _ -> {
-        start(guest, chain);
-        fields.add(power("stopped", "running"));
-        yield ChangeAction.START;
-      }
-      case Shutdown _, Stop _ when isWantedByHa(guest) -> {
-        var stopped = new HighAvailability("stopped", null, null, null, List.of());
-        chain.add("ha", new Operation.SetHa(type, vmid, stopped, true), ChangeEffect.NONE);
-        fields.add(
-            new FieldChange(
-                "ha.state", "started", "stopped", ChangeEffect.NONE, "HA is trying to start it"));
-        yield ChangeAction.CHANGE;
-      }
-      case Shutdown(int timeout) -> {
-        var operation = new Operation.Shutdown(type, vmid, timeout);
-        chain.add("shutdown", operation, ChangeEffect.LIVE, -memory, Set.of());
-        fields.add(power("running", "stopped"));
-        yield ChangeAction.STOP;
-      }
-      case Stop() -> {
-        chain.add("stop", new Operation.Stop(type, vmid), ChangeEffect.LIVE, -memory, Set.of());
-        fields.add(power("running", "stopped"));
-        yield ChangeAction.STOP;
-      }
-      case Reboot(int timeout) -> {
-        chain.add("reboot", new Operation.Reboot(type, vmid, timeout), ChangeEffect.RESTART);
-        fields.add(
-            new FieldChange("power", "running", "running", ChangeEffect.RESTART, "rebooted"));
-        yield ChangeAction.RESTART;
-      }
-      case Snapshot(String name, String description) -> {
-        chain.add(
-            "snapshot",
-            new Operation.TakeSnapshot(type, vmid, name, description),
-            SnapshotAbility.effect(guest, guest.running(), inventory));
-        fields.add(new FieldChange("snapshot", null, name));
-        yield ChangeAction.CHANGE;
-      }
-      case DeleteSnapshot(String name) -> {
-        chain.add(
-            "delete-snapshot",
-            new Operation.DeleteSnapshot(type, vmid, name, false),
-            SnapshotAbility.effect(guest, guest.running(), inventory));
-        fields.add(new FieldChange("snapshot", name, null, ChangeEffect.NONE, "cannot be undone"));
-        String job = SnapshotReplication.awaited(guest, inventory);
-        if (job != null) {
-          notes.add(
-              "Proxmox may refuse this until the replication job %s has succeeded; to start it, run on %s: pvesr schedule-now %1$s"
-                  .formatted(job, guest.node()));
-        }
-        yield ChangeAction.CHANGE;
-      }
-      case ExpireSnapshots(Instant before) -> {
-        for (SafetyCopy copy : SafetyCopies.of(guest, inventory).expired(before).reversed()) {
-          if (copy.form() == SafetyCopy.Form.SNAPSHOT) {
-            ((GuestActionPlanner) new DeleteSnapshot(copy.id()))
-                .steps(guest, inventory, owedStart, chain, fields, notes);
-          } else {
-            removeBackup(guest, copy.id(), chain, fields);
-          }
-        }
-        yield ChangeAction.CHANGE;
-      }
-      case Rollback(String name) -> {
-        new RollbackSteps(guest, name, inventory)
-            .add(guest.running() || owedStart, chain, fields, notes);
-        yield ChangeAction.CHANGE;
-      }
-      case SendSecret(String key, Setting.Secret secret) -> {
-        sendSecret(guest, chain, key, secret, fields);
-        yield ChangeAction.CHANGE;
-      }
-      case Destroy() -> {
-        if (guest.running()) {
-          var operation = new Operation.Shutdown(type, vmid, SHUTDOWN_SECONDS);
-          chain.add("shutdown", operation, ChangeEffect.LIVE, -memory, Set.of());
-        }
-        chain.add("destroy", new Operation.Destroy(type, vmid), ChangeEffect.NONE);
-        fields.addAll(GuestRemoval.disks(guest));
-
-        yield ChangeAction.DESTROY;
-      }
-      case Unlock() -> {
-        chain.add(
-            "unlock", new LockRemoval(type, vmid, String.valueOf(guest.lock())), ChangeEffect.NONE);
-        fields.add(new FieldChange("lock", guest.lock(), null));
-        yield ChangeAction.CHANGE;
-      }
-      case SetUp(GuestSetup setup) -> {
-        chain.add("setup", SetupOperation.of(type, vmid, setup, true), ChangeEffect.LIVE);
-        fields.addAll(FirstSetup.shown(setup));
-        yield ChangeAction.CHANGE;
-      }
-      case MoveDisk move -> {
-        move.of(guest).add(inventory, chain, fields, notes);
-        yield ChangeAction.CHANGE;
-      }
-      case Migrate(String target) -> {
-        boolean restarts = guest.running() && !EffectRules.movesLive(type);
-        ChangeEffect effect =
-            !guest.running()
-                ? ChangeEffect.NONE
-                : restarts ? ChangeEffect.RESTART : ChangeEffect.LIVE;
-        chain.add(
-            "migrate",
-            new Operation.Migrate(type, vmid, target, guest.running()),
-            effect,
-            guest.running() ? memory : 0,
-            Set.of());
-        fields.add(new FieldChange("node", guest.node(), target, effect, ""));
-        yield ChangeAction.MIGRATE;
-      }
-    };
-  }
-
-  /**
-   * A running VM reads the secret from its cloud-init drive at the next boot, so the drive is
-   * regenerated. For a stopped VM, Proxmox regenerates it when the VM starts.
-   */
-  private static void sendSecret(
-      ObservedGuest guest,
-      StepChain chain,
-      String key,
-      Setting.Secret secret,
-      List<FieldChange> fields) {
-    GuestType type = guest.type();
-    ChangeEffect effect = guest.running() ? ChangeEffect.PENDING : ChangeEffect.NONE;
-    var set = new TreeMap<String, Setting>(Map.of(key, secret));
-    chain.add(
-        "configure", new Operation.Configure(type, guest.vmid(), set, new TreeSet<>()), effect);
-    if (guest.running() && guest.config() != null && CloudInitDrive.present(guest.config())) {
-      chain.add(
-          "cloud-init", new Operation.RegenerateCloudInit(type, guest.vmid()), ChangeEffect.NONE);
-    }
-    fields.add(
-        new FieldChange(
-            key,
-            null,
-            "(secret " + secret.reference().shown() + ")",
-            effect,
-            "the guest reads it from its cloud-init drive at its next boot"));
-  }
-
-  private static void removeBackup(
-      ObservedGuest guest, String volume, StepChain chain, List<FieldChange> fields) {
-    var release = new Operation.RemoveBackup(guest.type(), guest.vmid(), volume, true);
-    var remove = new Operation.RemoveBackup(guest.type(), guest.vmid(), volume, false);
-    chain.add("backup-remove-release", release, ChangeEffect.NONE);
-    chain.add("backup-remove", remove, ChangeEffect.NONE);
-    fields.add(
-        new FieldChange("safety backup", volume, null, ChangeEffect.NONE, "cannot be undone"));
-  }
-
-  private static void start(ObservedGuest guest, StepChain chain) {
-    chain.add(
-        "start",
-        new Operation.Start(guest.type(), guest.vmid()),
-        ChangeEffect.NONE,
-        guest.maxMemory(),
-        Set.of());
-  }
-
-  private static FieldChange power(String from, String to) {
-    return new FieldChange("power", from, to, ChangeEffect.LIVE, "");
+    List<String> names = guest.snapshots().stream().map(one -> one.name()).toList();
+    return names.contains(name)
+        ? null
+        : "there is no snapshot "
+            + name
+            + "; it has "
+            + (names.isEmpty() ? "none" : String.join(", ", names));
   }
 }

@@ -1,10 +1,16 @@
 package pivm.engine.model.action;
 
+import static pivm.engine.model.action.Action.Trait.MAKES_COPY;
 import static pivm.engine.model.action.Action.Trait.MOVES_ALL_GUESTS;
+import static pivm.engine.model.action.Action.Trait.NEEDS_SHELL;
+import static pivm.engine.model.action.Action.Trait.ONE_BY_ONE;
+import static pivm.engine.model.action.Action.Trait.ON_TEMPLATES;
 import static pivm.engine.model.action.Action.Trait.ROUTINE;
 import static pivm.engine.model.action.Action.Trait.SCHEDULABLE;
 import static pivm.engine.model.action.Action.Trait.SWITCHES_POWER;
+import static pivm.engine.model.action.Action.Trait.TIMED;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -29,32 +35,42 @@ public enum Action {
       on(Target.GUESTS)
           .task("start")
           .page("Start", "Start NAME", "")
+          .switching("guest start", "start a guest")
           .needs("VM.PowerMgmt")
           .is(ROUTINE, SCHEDULABLE, SWITCHES_POWER)),
   SHUTDOWN(
       on(Target.GUESTS)
           .task("shut_down")
           .page("Shut down", "Shut down NAME", "")
+          .switching("guest shutdown", "shut down a guest")
           .needs("VM.PowerMgmt")
-          .is(ROUTINE, SCHEDULABLE, SWITCHES_POWER)),
+          .is(TIMED, ROUTINE, SCHEDULABLE, SWITCHES_POWER)),
   POWER_OFF(
       on(Target.GUESTS)
           .task("power_off")
           .page("Power off", "Power off NAME", "")
+          .switching("guest stop", "power off a guest immediately")
           .needs("VM.PowerMgmt")
           .is(SWITCHES_POWER)),
   RESTART(
       on(Target.GUESTS)
           .task("restart")
           .page("Restart", "Restart NAME", "")
+          .switching("guest reboot", "restart a guest and apply its pending changes")
           .needs("VM.PowerMgmt")
-          .is(ROUTINE, SCHEDULABLE)),
+          .is(TIMED, ROUTINE, SCHEDULABLE)),
   MOVE(
       on(Target.GUESTS, Parameter.NODE)
           .task("move")
           .page("Move", "Move NAME to DETAIL", "")
+          .command(
+              "guest migrate",
+              "move guests to another node",
+              "Migrates live if possible. Running containers have to restart, which needs your approval. If the manifest declares the guest's node, the manifest is updated too.",
+              "pivm guest migrate build-06 pve-2",
+              "the guest keeps running if its disks allow live migration")
           .needs("VM.Migrate")
-          .is(ROUTINE, SCHEDULABLE)),
+          .is(ROUTINE, SCHEDULABLE, ONE_BY_ONE, ON_TEMPLATES)),
   MOVE_DISK(
       on(Target.GUESTS, Parameter.DISK, Parameter.DISK_STORAGE)
           .task("move_disk")
@@ -81,7 +97,8 @@ public enum Action {
               "PIVM checks that no task can own the lock, and asks for your approval. Proxmox only lets root on a node do this.",
               "pivm guest unlock wiki",
               "after an interrupted backup")
-          .needs("VM.Config.Options")),
+          .needs("VM.Config.Options")
+          .is(ON_TEMPLATES, NEEDS_SHELL)),
   /** Takes a node out of service. */
   EMPTY_NODE(
       on(Target.NODE)
@@ -134,23 +151,34 @@ public enum Action {
       on(Target.GUESTS, Parameter.BACKUP_STORAGE, Parameter.NOTE)
           .task("back_up")
           .page("Back up now", "Back up NAME", "")
+          .command(
+              "guest backup",
+              "back up guests now",
+              "The backup is protected from automatic pruning, so it stays until you run pivm volume delete.",
+              "pivm guest backup 210",
+              "to the storage of its backup job",
+              "pivm guest backup tag:web --storage nas",
+              "several guests")
           .needs("VM.Backup")
-          .is(SCHEDULABLE)),
+          .is(SCHEDULABLE, ON_TEMPLATES)),
   RESTORE(
       on(Target.GUEST, Parameter.BACKUP, Parameter.BACKUP_TIME)
           .task("restore")
           .page("Restore", "Restore NAME from a backup", "")
-          .needs("VM.Backup")),
+          .needs("VM.Backup")
+          .is(ON_TEMPLATES)),
   RESTORE_COPY(
       on(Target.GUEST, Parameter.BACKUP, Parameter.BACKUP_TIME, Parameter.NEW_VMID)
           .task("restore_copy")
           .page("Restore as a copy", "Restore a copy of NAME", "")
-          .needs("VM.Backup")),
+          .needs("VM.Backup")
+          .is(ON_TEMPLATES, MAKES_COPY)),
   REHEARSE(
       on(Target.GUESTS)
           .task("rehearse")
           .page("Rehearse", "Rehearse the backup of NAME", "")
-          .needs("VM.Backup")),
+          .needs("VM.Backup")
+          .is(MAKES_COPY, NEEDS_SHELL)),
   DELETE_VOLUME(
       on(Target.VOLUMES)
           .task("delete_volume")
@@ -168,7 +196,8 @@ public enum Action {
   TRY(
       on(Target.GUESTS_OR_ALL)
           .page("Try on copies", "Try the changes on a copy of NAME", "Try the changes on copies")
-          .needs("VM.Backup")),
+          .needs("VM.Backup")
+          .is(MAKES_COPY, NEEDS_SHELL)),
   FETCH_IMAGES(
       on(Target.DECLARED).task("fetch_images").page("Fetch", "", "Fetch images").is(ROUTINE)),
   /** Applies the nodes' network configurations; each node's change has to be confirmed. */
@@ -187,7 +216,9 @@ public enum Action {
   UPDATE_CONTAINERS(
       on(Target.GUESTS_OR_ALL)
           .page("Update", "Update packages in NAME", "Update containers")
-          .needs("VM.Console")),
+          .needs("VM.Console")
+          .is(NEEDS_SHELL)),
+  UPDATE_VMS(on(Target.GUESTS_OR_ALL)),
   UNDO(on(Target.RUN).task("undo").page("Undo", "Undo the run of NAME", "").is(ROUTINE));
 
   /** What an action applies to. */
@@ -251,6 +282,16 @@ public enum Action {
     SWITCHES_POWER,
     /** It moves all guests of a node, so the user must be allowed to see them all. */
     MOVES_ALL_GUESTS,
+    /** It can handle one guest at a time, with a health check between them. */
+    ONE_BY_ONE,
+    /** Its command takes {@link Parameter#TIMEOUT}. */
+    TIMED,
+    /** It also works on templates. */
+    ON_TEMPLATES,
+    /** It creates a guest, so the user must be allowed to do that. */
+    MAKES_COPY,
+    /** It needs a root shell on a node. */
+    NEEDS_SHELL,
     /** It may restart PIVM's own node, which then runs its command with {@code --continue}. */
     CONTINUES
   }
@@ -355,7 +396,7 @@ public enum Action {
     private String all = "";
     private String wayBack = "";
     private List<String> privileges = List.of();
-    private Set<Trait> traits = Set.of();
+    private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
     private @Nullable Usage usage;
 
     Declaration(Target target, List<Parameter> parameters) {
@@ -380,13 +421,24 @@ public enum Action {
       return this;
     }
 
+    /** Declares the command of an action on a guest's power. */
+    Declaration switching(String name, String summary) {
+      is(ONE_BY_ONE);
+      return command(
+          name,
+          summary,
+          "Uses the same safety rails as any plan. If the manifest declares the guest's state, the manifest is updated too.",
+          "pivm " + name + " 210",
+          summary);
+    }
+
     Declaration needs(String... anyOf) {
       privileges = List.of(anyOf);
       return this;
     }
 
     Declaration is(Trait... has) {
-      traits = Set.of(has);
+      traits.addAll(List.of(has));
       return this;
     }
 

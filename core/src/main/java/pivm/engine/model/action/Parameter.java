@@ -18,7 +18,11 @@ public enum Parameter {
   BACKUP_TIME("", "", "", false),
   NEW_VMID("VMID", "as", "new VMID", false),
   DISK("Disk", "disk", "a disk: scsi0, rootfs", true),
-  DISK_STORAGE("Storage", "to", "a storage", true);
+  DISK_STORAGE("Storage", "to", "a storage", true),
+  /** The seconds that a guest is given to shut down. Only commands offer it. */
+  TIMEOUT("Timeout", "", "", false),
+  /** Present if an update also includes the running VMs that the manifest leaves out. */
+  ALL_VMS("", "", "", false);
 
   private final String label;
   private final String field;
@@ -39,7 +43,11 @@ public enum Parameter {
 
   /** Its placeholder in a command's usage: {@code NODE}. */
   public String placeholder() {
-    return label.toUpperCase(Locale.ROOT);
+    return switch (this) {
+      case BACKUP_STORAGE -> "ID";
+      case NOTE -> "TEXT";
+      default -> label.toUpperCase(Locale.ROOT);
+    };
   }
 
   /** The command's option, if it isn't required: {@code --storage}. */
@@ -55,6 +63,16 @@ public enum Parameter {
   /** Says what to give: {@code a node}. */
   public String meaning() {
     return meaning;
+  }
+
+  /** Its line in a command's help. */
+  public String help() {
+    return switch (this) {
+      case BACKUP_STORAGE ->
+          "storage for the backup (default: that of the guest's job, or of its last backup)";
+      case NOTE -> "a note that Proxmox shows beside it";
+      default -> meaning;
+    };
   }
 
   public boolean isRequired() {

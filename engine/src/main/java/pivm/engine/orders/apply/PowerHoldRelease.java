@@ -59,7 +59,7 @@ record PowerHoldRelease(ClusterBooks books, PlanningResult planned, SortedSet<In
     return switch (action) {
       case GuestActionPlanner.Start _ ->
           entry.power() == Power.RUNNING || Objects.equals(managed, "started");
-      case GuestActionPlanner.Shutdown _, GuestActionPlanner.Stop _ ->
+      case GuestActionPlanner.SwitchingOff _ ->
           entry.power() == Power.STOPPED || Objects.equals(managed, "stopped");
       default -> false;
     };

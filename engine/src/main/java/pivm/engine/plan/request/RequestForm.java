@@ -70,6 +70,10 @@ public final class RequestForm {
       Class<?> sealed, Map<Class<?>, String> exceptions) {
     var variants = new HashMap<String, Class<? extends Record>>();
     for (Class<?> variant : sealed.getPermittedSubclasses()) {
+      if (variant.isSealed()) {
+        variants.putAll(named(variant, exceptions));
+        continue;
+      }
       String name =
           variant.getSimpleName().replaceAll("(?<=.)(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
       variants.put(exceptions.getOrDefault(variant, name), variant.asSubclass(Record.class));

@@ -1,6 +1,5 @@
 package pivm.server.manager.plan;
 
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -26,12 +25,6 @@ import pivm.server.service.PlanView;
 
 /** Decides which actions on guests a page offers, so that no button leads to a certain refusal. */
 public record GuestOffers(ClusterCache.View view, AccessRights rights) {
-  private static final Set<Action> WITH_SHELL =
-      EnumSet.of(Action.REHEARSE, Action.TRY, Action.UPDATE_CONTAINERS);
-  private static final Set<Action> WITH_COPY =
-      EnumSet.of(Action.REHEARSE, Action.TRY, Action.RESTORE_COPY);
-  private static final Set<Action> ON_TEMPLATES =
-      EnumSet.of(Action.MOVE, Action.UNLOCK, Action.BACK_UP, Action.RESTORE, Action.RESTORE_COPY);
   private static final int MOST_NAMES = 4;
 
   /** Returns the actions that can work on a guest. */
@@ -63,7 +56,7 @@ public record GuestOffers(ClusterCache.View view, AccessRights rights) {
     ObservedGuest guest = view.planned().inventory().guest(vmid);
     return permits(action, vmid)
         && obstacle(action).isEmpty()
-        && (guest == null || !guest.template() || ON_TEMPLATES.contains(action));
+        && (guest == null || !guest.template() || action.is(Action.Trait.ON_TEMPLATES));
   }
 
   /** True if the guest only has differences that an apply reports, but doesn't change. */
@@ -97,14 +90,14 @@ public record GuestOffers(ClusterCache.View view, AccessRights rights) {
         return "To see, make or restore backups, you need Datastore.AllocateSpace on a backup storage.";
       }
     }
-    if (WITH_COPY.contains(action) && !ProposalApi.mayCreate(rights)) {
+    if (action.is(Action.Trait.MAKES_COPY) && !ProposalApi.mayCreate(rights)) {
       return "To make a copy of a guest, you need VM.Allocate on /vms.";
     }
     if (action == Action.UNLOCK && !view.hasRoot()) {
       return "Only root on a node can remove a lock.";
     }
-    if (WITH_SHELL.contains(action) && !view.hasRoot()) {
-      return (WITH_COPY.contains(action)
+    if (action.is(Action.Trait.NEEDS_SHELL) && !view.hasRoot()) {
+      return (action.is(Action.Trait.MAKES_COPY)
               ? "Rehearsals and tests on copies"
               : "Updates of nodes and containers")
           + " only work if PIVM runs as root on a node, or has ssh.";

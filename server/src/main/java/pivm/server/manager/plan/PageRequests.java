@@ -91,10 +91,7 @@ public final class PageRequests {
       throw new AccessRefused(
           false, "There is no such guest, or you don't have permission to see it.");
     }
-    return ActionRequests.of(
-        Action.APPLY,
-        new ActionRequests.Details(
-            vmids, List.of(), Map.of(), "", NetworkOptions.DEFAULT, StayingGuests.NONE));
+    return ActionRequests.of(Action.APPLY, ActionRequests.Details.of(vmids, Map.of()));
   }
 
   /**

@@ -2,20 +2,15 @@ package pivm.engine.kinds.guest.change;
 
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.BootDevices;
-import pivm.engine.model.operation.Operation;
-import pivm.engine.model.operation.Work;
-import pivm.engine.model.operation.WorkDescription;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.PendingChange;
-import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -43,7 +38,7 @@ final class UnrelatedPendingChanges {
     if (config.pending().isEmpty()) {
       return;
     }
-    ChangeEffect active = appliedEffect(steps);
+    ChangeEffect active = PendingChange.effectOf(steps, observed);
     boolean restarts =
         active != null || fields.stream().anyMatch(field -> field.effect() == ChangeEffect.PENDING);
     List<PendingChange> reported =
@@ -77,36 +72,5 @@ final class UnrelatedPendingChanges {
             one.path().equals(field.path())
                 || one.path().equals(key)
                 || one.path().startsWith(field.path() + "."));
-  }
-
-  /**
-   * Returns the effect of the pending changes if the plan's own steps apply them; null if they
-   * don't.
-   */
-  private @Nullable ChangeEffect appliedEffect(List<Step> steps) {
-    boolean stops = steps.stream().anyMatch(step -> stops(step.operation()));
-    boolean starts = steps.stream().anyMatch(step -> step.operation() instanceof Operation.Start);
-    if (steps.stream().anyMatch(step -> restarts(step.operation())) || (stops && starts)) {
-      return ChangeEffect.RESTART;
-    }
-    if (starts) {
-      return PendingChange.atStart(observed);
-    }
-    return !stops
-        ? null
-        : desired.type() == GuestType.QEMU ? ChangeEffect.LIVE : ChangeEffect.PENDING;
-  }
-
-  private static boolean stops(Operation operation) {
-    return operation instanceof Operation.Shutdown
-        || (operation instanceof Operation.SetHa ha && ha.stops());
-  }
-
-  private static boolean restarts(Operation operation) {
-    return operation instanceof Operation.Reboot
-        || (operation instanceof Work work && work.has(WorkDescription.Trait.RESTARTS_GUEST))
-        || (operation instanceof Operation.Migrate move
-            && move.running()
-            && move.type() == GuestType.LXC);
   }
 }
