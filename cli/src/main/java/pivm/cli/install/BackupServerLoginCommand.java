@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -19,7 +18,6 @@ import pivm.engine.connect.ClusterConnection;
 import pivm.engine.model.backupserver.Datastore;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.backupserver.BackupServers;
 import pivm.engine.observe.backupserver.ServerTokens;
 import pivm.engine.store.Store;
@@ -68,7 +66,7 @@ public final class BackupServerLoginCommand implements Command {
   public ExitCode run(CommandCall call) {
     Actors.needPerson(call, "log in to a backup server");
     try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
-      Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
+      Inventory seen = connection.observer().outline();
       Storage storage = storage(call, seen);
       Datastore place = Objects.requireNonNull(Datastore.of(storage));
       call.stopIfDryRun("save a token for " + place.server());

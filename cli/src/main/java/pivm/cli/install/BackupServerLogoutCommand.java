@@ -12,7 +12,6 @@ import pivm.engine.ExitCode;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.model.backupserver.Datastore;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.backupserver.ServerTokens;
 
 /** {@code pivm backup-server logout}: forgets the tokens of backup servers. */
@@ -42,9 +41,7 @@ public final class BackupServerLogoutCommand implements Command {
       var tokens = new ServerTokens(connection.store(call.workspace()));
       var servers = new TreeSet<>(tokens.all().keySet());
       if (!call.parsed().parameters().isEmpty()) {
-        Storage storage =
-            BackupServerLoginCommand.storage(
-                call, connection.observer().observe(ObservationRequest.of(new TreeSet<>())));
+        Storage storage = BackupServerLoginCommand.storage(call, connection.observer().outline());
         servers.retainAll(Set.of(Objects.requireNonNull(Datastore.of(storage)).server()));
       }
       if (servers.isEmpty()) {

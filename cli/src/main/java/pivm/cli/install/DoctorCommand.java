@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -21,7 +20,6 @@ import pivm.engine.manifests.Stores;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.run.history.History;
 import pivm.engine.run.notice.NoticeSender;
 import pivm.engine.store.Store;
@@ -132,7 +130,7 @@ public final class DoctorCommand implements Command {
 
   private void cluster(CommandCall call) throws InterruptedException {
     try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
-      Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
+      Inventory seen = connection.observer().outline();
       DoctorVersions.check(connection, seen, report);
       quorum(seen.cluster().quorate());
       history(connection.store(call.workspace()));

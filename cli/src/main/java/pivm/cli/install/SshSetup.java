@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CommandCall;
@@ -27,7 +26,6 @@ import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SshKeys;
-import pivm.engine.observe.ObservationRequest;
 import pivm.proxmox.command.SshHost;
 import pivm.proxmox.command.SshSettings;
 import pivm.proxmox.config.WordList;
@@ -110,8 +108,7 @@ final class SshSetup {
       } catch (IOException failed) {
         throw SshNodes.failure(failed);
       }
-      for (Node node :
-          connection.observer().observe(ObservationRequest.of(new TreeSet<>())).nodes().values()) {
+      for (Node node : connection.observer().outline().nodes().values()) {
         call.printProgress(node.name() + ": " + route(ssh, node));
       }
     }

@@ -18,7 +18,6 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.plan.edit.NamedGuest;
 import pivm.engine.rails.backup.SafetyCopies;
@@ -39,7 +38,7 @@ public record ClusterCopies(
 
   /** Reads the guests' snapshots and backups. */
   public static ClusterCopies read(Observer observer, SortedSet<Integer> vmids) {
-    Inventory seen = observer.observe(ObservationRequest.of(vmids));
+    Inventory seen = observer.observe(vmids);
     var storages = new TreeMap<String, SortedSet<String>>();
     vmids.stream()
         .map(vmid -> NamedGuest.in(seen, vmid).node())

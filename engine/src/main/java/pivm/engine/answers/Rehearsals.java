@@ -9,7 +9,6 @@ import java.util.SortedSet;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
@@ -31,7 +30,7 @@ public record Rehearsals(List<RehearsalResult> results, Map<Integer, String> nam
                   vmids.isEmpty()
                       ? names.keySet()
                       : vmids.stream().filter(viewer::seesGuest).toList(),
-                  observer.observe(ObservationRequest.of(vmids)),
+                  observer.observe(vmids),
                   observer,
                   cluster.connection().proxmox());
       return new Rehearsals(List.copyOf(last.values()), names);

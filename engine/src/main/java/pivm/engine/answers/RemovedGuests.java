@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,7 +20,6 @@ import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.GuestSelector;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.ParallelReads;
 import pivm.engine.observe.SavedConfig;
@@ -56,7 +54,7 @@ public record RemovedGuests(ClusterSession manager) {
 
   private Request.Restore fromBackups(String name, RestoreOptions options) {
     Observer observer = manager.connection().observer();
-    Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory seen = observer.outline();
     StoredFiles stored = StoredFiles.read(observer, seen, Set.of("backup"));
     Map<Integer, List<StoredFiles.Item>> byVmid =
         stored.files().stream()

@@ -17,7 +17,6 @@ import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.store.RecordCodec;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
@@ -79,11 +78,7 @@ public final class NewerKeys {
 
   private Set<Integer> guests() {
     try (ClusterConnection connection = ClusterConnection.open(workspace)) {
-      return connection
-          .observer()
-          .observe(ObservationRequest.of(new TreeSet<>()))
-          .guests()
-          .keySet();
+      return connection.observer().outline().guests().keySet();
     } catch (PivmException | ProxmoxException noConnection) {
       return Set.of();
     }

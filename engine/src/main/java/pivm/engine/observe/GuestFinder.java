@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -157,8 +156,7 @@ public record GuestFinder(Proxmox proxmox, Observer observer) {
    */
   public Stream<String> resolved(String word, Consumer<String> warnings) {
 
-    Result result =
-        find(observer.observe(ObservationRequest.of(new TreeSet<>())), List.of(word), false);
+    Result result = find(observer.outline(), List.of(word), false);
     result
         .unread()
         .forEach(part ->

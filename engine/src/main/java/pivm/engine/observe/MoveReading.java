@@ -132,7 +132,7 @@ public final class MoveReading {
         .forEach(guest -> staying.add(guest.vmid()));
     var guests = new TreeMap<>(inventory.guests());
     if (!staying.isEmpty()) {
-      Inventory more = observer.observe(ObservationRequest.of(staying));
+      Inventory more = observer.observe(staying);
       more.existing(staying)
           .forEach(
               one -> guests.computeIfPresent(one.vmid(), (_, was) -> was.withConfig(one.config())));
@@ -187,9 +187,7 @@ public final class MoveReading {
     }
     var vmids = new TreeSet<Integer>();
     EvacuationPlanner.active(first.guest().node(), seen).forEach(guest -> vmids.add(guest.vmid()));
-    Inventory read =
-        observer.details(
-            observer.observe(ObservationRequest.of(vmids)), PlanningNeeds.snapshotsOf(vmids));
+    Inventory read = observer.details(observer.observe(vmids), PlanningNeeds.snapshotsOf(vmids));
     RebalancingMove checked =
         RebalancingMove.of(forGuests(observer, read, vmids, read.nodes().keySet()), policy);
     return checked != null && vmids.contains(checked.guest().vmid()) ? checked : null;
@@ -200,7 +198,7 @@ public final class MoveReading {
    * these are read too.
    */
   public static Inventory withStorageUsers(Observer observer, SortedSet<Integer> vmids) {
-    Inventory seen = observer.observe(ObservationRequest.of(vmids));
+    Inventory seen = observer.observe(vmids);
     if (seen.existing(vmids).stream()
         .allMatch(guest -> Dependencies.of(seen).servedBy(guest).isEmpty())) {
       return seen;
@@ -209,7 +207,7 @@ public final class MoveReading {
     seen.guests().values().stream()
         .filter(ObservedGuest::running)
         .forEach(guest -> all.add(guest.vmid()));
-    return observer.observe(ObservationRequest.of(all));
+    return observer.observe(all);
   }
 
   private static boolean hasMapping(StartNeeds needs) {

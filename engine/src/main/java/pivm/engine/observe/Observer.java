@@ -30,6 +30,16 @@ public interface Observer {
    */
   Inventory observe(ObservationRequest request);
 
+  /** Reads the cluster, with the configurations of some guests. */
+  default Inventory observe(Collection<Integer> vmids) {
+    return observe(ObservationRequest.of(new TreeSet<>(vmids)));
+  }
+
+  /** Reads the cluster without any guest's configuration. */
+  default Inventory outline() {
+    return observe(List.of());
+  }
+
   /**
    * Variant that lets other reads begin while the guests' configurations are being read.
    *
@@ -46,7 +56,7 @@ public interface Observer {
    * @throws ProxmoxException as {@link #observe}
    */
   default Collection<ObservedGuest> listed() {
-    return observe(ObservationRequest.of(new TreeSet<>())).guests().values();
+    return outline().guests().values();
   }
 
   /** Returns the rights of a user; null if PIVM isn't allowed to read them. */

@@ -23,7 +23,6 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.assistant.EntryChange;
 import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.orders.edit.EditChanges;
@@ -143,8 +142,7 @@ public final class OrderDraft implements AutoCloseable {
       return order;
     }
     SortedSet<Integer> guests = grant.effect().guests();
-    Inventory seen =
-        manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory seen = manager.connection().observer().outline();
     guests.stream().filter(vmid -> seen.guest(vmid) == null).forEach(leftOut::add);
     guests.removeAll(leftOut);
     if (guests.isEmpty()) {

@@ -22,7 +22,6 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.plan.RunOptions;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.ActionRequests;
 import pivm.engine.plan.ActionRequests.Details;
 import pivm.engine.plan.ClusterSession;
@@ -158,8 +157,7 @@ public final class OrderRequests {
         throw unknown;
       }
       String target = targets.getFirst();
-      Inventory seen =
-          manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
+      Inventory seen = manager.connection().observer().outline();
       if (seen.node(target) != null) {
         throw Order.refused(
             target
@@ -201,8 +199,7 @@ public final class OrderRequests {
     if (targets.size() > 1 && !Collections.disjoint(named, Set.of(CONTAINERS, VMS, NODES, "all"))) {
       throw Order.refused(UPDATE_SEPARATELY);
     }
-    Inventory seen =
-        manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory seen = manager.connection().observer().outline();
     if (targets.equals(List.of(VMS))) {
       return ActionRequests.of(Action.UPDATE_VMS, Details.of(allVms(seen, manager), Map.of()));
     }

@@ -18,7 +18,6 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.assistant.ApprovalNeed;
 import pivm.engine.orders.assistant.AssistantGate;
 import pivm.engine.orders.assistant.UserRights;
@@ -258,7 +257,7 @@ public final class PlanRun {
     var offline = new TreeMap<Integer, String>();
     if (plan.isScheduled() && plan.awaitsOwnStart() && !plan.progress().grants().isEmpty()) {
       SortedSet<Integer> guests = plan.progress().grant().effect().guests();
-      Inventory seen = manager.connection().observer().observe(ObservationRequest.of(guests));
+      Inventory seen = manager.connection().observer().observe(guests);
       for (int vmid : guests) {
         ObservedGuest guest = seen.guest(vmid);
         if (guest != null && (!seen.online(guest.node()) || guest.config() == null)) {

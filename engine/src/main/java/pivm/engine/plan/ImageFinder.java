@@ -21,7 +21,6 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
@@ -58,7 +57,7 @@ public final class ImageFinder {
     if (word.startsWith(ImageReference.PREFIX)) {
       return new FoundImage(word, null);
     }
-    Inventory inventory = observer.observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory inventory = observer.outline();
     boolean installer = word.contains(":iso/") || word.toLowerCase(Locale.ROOT).endsWith(".iso");
     if (installer && type == GuestType.LXC) {
       throw new PivmException(

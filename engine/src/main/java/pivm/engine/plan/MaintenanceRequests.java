@@ -3,13 +3,11 @@ package pivm.engine.plan;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.Plan;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.VoteReader;
 import pivm.engine.plan.pipeline.PipelineContext;
 import pivm.engine.plan.result.PlanRenewal;
@@ -83,7 +81,7 @@ public final class MaintenanceRequests {
   /** False if a node can't be restarted, whatever becomes of its guests. */
   private boolean keepsQuorumWithout(String node) {
     return VoteReader.read(parts.context().proxmox())
-        .without(node, parts.context().observer().observe(ObservationRequest.of(new TreeSet<>())));
+        .without(node, parts.context().observer().outline());
   }
 
   public MaintenanceSchedule schedule() {

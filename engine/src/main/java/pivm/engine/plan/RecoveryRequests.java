@@ -63,7 +63,6 @@ import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.observe.AttachmentReader;
 import pivm.engine.observe.ConfigReading;
 import pivm.engine.observe.NodeClock;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.TaskLists;
 import pivm.engine.plan.edit.ManifestEdits;
 import pivm.engine.plan.edit.NamedGuest;
@@ -90,7 +89,7 @@ public record RecoveryRequests(
     ClusterParts parts, DeclaredResources declared, Workspace workspace, Pipeline pipeline) {
 
   PlanningResult recreate(int vmid, PlanApprovals answers) throws InterruptedException {
-    Inventory seen = parts.context().observer().observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory seen = parts.context().observer().outline();
     int spare = spare(seen);
     SortedSet<Integer> named = withKeeper(vmid, seen);
     named.add(spare);
@@ -128,7 +127,7 @@ public record RecoveryRequests(
     if (open == null) {
       throw new PivmException(ExitCode.FAILED, "Guest " + vmid + " has no unfinished restore.");
     }
-    Inventory seen = parts.context().observer().observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory seen = parts.context().observer().outline();
     ObservedGuest guest = seen.guest(vmid);
     if (open.made()
         && guest != null
@@ -190,7 +189,7 @@ public record RecoveryRequests(
     RestoreOptions options = request.options();
     RestorePlanner.BackupConfigReader reader =
         new ClusterBackups(parts.context().proxmox(), parts.context().shell());
-    Inventory seen = parts.context().observer().observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory seen = parts.context().observer().outline();
     SortedSet<Integer> named = withKeeper(request.vmid(), seen);
 
     // Including a free VMID in the observation makes the observer list the backups on all nodes.
@@ -427,7 +426,7 @@ public record RecoveryRequests(
 
   private LastStart lastStart(int vmid) {
     Proxmox proxmox = parts.context().proxmox();
-    Inventory seen = parts.context().observer().observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory seen = parts.context().observer().outline();
     return new LastStart(
         new TaskLists(
                 proxmox,

@@ -33,7 +33,6 @@ import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.CreationTimes;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.pipeline.Pipeline;
 import pivm.engine.plan.pipeline.PipelineContext;
 import pivm.engine.plan.result.PlanRenewal;
@@ -72,7 +71,7 @@ public record RehearsalPlanning(
   }
 
   public PreparedPlan plan(Request.Rehearse request) throws InterruptedException {
-    Inventory first = context.observer().observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory first = context.observer().outline();
 
     boolean named = !request.vmids().isEmpty();
     List<Integer> vmids =
@@ -175,7 +174,7 @@ public record RehearsalPlanning(
     first.guests().values().stream()
         .filter(ObservedGuest::rehearsalCopy)
         .forEach(copy -> read.add(copy.vmid()));
-    Inventory seen = withBackups(context.observer().observe(ObservationRequest.of(read)));
+    Inventory seen = withBackups(context.observer().observe(read));
     List<ObservedGuest> vms =
         seen.guests().values().stream()
             .filter(one -> read.contains(one.vmid()) && one.type() == GuestType.QEMU)

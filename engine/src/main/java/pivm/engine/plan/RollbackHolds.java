@@ -22,7 +22,6 @@ import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.plan.books.ClusterBooks;
 import pivm.engine.plan.books.Reach;
@@ -164,9 +163,7 @@ public final class RollbackHolds implements PlanRenewal {
     var holds =
         new RollbackHolds(manager.context(), manager.declared().guests().only(vmids), snapshot);
     Observer observer = manager.context().observer();
-    Inventory seen =
-        observer.details(
-            observer.observe(ObservationRequest.of(vmids)), PlanningNeeds.snapshotsOf(vmids));
+    Inventory seen = observer.details(observer.observe(vmids), PlanningNeeds.snapshotsOf(vmids));
     holds.examine(vmids, seen);
     vmids.stream().filter(holds::matches).forEach(holds::shorten);
   }

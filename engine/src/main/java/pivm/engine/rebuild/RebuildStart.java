@@ -20,7 +20,6 @@ import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.manifests.StateFolder;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Manager;
 import pivm.engine.plan.identity.IdentityCheck;
@@ -188,7 +187,7 @@ public record RebuildStart(ClusterManager manager, @Nullable Kit kit) {
                 earlier == null ? new TreeMap<>() : earlier.done(),
                 ended)
             .with(earlier == null ? List.of() : earlier.guests());
-    Inventory seen = manager.context().observer().observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory seen = manager.context().observer().outline();
     record =
         record.with(
             record

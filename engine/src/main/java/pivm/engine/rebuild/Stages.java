@@ -7,7 +7,6 @@ import pivm.engine.PivmException;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.StepStatus;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.plan.record.LostGuest;
@@ -47,8 +46,7 @@ final class Stages {
 
   Inventory observe(SortedSet<Integer> vmids) {
     Observer observer = manager.context().observer();
-    return observer.details(
-        observer.observe(ObservationRequest.of(vmids)), PlanningNeeds.power(vmids));
+    return observer.details(observer.observe(vmids), PlanningNeeds.power(vmids));
   }
 
   /** Waits for the tasks of a killed run, and removes the guests that they left half restored. */

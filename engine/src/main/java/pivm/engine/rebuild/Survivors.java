@@ -21,7 +21,6 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.SavedConfig;
 import pivm.engine.orders.ClusterManager;
@@ -55,7 +54,7 @@ final class Survivors {
     this.manager = manager;
     this.choices = choices;
     Observer observer = manager.context().observer();
-    Inventory seen = observer.observe(ObservationRequest.of(vmids));
+    Inventory seen = observer.observe(vmids);
     inventory = observer.details(seen, allStorages(seen));
     backupStorages.addAll(expected);
     for (Storage storage : inventory.storages().values()) {

@@ -1,14 +1,12 @@
 package pivm.engine.run;
 
 import java.util.List;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.outage.PathCheck;
 import pivm.engine.model.plan.StepStatus;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.backup.SnapshotRefusals;
 import pivm.proxmox.ProxmoxException;
@@ -47,7 +45,7 @@ final class StepFailures {
 
   private static StepAttempt.End withBindMounts(int vmid, StepAttempt.End end, Observer observer) {
     try {
-      Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>(List.of(vmid))));
+      Inventory seen = observer.observe(List.of(vmid));
       ObservedGuest guest = seen.guest(vmid);
       String cause =
           guest == null

@@ -24,7 +24,6 @@ import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.apply.TrialReport;
 import pivm.engine.plan.ManagerCaller;
@@ -173,7 +172,7 @@ public record MergePreview(
                       fields,
                       Objects.requireNonNullElse(
                           base.workspace().settings().text(SettingKeys.IMAGE_STORAGE), "local")));
-      Inventory first = context.observer().observe(ObservationRequest.of(seen));
+      Inventory first = context.observer().observe(seen);
       // Only the images that were declared before count, so the commit chooses no source.
       DesiredState changed =
           manager

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +24,6 @@ import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingType;
 import pivm.engine.model.settings.Settings;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.identity.IdentityCheck;
 import pivm.engine.procedures.kit.Kit;
@@ -93,10 +91,7 @@ record KitSources(ClusterSession manager, @Nullable ManagedCluster followed) {
       var firewalls = new TreeMap<String, List<String>>();
       Consumer<String> leftOut = what -> draft.lacks("an entry for the " + what);
       new FirewallAdoption(manager)
-          .readAll(
-              manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>())),
-              List.of(),
-              leftOut)
+          .readAll(manager.connection().observer().outline(), List.of(), leftOut)
           .forEach(one -> firewalls.put(one.owner().word(), one.undeclared(leftOut)));
       firewalls.values().removeIf(List::isEmpty);
       draft.undeclared(new UndeclaredParts(found.changes(), firewalls));

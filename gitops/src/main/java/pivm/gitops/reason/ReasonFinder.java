@@ -25,7 +25,6 @@ import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.Manager;
 import pivm.engine.plan.edit.NamedGuest;
@@ -68,8 +67,7 @@ public final class ReasonFinder {
 
   private ReasonFinder(ClusterManager manager, int vmid) {
     this.manager = manager;
-    seen =
-        manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>(Set.of(vmid))));
+    seen = manager.connection().observer().observe(Set.of(vmid));
     guest = NamedGuest.in(seen, vmid);
   }
 

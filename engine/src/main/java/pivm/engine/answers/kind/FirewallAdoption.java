@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import pivm.engine.ExitCode;
@@ -143,10 +142,7 @@ public record FirewallAdoption(ClusterSession manager) {
     Inventory inventory =
         source()
             .withConfigs(
-                manager
-                    .connection()
-                    .observer()
-                    .observe(ObservationRequest.of(new TreeSet<>(List.of(owner.vmid())))),
+                manager.connection().observer().observe(List.of(owner.vmid())),
                 List.of(owner, MaintainedSet.keeper(owner)));
     String reason =
         owner.level() == FirewallScope.Level.NODE && inventory.node(owner.id()) == null
@@ -254,13 +250,7 @@ public record FirewallAdoption(ClusterSession manager) {
   private void requireNode(String node) {
     Set<String> nodes;
     try {
-      nodes =
-          manager
-              .connection()
-              .observer()
-              .observe(ObservationRequest.of(new TreeSet<>()))
-              .nodes()
-              .keySet();
+      nodes = manager.connection().observer().outline().nodes().keySet();
     } catch (PivmException | ProxmoxException unread) {
       // The edit also works without the cluster, and the plan names an unknown node.
       return;

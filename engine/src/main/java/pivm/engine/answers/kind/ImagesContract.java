@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,6 @@ import pivm.engine.model.manifest.edit.ImageEditor;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.ImageFinder;
 import pivm.engine.plan.stored.Edit;
@@ -80,10 +78,7 @@ final class ImagesContract implements KindContract {
     if (manager.declared().of(KIND).images().isEmpty()) {
       return new Differences(List.of(), List.of());
     }
-    var files =
-        new ImageFiles(
-            manager,
-            manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>())));
+    var files = new ImageFiles(manager, manager.connection().observer().outline());
     List<Change> missing = new ArrayList<>();
     for (DesiredImage image : files.declared.images()) {
       files

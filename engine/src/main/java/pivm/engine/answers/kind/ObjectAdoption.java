@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
@@ -32,7 +31,6 @@ import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.RequiredPrivileges;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.run.workers.collection.CollectionReading;
 import pivm.engine.run.workers.collection.SecretComparison;
@@ -60,12 +58,7 @@ public record ObjectAdoption(
    */
   public static ObjectAdoption of(ClusterSession manager, Collection<ClusterCollection> rows) {
     return of(
-        manager,
-        manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>())),
-        rows,
-        List.of(),
-        _ -> true,
-        false);
+        manager, manager.connection().observer().outline(), rows, List.of(), _ -> true, false);
   }
 
   /**

@@ -17,7 +17,6 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.RandomId;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.schema.NearestName;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.SameReasons;
@@ -45,10 +44,7 @@ public record ObjectListing(
   }
 
   public static ObjectListing read(ClusterSession manager, ResourceKind<?> kind) {
-    return KindContract.of(kind)
-        .list(
-            manager,
-            manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>())));
+    return KindContract.of(kind).list(manager, manager.connection().observer().outline());
   }
 
   /** Returns the ids of the objects that exist or are to be created. */
@@ -87,8 +83,7 @@ public record ObjectListing(
     }
     var known = ids();
     known.addAll(declared.keySet());
-    Inventory seen =
-        manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory seen = manager.connection().observer().outline();
     return CollectionListing.aliases(manager, seen, row).among(known, row.rules().normalId(typed));
   }
 

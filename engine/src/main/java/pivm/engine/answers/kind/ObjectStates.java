@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -22,7 +21,6 @@ import pivm.engine.kinds.datacenter.system.SystemShape;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.ReplicationJob;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.report.DateText;
@@ -85,7 +83,7 @@ public record ObjectStates(ResourceKind<?> kind, ObjectListing listing, DateText
 
   private BiFunction<String, Map<String, String>, String> replication(ClusterSession manager) {
     Observer observer = manager.connection().observer();
-    Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory seen = observer.outline();
     List<ReplicationJob> jobs =
         observer
             .withListings(seen, seen.guests().values(), List.of())

@@ -28,7 +28,6 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.UndoRemainder;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.PlanApprovals;
 import pivm.engine.plan.RequestPlanner;
 import pivm.engine.plan.pipeline.PipelineContext;
@@ -159,7 +158,7 @@ public final class HealthRollback {
     if (vmids.isEmpty()) {
       return new TreeMap<>();
     }
-    Inventory seen = context.observer().observe(ObservationRequest.of(vmids));
+    Inventory seen = context.observer().observe(vmids);
     return patients(seen).all(declared, seen);
   }
 
@@ -197,7 +196,7 @@ public final class HealthRollback {
     var health = new TreeMap<Integer, GuestHealth>();
     owed.checks().forEach(one -> health.put(one.vmid(), one.health()));
     Instant since = end == null ? context.time().now() : end.at();
-    Inventory seen = context.observer().observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory seen = context.observer().outline();
     SortedMap<Integer, HealthDiagnosis> found = patients(seen).after(health, since);
     // If the run was long ago, many other things may have changed since.
     boolean tooOld = owed.open().at().plus(LONGEST).isBefore(context.time().now());

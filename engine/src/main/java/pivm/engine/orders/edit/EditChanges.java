@@ -2,7 +2,6 @@ package pivm.engine.orders.edit;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -13,7 +12,6 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.orders.keep.UnappliedEdits;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.stored.Edit;
@@ -44,8 +42,7 @@ public final class EditChanges {
   }
 
   private static List<? extends ManifestChange> asItIs(ObjectName object, ClusterSession manager) {
-    Inventory seen =
-        manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory seen = manager.connection().observer().outline();
     Adoption found =
         object
             .contract()

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +28,6 @@ import pivm.engine.kinds.datacenter.backup.BackupJobMembers;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.edit.RepeatedFields;
 import pivm.engine.model.plan.ObjectKind;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.FoundImage;
 import pivm.engine.plan.edit.ManifestTexts;
@@ -156,13 +154,7 @@ public record EditCompletion(ClusterSession manager, List<Edit> earlier) {
   }
 
   private List<String> nodes() {
-    return List.copyOf(
-        manager
-            .connection()
-            .observer()
-            .observe(ObservationRequest.of(new TreeSet<>()))
-            .nodes()
-            .keySet());
+    return List.copyOf(manager.connection().observer().outline().nodes().keySet());
   }
 
   /** Resolves a {@link ListEdit}, and leaves other assignments as they are. */

@@ -16,7 +16,6 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.plan.AppliedValues;
 import pivm.engine.model.plan.Difference;
 import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.OwnSnapshot;
@@ -74,9 +73,7 @@ public final class AppliedRecord {
         observer == null
             ? null
             : observer
-                .details(
-                    observer.observe(ObservationRequest.of(vmids)),
-                    PlanningNeeds.snapshotsOf(vmids))
+                .details(observer.observe(vmids), PlanningNeeds.snapshotsOf(vmids))
                 .guest(vmid);
     return guest != null
         && Objects.requireNonNullElse(guest.snapshots(), List.<Snapshot>of()).stream()

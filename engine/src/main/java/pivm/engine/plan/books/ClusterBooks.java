@@ -27,7 +27,6 @@ import pivm.engine.model.identity.GuestIdentity;
 import pivm.engine.model.identity.SameGuest;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.plan.books.StoredHolds.Copy;
 import pivm.engine.rails.Actor;
@@ -162,7 +161,7 @@ public final class ClusterBooks {
       return Map.of();
     }
     try {
-      var guests = new TreeMap<>(observer.observe(ObservationRequest.of(vmids)).guests());
+      var guests = new TreeMap<>(observer.observe(vmids).guests());
       guests.keySet().retainAll(vmids);
       guests.values().removeIf(guest -> !SameGuest.showsMarks(guest));
       return Collections.unmodifiableMap(guests);

@@ -130,7 +130,7 @@ public final class ClusterChanges {
     if (others && lastFullReading() != null) {
       quietly(this::readAll);
     } else if (!guests.isEmpty()) {
-      quietly(() -> connection.observer().observe(ObservationRequest.of(guests)));
+      quietly(() -> connection.observer().observe(guests));
       record();
     }
     hasRun = () -> false;
@@ -156,10 +156,7 @@ public final class ClusterChanges {
     try (Proxmox _ = fast.proxmox().equals(connection.proxmox()) ? null : fast.proxmox()) {
       var whole = new WholeCluster(fast);
       Instant began = Readings.now();
-      String basis =
-          fast.observer().files() == null
-              ? ""
-              : whole.basis(fast.observer().observe(ObservationRequest.of(new TreeSet<>())));
+      String basis = fast.observer().files() == null ? "" : whole.basis(fast.observer().outline());
       Inventory seen = whole.read(guests, unread);
       if (!record(Readings.of(fast), unread)) {
         seen = whole.read(guests, unread);
@@ -175,7 +172,7 @@ public final class ClusterChanges {
 
   /** Reads the cluster without the guests' configs. */
   public Inventory listed() {
-    return connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
+    return connection.observer().outline();
   }
 
   /** Reads and records some objects. */
@@ -184,13 +181,7 @@ public final class ClusterChanges {
     Inventory seen =
         connection
             .observer()
-            .observe(
-                ObservationRequest.of(
-                    new TreeSet<>(
-                        objects.stream()
-                            .filter(ObjectKey::isGuest)
-                            .map(ObjectKey::vmid)
-                            .toList())));
+            .observe(objects.stream().filter(ObjectKey::isGuest).map(ObjectKey::vmid).toList());
     quietly(() -> new WholeCluster(connection).read(objects, seen));
     record();
     return seen;

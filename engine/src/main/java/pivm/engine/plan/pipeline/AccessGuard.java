@@ -3,7 +3,6 @@ package pivm.engine.plan.pipeline;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -20,7 +19,6 @@ import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.AccessReader;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.AccessSteps;
 import pivm.engine.rails.Rail;
@@ -115,7 +113,7 @@ final class AccessGuard implements StepGuard {
     if (mispredicted) {
       return "an earlier change to access didn't have the predicted effect";
     }
-    Inventory cluster = context.observer().observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory cluster = context.observer().outline();
     AccessState state =
         AccessReader.read(context.proxmox(), cluster, !step.onGuest(), poolStorages);
     if (!state.isComparable()) {

@@ -23,7 +23,6 @@ import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.Base.SharedGuest;
 import pivm.engine.model.plan.NextBase;
 import pivm.engine.model.plan.Plan;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
@@ -142,7 +141,7 @@ public final class BaseStore {
     if (isNew() || former.hashes().isEmpty()) {
       return read(own);
     }
-    Inventory seen = observer.observe(ObservationRequest.of(former.guests()));
+    Inventory seen = observer.observe(former.guests());
     try {
       change(next -> former.addTo(next, entries.get(), seen));
       FormerBase.retire(store);

@@ -31,7 +31,6 @@ import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Side;
 import pivm.engine.observe.IdentityReader;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.proxmox.GuestType;
@@ -58,7 +57,7 @@ public final class EntryIdentities {
 
   /** Reads some guests, for a command that has no plan. */
   public static EntryIdentities read(PipelineContext context, Collection<Integer> vmids) {
-    return in(context, context.observer().observe(ObservationRequest.of(new TreeSet<>(vmids))));
+    return in(context, context.observer().observe(vmids));
   }
 
   public static EntryIdentities in(PipelineContext context, Inventory seen) {
@@ -187,9 +186,7 @@ public final class EntryIdentities {
     var vmids = new TreeSet<>(seen.guests().keySet());
     all.guests().forEach(entry -> vmids.remove(entry.vmid()));
     Inventory read =
-        vmids.isEmpty() || vmids.size() > MOST_SEARCHED
-            ? seen
-            : context.observer().observe(ObservationRequest.of(vmids));
+        vmids.isEmpty() || vmids.size() > MOST_SEARCHED ? seen : context.observer().observe(vmids);
     return read.guests().values().stream()
         .filter(one -> vmids.contains(one.vmid()) && !one.rehearsalCopy())
         .toList();

@@ -1,8 +1,6 @@
 package pivm.engine.plan.pipeline;
 
-import java.util.TreeSet;
 import pivm.engine.model.settings.RailPolicy;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.plan.books.ClusterBooks;
 import pivm.engine.plan.record.OpenRequests;
@@ -158,8 +156,7 @@ public record PipelineContext(
 
   /** Without quorum, Proxmox takes ten seconds to refuse each attempt to write a lock. */
   private boolean lacksQuorum() {
-    return Boolean.FALSE.equals(
-        observer().observe(ObservationRequest.of(new TreeSet<>())).cluster().quorate());
+    return Boolean.FALSE.equals(observer().outline().cluster().quorate());
   }
 
   public OpenRequests requests() {

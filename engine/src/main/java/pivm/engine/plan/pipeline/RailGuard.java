@@ -14,7 +14,6 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.MoveReading;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.FreshReadings;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.Rail;
@@ -275,8 +274,7 @@ final class RailGuard implements StepGuard {
     Instant now = context.time().now();
     Reading present = latest;
     if (present == null || present.begun().plus(maxAge).isBefore(now)) {
-      present =
-          new Reading(context.observer().observe(ObservationRequest.of(new TreeSet<>())), now);
+      present = new Reading(context.observer().outline(), now);
       latest = present;
     }
     return present;

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -28,7 +27,6 @@ import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.observe.IdentityReader;
-import pivm.engine.observe.ObservationRequest;
 
 /** Asks {@link SameGuest} about the guests of earlier runs, before those are resumed or undone. */
 public final class RunIdentities {
@@ -132,10 +130,7 @@ public final class RunIdentities {
   private IdentityReader reader() {
     if (reader == null) {
       reader =
-          new IdentityReader(
-              context.proxmox(),
-              context.observer().observe(ObservationRequest.of(new TreeSet<>())),
-              context.time().now());
+          new IdentityReader(context.proxmox(), context.observer().outline(), context.time().now());
     }
     return reader;
   }
@@ -150,7 +145,7 @@ public final class RunIdentities {
       return context.records().of(id);
     }
     int vmid = change.object().vmid();
-    Inventory seen = context.observer().observe(ObservationRequest.of(new TreeSet<>(Set.of(vmid))));
+    Inventory seen = context.observer().observe(Set.of(vmid));
     Judgement guest =
         new IdentityReader(context.proxmox(), seen, context.time().now())
             .judge(vmid, GuestIdentity.parse(identity));

@@ -16,7 +16,6 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.backup.SharedDisks;
 import pivm.proxmox.ProxmoxException;
@@ -89,7 +88,7 @@ final class SharerReading {
     if (vmids.isEmpty()) {
       return inventory;
     }
-    Inventory read = observer.observe(ObservationRequest.of(vmids));
+    Inventory read = observer.observe(vmids);
     var guests = new TreeMap<>(inventory.guests());
     List<UnreadPart> unknown = new ArrayList<>(inventory.unknown());
     for (int vmid : vmids) {

@@ -12,7 +12,6 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 
 /**
@@ -47,7 +46,7 @@ final class UnlistedBridges {
     if (unread.isEmpty()) {
       return inventory;
     }
-    observer.observe(ObservationRequest.of(unread)).guests().values().stream()
+    observer.observe(unread).guests().values().stream()
         .filter(found -> unread.contains(found.vmid()))
         .forEach(found ->
             guests.computeIfPresent(

@@ -28,7 +28,6 @@ import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
@@ -229,7 +228,7 @@ public record OpenRequests(Store store, TimeSource time) {
       for (Duty.CleanUp duty : owed.open().duties(Duty.CleanUp.class)) {
         try {
           var vmid = new TreeSet<>(List.of(duty.vmid()));
-          Inventory seen = observer.observe(ObservationRequest.of(vmid));
+          Inventory seen = observer.observe(vmid);
           if (duty.isMet(
               observer.details(seen, PlanningNeeds.forReview(vmid, seen)).guest(duty.vmid()))) {
             end(owed.open(), duty::equals);

@@ -26,7 +26,6 @@ import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.rails.backup.SafetyCopies;
@@ -74,7 +73,7 @@ public final class ContainerPatching {
   public Prepared prepare(
       Observer observer, AgentShell agent, ContainerUpdates manifest, PatchScope scope)
       throws InterruptedException {
-    Inventory listed = observer.observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory listed = observer.outline();
     // The cluster's list lags behind, so a guest that has just started would be skipped.
     Inventory first =
         observer.details(

@@ -12,7 +12,6 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.procedures.guestupdate.PatchResult.Outcome;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.backup.SafetyCopy;
@@ -71,9 +70,7 @@ final class PatchUndo {
       Inventory seen =
           context
               .observer()
-              .details(
-                  context.observer().observe(ObservationRequest.of(vmids)),
-                  PlanningNeeds.snapshotsOf(vmids));
+              .details(context.observer().observe(vmids), PlanningNeeds.snapshotsOf(vmids));
       String obstacle = obstacle(snapshot.id(), seen);
       if (obstacle != null) {
         return "not rolled back: " + obstacle;

@@ -29,7 +29,6 @@ import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.MoveReading;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.VoteReader;
 import pivm.engine.procedures.maintenance.DrainRecord;
@@ -320,7 +319,7 @@ public final class HostUpdate {
    * applied if the guests were stopped.
    */
   private Inventory inventory(Observer observer, HostUpdates manifest) {
-    Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory seen = observer.outline();
     if (manifest.reboot() == HostUpdates.Reboot.NEVER) {
       return seen;
     }
@@ -329,7 +328,7 @@ public final class HostUpdate {
         .filter(guest -> guest.power() != PowerState.STOPPED)
         .forEach(guest -> running.add(guest.vmid()));
     records.drained().values().forEach(drain -> running.addAll(drain.stopped()));
-    Inventory detailed = observer.observe(ObservationRequest.of(running));
+    Inventory detailed = observer.observe(running);
     if (!HostPlan.moves(manifest)) {
       return observer.withHosting(detailed, detailed.existing(running), List.of());
     }

@@ -2,11 +2,9 @@ package pivm.engine.procedures.maintenance;
 
 import java.util.Collection;
 import java.util.List;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.plan.LostSnapshot;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.move.GuestGroups;
 import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.run.work.WorkContext;
@@ -23,13 +21,11 @@ public record DrainSettings(FreeMemory room, GuestRelations declared, List<LostS
 
   /** Returns the order of some guests, including the storages that they serve to each other. */
   StartOrder order(Collection<Integer> vmids, WorkContext context) {
-    return vmids.size() < 2
-        ? declared.order()
-        : declared.order(context.observer().observe(ObservationRequest.of(new TreeSet<>(vmids))));
+    return vmids.size() < 2 ? declared.order() : declared.order(context.observer().observe(vmids));
   }
 
   /** Determines which of the cluster's guests belong to each group. */
   GuestGroups groups(WorkContext context) {
-    return declared.groupsIn(context.observer().observe(ObservationRequest.of(new TreeSet<>())));
+    return declared.groupsIn(context.observer().outline());
   }
 }

@@ -16,7 +16,6 @@ import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.MoveReading;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.FormerMemory;
 import pivm.engine.rails.GuestMemory;
 import pivm.engine.rails.NodeMemory;
@@ -217,7 +216,7 @@ public final class FreeMemory {
     if (running.isEmpty()) {
       return 0;
     }
-    Inventory seen = context.observer().observe(ObservationRequest.of(running));
+    Inventory seen = context.observer().observe(running);
     long growth = 0;
     for (Map.Entry<Integer, Long> one : memory.running().entrySet()) {
       ObservedGuest guest = seen.guest(one.getKey());
@@ -262,7 +261,7 @@ public final class FreeMemory {
   private static Inventory observe(
       List<Integer> vmids, Predicate<String> targets, WorkContext context) {
     var named = new TreeSet<>(vmids);
-    Inventory seen = context.observer().observe(ObservationRequest.of(named));
+    Inventory seen = context.observer().observe(named);
     var nodes = new TreeSet<>(seen.nodes().keySet());
     var needs =
         new PlanningNeeds(

@@ -2,7 +2,6 @@ package pivm.engine.procedures.maintenance;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
@@ -10,7 +9,6 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.GuestHealth;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
@@ -66,7 +64,7 @@ public record NeededGuest(WorkContext context, NodeShell shell) {
     context.await(
         Wait.upTo(STORAGES).unlessStopped(),
         () -> {
-          Inventory seen = context.observer().observe(ObservationRequest.of(new TreeSet<>()));
+          Inventory seen = context.observer().outline();
           List<String> inactive =
               seen.storages().values().stream()
                   .filter(storage -> Dependencies.of(seen).serves(server, storage))

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -21,7 +20,6 @@ import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.GuestLocation;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.procedures.maintenance.DrainRecord.GuestList;
 import pivm.engine.procedures.node.NodeSession;
 import pivm.engine.rails.NodeMemory;
@@ -101,7 +99,7 @@ public final class NodeDrain {
                     .flatMap(vmid -> Stream.ofNullable(node.context().observer().guest(vmid)))
                     .toList(),
                 order,
-                node.context().observer().observe(ObservationRequest.of(new TreeSet<>())))
+                node.context().observer().outline())
             : null;
     node.listed().forEach(guest -> present.add(guest.vmid()));
     present.stream()

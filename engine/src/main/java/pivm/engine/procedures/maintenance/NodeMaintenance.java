@@ -21,7 +21,6 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.MoveReading;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.procedures.node.CephCluster;
 import pivm.engine.procedures.node.CephDaemons;
@@ -239,7 +238,7 @@ public record NodeMaintenance(
     left.stream()
         .filter(guest -> guest.config() == null)
         .forEach(guest -> unread.add(guest.vmid()));
-    Inventory read = unread.isEmpty() ? inventory : observer.observe(ObservationRequest.of(unread));
+    Inventory read = unread.isEmpty() ? inventory : observer.observe(unread);
     return left.stream()
         .flatMap(
             guest -> Stream.ofNullable(guest.config() == null ? read.guest(guest.vmid()) : guest))

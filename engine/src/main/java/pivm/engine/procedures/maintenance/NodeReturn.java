@@ -8,7 +8,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -21,7 +20,6 @@ import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.outage.StartCheck;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.GuestLocation;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.procedures.maintenance.DrainRecord.GuestList;
 import pivm.engine.procedures.node.NodeSession;
@@ -273,7 +271,7 @@ public final class NodeReturn {
   /** Returns what keeps a guest from starting. A storage may merely be late after a reboot. */
   private static StartCheck.@Nullable Finding lack(NodeSession node, int vmid) {
     Observer observer = node.context().observer();
-    Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>(List.of(vmid))));
+    Inventory seen = observer.observe(List.of(vmid));
     ObservedGuest guest = seen.guest(vmid);
     StartCheck.Finding obstacle =
         guest == null

@@ -11,7 +11,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.plan.StepStatus;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.VoteReader;
 import pivm.engine.rails.review.HostPreflight;
 import pivm.engine.run.progress.CallSettlement;
@@ -115,7 +114,7 @@ public record NodeRestart(NodeSession node, List<String> healthChecks, int minut
             node.name(),
             new HostReader.Report(facts, "", facts == null),
             VoteReader.read(proxmox),
-            context().observer().observe(ObservationRequest.of(new TreeSet<>())),
+            context().observer().outline(),
             context().now());
     if (now.quorumRisk() != null) {
       return WorkEnd.refused(

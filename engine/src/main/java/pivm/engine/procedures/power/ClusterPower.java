@@ -13,7 +13,6 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.observe.GuestLocation;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.procedures.node.CephCluster;
 import pivm.engine.request.ShutdownOptions;
@@ -97,11 +96,11 @@ public record ClusterPower(
   private Inventory withConfigs(Function<Inventory, List<ObservedGuest>> guests) {
     var vmids = new TreeSet<Integer>();
     guests.apply(overview()).forEach(guest -> vmids.add(guest.vmid()));
-    return observer.observe(ObservationRequest.of(vmids));
+    return observer.observe(vmids);
   }
 
   private Inventory overview() {
-    return observer.observe(ObservationRequest.of(new TreeSet<>()));
+    return observer.outline();
   }
 
   /**

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.PowerOperation;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.procedures.node.CephCluster;
 import pivm.engine.procedures.power.ClusterSwitches.Arming;
 import pivm.engine.run.lock.WorkThreads;
@@ -77,7 +76,7 @@ record NodesPowerOff(
    */
   private boolean mayWait(int remaining) {
     try {
-      Inventory now = context.observer().observe(ObservationRequest.of(new TreeSet<>()));
+      Inventory now = context.observer().outline();
       if (PowerPlan.running(now).stream().anyMatch(this::runsOnLastNodes)) {
         return false;
       }

@@ -17,7 +17,6 @@ import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.PowerOperation;
 import pivm.engine.model.plan.Step;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.procedures.maintenance.NeededGuest;
 import pivm.engine.procedures.node.CephCluster;
 import pivm.engine.procedures.power.ClusterSwitches.Arming;
@@ -212,7 +211,7 @@ final class PowerWorker implements OperationWorker {
 
   /** After a power cut, the server of a network storage may still be booting. */
   private static @Nullable String offlineStorage(ObservedGuest guest, WorkContext context) {
-    Inventory inventory = context.observer().observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory inventory = context.observer().outline();
     for (String id : Dependencies.storagesAtStart(guest)) {
       Storage storage = inventory.storage(id);
       if (storage != null

@@ -12,7 +12,6 @@ import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.settings.RailPolicy;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.space.StorageSpace;
@@ -91,7 +90,7 @@ public record RehearsalCapacity(RailPolicy policy, int storagePercent) {
    */
   @Nullable String currentShortage(
       Observer observer, String node, GuestCopy copy, RehearsalOperation.Member member) {
-    Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory seen = observer.outline();
     Map<String, Long> space = copy.sizes();
     if (shortage(seen, node, 0, space) != null) {
       // Listing the storages is slow, so it is only done if the disks' sizes don't fit.

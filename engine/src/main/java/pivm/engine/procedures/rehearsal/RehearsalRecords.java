@@ -14,7 +14,6 @@ import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.CreationTimes;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
@@ -73,10 +72,7 @@ public record RehearsalRecords(Store store, String document) {
       }
       since.put(vmid, Objects.requireNonNullElse(one.proven(), one.at()));
     });
-    Inventory detailed =
-        unread.isEmpty()
-            ? seen
-            : observer.observe(ObservationRequest.of(new TreeSet<>(last.keySet())));
+    Inventory detailed = unread.isEmpty() ? seen : observer.observe(last.keySet());
     Map<Integer, Instant> creationTimes = CreationTimes.read(proxmox, detailed, since);
     var own = new TreeMap<Integer, RehearsalResult>();
     last.forEach((vmid, one) -> {

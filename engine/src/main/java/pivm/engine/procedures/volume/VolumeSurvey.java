@@ -20,7 +20,6 @@ import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.FileRole;
 import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
@@ -56,7 +55,7 @@ public final class VolumeSurvey {
    */
   public VolumeSurvey(Proxmox proxmox, Observer observer, List<VolumeName> names) {
     this.proxmox = proxmox;
-    Inventory first = observer.observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory first = observer.outline();
     var places = new TreeMap<String, SortedSet<String>>();
     for (StoragePlace place : StoragePlace.of(first)) {
       if (names.stream().anyMatch(name -> concerns(name, place.storage(), first))) {
@@ -72,7 +71,7 @@ public final class VolumeSurvey {
     if (names.stream().allMatch(VolumeName::isBackup)) {
       this.inventory = listed;
     } else {
-      Inventory again = observer.observe(ObservationRequest.of(new TreeSet<>()));
+      Inventory again = observer.outline();
       this.inventory = observer.withUses(listed.withGuests(again.guests()));
     }
   }

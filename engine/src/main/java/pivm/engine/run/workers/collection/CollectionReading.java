@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -22,7 +21,6 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.ClusterOutline;
 import pivm.engine.observe.GuestLookup;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.ParallelReads;
 import pivm.proxmox.ApiCall;
@@ -72,7 +70,7 @@ public final class CollectionReading implements ObjectReader {
   /** Variant that only observes the cluster if a collection depends on it. */
   public CollectionReading(Proxmox proxmox, Observer observer) {
     this.proxmox = proxmox;
-    this.observation = () -> observer.observe(ObservationRequest.of(new TreeSet<>()));
+    this.observation = () -> observer.outline();
   }
 
   /** Replaces an inventory's outline with the whole. The nodes and rights must be the same. */

@@ -4,7 +4,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.Addresses;
 import pivm.engine.model.firewall.FirewallConfig;
@@ -18,7 +17,6 @@ import pivm.engine.model.reach.Endpoint;
 import pivm.engine.model.reach.Host;
 import pivm.engine.model.reach.Reach;
 import pivm.engine.observe.FirewallReader;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.ThisMachine;
 import pivm.proxmox.Proxmox;
@@ -39,7 +37,7 @@ record PlannedClosings(FirewallOperation operation, Proxmox proxmox, Observer ob
           FirewallReader.completed(
               proxmox,
               observer,
-              observer.observe(ObservationRequest.of(new TreeSet<>())),
+              observer.outline(),
               guest -> guest.vmid() == host.address().vmid());
       ClusterNetwork before = network(seen, operation.before());
       ClusterNetwork after = network(seen, operation.after());

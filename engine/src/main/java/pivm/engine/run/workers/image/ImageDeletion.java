@@ -1,10 +1,8 @@
 package pivm.engine.run.workers.image;
 
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.image.ImageObservation;
 import pivm.engine.model.operation.ImageOperation;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
@@ -61,10 +59,7 @@ final class ImageDeletion {
       throws InterruptedException {
     String volume = operation.volume();
     ImageObservation.Uses uses =
-        GuestUses.read(
-            context.proxmox(),
-            context.observer(),
-            context.observer().observe(ObservationRequest.of(new TreeSet<>())));
+        GuestUses.read(context.proxmox(), context.observer(), context.observer().outline());
     String owner = StoredImages.owner(operation.storage(), node, context.proxmox());
     for (ImageObservation.Uses.Used used : uses.used()) {
       if (used.volume().equals(volume) && (owner.isEmpty() || used.node().equals(node))) {

@@ -31,7 +31,6 @@ import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.GuestLocation;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
@@ -248,7 +247,7 @@ public final class ContainerImages implements OperationWorker {
 
   /** Only Proxmox knows the VMIDs of guests that the user may not see. */
   private int spare(WorkContext context) {
-    Inventory seen = context.observer().observe(ObservationRequest.of(new TreeSet<>()));
+    Inventory seen = context.observer().outline();
     return unused
         .apply(seen)
         .filter(vmid -> taken.add(vmid) && isFree(vmid, context))

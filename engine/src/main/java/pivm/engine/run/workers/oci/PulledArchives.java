@@ -14,7 +14,6 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.operation.ContainerImageOperation.PullImage;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
@@ -116,10 +115,10 @@ record PulledArchives(Store store, RootRecords roots, Supplier<DesiredState> dec
     var vmids = new TreeSet<Integer>();
     Inventory read;
     try {
-      context.observer().observe(ObservationRequest.of(new TreeSet<>())).guests().values().stream()
+      context.observer().outline().guests().values().stream()
           .filter(guest -> guest.type() == GuestType.LXC)
           .forEach(guest -> vmids.add(guest.vmid()));
-      read = context.observer().observe(ObservationRequest.of(vmids));
+      read = context.observer().observe(vmids);
     } catch (ProxmoxException unread) {
       return null;
     }

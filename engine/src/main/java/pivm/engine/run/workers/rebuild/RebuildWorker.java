@@ -6,14 +6,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RebuildOperation;
 import pivm.engine.model.plan.Step;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
@@ -66,10 +64,7 @@ public record RebuildWorker(NodeShell shell) implements OperationWorker {
   }
 
   private static @Nullable ObservedGuest read(int vmid, WorkContext context) {
-    return context
-        .observer()
-        .observe(ObservationRequest.of(new TreeSet<>(List.of(vmid))))
-        .guest(vmid);
+    return context.observer().observe(List.of(vmid)).guest(vmid);
   }
 
   private static WorkEnd attach(RebuildOperation.Attach disks, WorkContext context) {

@@ -19,7 +19,6 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.NetworkCard;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
@@ -66,7 +65,7 @@ record SdnResults(WorkContext context, NodeShell shell, boolean fromGit) {
         .forEach(one -> vmids.add(one.vmid()));
     List<Healthy> healthy = new ArrayList<>();
     if (!vmids.isEmpty()) {
-      Inventory seen = context.observer().observe(ObservationRequest.of(vmids));
+      Inventory seen = context.observer().observe(vmids);
       vmids.removeIf(vmid ->
           Stream.ofNullable(seen.guest(vmid))
               .flatMap(guest -> NetworkCard.of(guest.config()).stream())

@@ -4,12 +4,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.LockRemoval;
 import pivm.engine.model.plan.Step;
-import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.StaleLocks;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
@@ -27,8 +25,7 @@ public record UnlockWorker(NodeShell shell) implements OperationWorker {
     if (!(step.operation() instanceof LockRemoval removal)) {
       return WorkEnd.failed("not the removal of a lock");
     }
-    Inventory seen =
-        context.observer().observe(ObservationRequest.of(new TreeSet<>(Set.of(removal.vmid()))));
+    Inventory seen = context.observer().observe(Set.of(removal.vmid()));
     ObservedGuest guest = seen.guest(removal.vmid());
     if (guest == null || guest.config() == null) {
       return WorkEnd.failed("it can't be read");
