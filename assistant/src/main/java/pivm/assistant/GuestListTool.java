@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.SequencedMap;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import pivm.engine.answers.GuestSearch;
@@ -15,6 +15,7 @@ import pivm.engine.model.manifest.NetworkQuery;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.GuestAspect;
 import pivm.engine.report.GuestState;
+import pivm.gitops.status.ComparedGuests;
 import pivm.proxmox.json.Json;
 
 /** {@code list_guests}. */
@@ -22,7 +23,7 @@ record GuestListTool(ToolContext context) {
   private static final int MOST_NAMED = 8;
 
   ToolAnswer list(Json.Obj asked) throws InterruptedException {
-    SortedMap<Integer, GuestState> states = context.guests().planned().guestStates(context.dates());
+    ComparedGuests compared = context.guests(Set.of());
     Inventory seen = context.seen();
     String find = asked.text("find", "").strip();
     List<String> words =
@@ -38,8 +39,7 @@ record GuestListTool(ToolContext context) {
                     seen,
                     words,
                     asked.text("show", ""),
-                    guest ->
-                        matches(guest, asked, states.getOrDefault(guest.vmid(), GuestState.SYNC))));
+                    guest -> matches(guest, asked, compared.state(guest.vmid()))));
     List<ObservedGuest> found = listing.guests();
     List<String> lines = new ArrayList<>();
     long running = found.stream().filter(ObservedGuest::running).count();
@@ -55,7 +55,7 @@ record GuestListTool(ToolContext context) {
     SequencedMap<GuestState, List<ObservedGuest>> guestsByState = new LinkedHashMap<>();
     SequencedMap<String, List<String>> places = new TreeMap<>();
     for (ObservedGuest guest : found) {
-      GuestState state = states.getOrDefault(guest.vmid(), GuestState.SYNC);
+      GuestState state = compared.state(guest.vmid());
       if (state != GuestState.SYNC) {
         guestsByState.computeIfAbsent(state, _ -> new ArrayList<>()).add(guest);
       }
@@ -87,9 +87,7 @@ record GuestListTool(ToolContext context) {
       places.forEach((place, guests) -> lines.addAll(rows(place, guests)));
     }
     List<Json.Obj> rows =
-        found.stream()
-            .map(guest -> row(guest, states.getOrDefault(guest.vmid(), GuestState.SYNC)).build())
-            .toList();
+        found.stream().map(guest -> row(guest, compared.state(guest.vmid())).build()).toList();
     return ToolAnswer.of(AnswerPages.of(lines, asked.text("cursor", "")))
         .with(Json.object().put("guests", Json.array(rows)).build());
   }

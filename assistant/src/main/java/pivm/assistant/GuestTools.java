@@ -9,8 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.GuestDetails;
@@ -34,7 +34,6 @@ import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Side;
-import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.review.PreflightText;
@@ -46,6 +45,7 @@ import pivm.engine.report.TroubleText;
 import pivm.engine.report.plan.DiskGrowth;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.text.SpelledNumbers;
+import pivm.gitops.status.ComparedGuests;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
@@ -55,10 +55,10 @@ record GuestTools(ToolContext context, Visibility reader) {
   private static final int MOST_RUNS = 10;
 
   ToolAnswer show(int vmid, String part) throws InterruptedException {
-    PlanningResult planned = context.guests(new TreeSet<>(List.of(vmid))).planned();
-    PlanReport report = planned.report();
-    GuestState state = planned.guestStates(context.dates()).get(vmid);
-    if (state == null || context.seen().guest(vmid) == null) {
+    ComparedGuests compared = context.guests(Set.of(vmid));
+    PlanReport report = compared.report();
+    GuestState state = compared.state(vmid);
+    if (compared.seen().guest(vmid) == null) {
       return ToolAnswer.error(
           "There is no guest "
               + vmid
@@ -86,7 +86,7 @@ record GuestTools(ToolContext context, Visibility reader) {
             + GuestListTool.power(guest)
             + ": "
             + (state == GuestState.SYNC ? "in sync with git" : state.text()));
-    lines.addAll(new StateNotes(context).holds(held -> held == vmid));
+    lines.addAll(HoldNotes.of(compared, held -> held == vmid));
     GuestConfig config = guest.config();
     switch (part) {
       case "config" -> {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
@@ -238,7 +239,7 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
   }
 
   private List<String> images(String id, List<Json.Obj> data) throws InterruptedException {
-    context.guests();
+    context.guests(Set.of());
     List<ImageState> states =
         context.manager().ask(new ImageQuery(context.seen(), true)).stream()
             .filter(one -> id.isEmpty() || one.os().equals(id))

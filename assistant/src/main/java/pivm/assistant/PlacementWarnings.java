@@ -3,12 +3,14 @@ package pivm.assistant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import pivm.engine.answers.Troubles;
 import pivm.engine.answers.cluster.NodeQuery;
 import pivm.engine.answers.cluster.NodeReport;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
+import pivm.engine.observe.trouble.TroubleReader;
 import pivm.engine.plan.result.PlanningResult;
 
 /**
@@ -33,7 +35,7 @@ record PlacementWarnings(ToolContext context) {
     if (nodes.isEmpty()) {
       return List.of();
     }
-    ClusterHealth health = context.health(seen);
+    Troubles health = context.manager().ask(Troubles.of(seen, TroubleReader.Depth.FULL));
     List<String> lines = new ArrayList<>();
     for (NodeReport node : context.manager().ask(new NodeQuery(seen, nodes, NodeQuery.Part.HOUR))) {
       List<String> problems = new ArrayList<>();
@@ -60,7 +62,7 @@ record PlacementWarnings(ToolContext context) {
     return List.copyOf(lines);
   }
 
-  private static boolean isStrained(ClusterHealth health, String node) {
+  private static boolean isStrained(Troubles health, String node) {
     return health.risks().stream()
         .filter(risk -> node.equals(risk.node()))
         .anyMatch(risk ->

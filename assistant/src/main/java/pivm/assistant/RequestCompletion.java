@@ -294,7 +294,7 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
       return resolved;
     }
     var fields = new TreeSet<String>();
-    context.guests(vmids).planned().report().changes().stream()
+    context.guests(vmids).report().changes().stream()
         .filter(one -> one.vmid() != null && vmids.contains(one.vmid()))
         .flatMap(one -> one.fields().stream())
         .forEach(field -> fields.add(field.path()));

@@ -3,16 +3,15 @@ package pivm.assistant;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import pivm.engine.answers.GuestSearch;
-import pivm.engine.answers.PromiseReport;
 import pivm.engine.answers.cluster.NodeQuery;
 import pivm.engine.answers.cluster.NodeQuery.Part;
 import pivm.engine.answers.cluster.NodeReport;
@@ -32,12 +31,13 @@ import pivm.engine.rails.NodeMemory;
 import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
 import pivm.engine.report.GuestState;
-import pivm.engine.report.GuestStates;
 import pivm.engine.report.LoadJson;
 import pivm.engine.report.NameList;
 import pivm.engine.report.TroubleText;
 import pivm.engine.text.SpelledNumbers;
-import pivm.gitops.agent.StatusReport;
+import pivm.gitops.agent.GitStanding;
+import pivm.gitops.status.ComparedGuests;
+import pivm.gitops.status.StatusReport;
 import pivm.proxmox.NodeStatus;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
@@ -51,9 +51,13 @@ record StatusTool(ToolContext context) {
   private static final double BUSY = 0.9;
 
   ToolAnswer answer(String node) throws InterruptedException {
-    Collection<GuestState> states = GuestStates.of(context.report(), context.dates()).values();
-    Inventory seen = context.seen();
-    ClusterHealth health = context.health(seen);
+    StatusReport status =
+        context.status(
+            node.isEmpty()
+                ? Set.of(StatusReport.Part.SLOW_CHECKS, StatusReport.Part.PROMISES)
+                : Set.of(StatusReport.Part.SLOW_CHECKS));
+    Inventory seen = status.guests().seen();
+    ClusterHealth health = status.troubles().health().with(status.troubles().risks());
     var assistants = context.manager().ask(StatusReport.Assistants.in(context.workspace()));
     if (!node.isEmpty()) {
       Node found =
@@ -121,9 +125,7 @@ record StatusTool(ToolContext context) {
                         + ": "
                         + job.getValue(),
                     seen)));
-    context
-        .manager()
-        .ask(new PromiseReport.Check(seen))
+    Objects.requireNonNull(status.troubles().promises())
         .problems()
         .forEach(one ->
             lines.add(
@@ -139,8 +141,11 @@ record StatusTool(ToolContext context) {
                     + ", until plan_task bring_back_node."));
     lines.addAll(busy(seen));
     lines.addAll(storages(context.manager().ask(new StorageQuery(seen))));
-    lines.add(guests(seen, states));
-    lines.addAll(new StateNotes(context).all());
+    lines.add(guests(status.guests()));
+    lines.addAll(HoldNotes.of(status.guests(), _ -> true));
+    if (status.git() != null) {
+      lines.add(git(status.git()));
+    }
     lines.addAll(waiting(assistants, seen));
     return ToolAnswer.of(lines).with(data(health, seen, nodes, assistants));
   }
@@ -331,18 +336,26 @@ record StatusTool(ToolContext context) {
     return total == 0 ? "?" : Math.round(100.0 * part / total) + " %";
   }
 
-  private static String guests(Inventory seen, Collection<GuestState> states) {
+  private static String guests(ComparedGuests compared) {
     List<String> counts = new ArrayList<>();
-    states.stream()
-        .distinct()
-        .forEach(state -> {
-          int count = Collections.frequency(states, state);
-          counts.add(count + " " + state.text(count));
-        });
-    return CountedNouns.of(seen.guests().size(), "guest")
+    for (GuestState state : GuestState.URGENT_FIRST) {
+      int count = compared.names(state).size();
+      if (count > 0 && state != GuestState.SYNC) {
+        counts.add(count + " " + state.text(count));
+      }
+    }
+    return CountedNouns.of(compared.seen().guests().size(), "guest")
         + ": "
         + (counts.isEmpty() ? "all in sync with git" : String.join(", ", counts))
         + ".";
+  }
+
+  /** The sentence of the status would contain the title of a commit. */
+  private String git(GitStanding git) {
+    String state = git.agent().status().state().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    return context.followsGit()
+        ? "Follows git; the newest commit: " + state + "."
+        : "Follows git, but a person has suspended that.";
   }
 
   private static boolean isOpen(PlanRecord plan) {

@@ -5,36 +5,31 @@ import java.time.ZoneId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.FollowsGit;
-import pivm.engine.answers.HealthQuery;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.records.PlanQueries;
-import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.Workspace;
-import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.observe.trouble.TroubleReader;
 import pivm.engine.orders.Manager;
 import pivm.engine.orders.ScheduleNotes;
 import pivm.engine.plan.ManagerCaller;
-import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.report.DateText;
-import pivm.engine.report.plan.PlanReport;
-import pivm.engine.request.Request;
 import pivm.gitops.agent.FollowedManifests;
+import pivm.gitops.status.ComparedGuests;
+import pivm.gitops.status.StatusReport;
 
 /** The state of the cluster, as read during a single tool call. */
 final class ToolContext implements AutoCloseable {
   private final Workspace workspace;
   private final Manager manager;
-  private @Nullable PreparedPlan guests;
+
   private @Nullable Inventory seen;
 
   ToolContext(Workspace workspace, ManagerCaller caller) {
@@ -87,32 +82,21 @@ final class ToolContext implements AutoCloseable {
     return seen;
   }
 
-  /** Reads the state of each node, and returns the risks that it finds. */
-  ClusterHealth health(Inventory inventory) throws InterruptedException {
-    return manager
-        .ask(new HealthQuery(inventory, TroubleReader.Depth.FULL))
-        .pressing(workspace.settings().railPolicy());
+  /**
+   * Compares guests with their entries.
+   *
+   * @param vmids empty for all
+   */
+  ComparedGuests guests(Set<Integer> vmids) throws InterruptedException {
+    ComparedGuests compared = manager.ask(new ComparedGuests.Of(vmids));
+    seen = compared.seen();
+    return compared;
   }
 
-  /** Compares the guests with their manifest entries. */
-  PreparedPlan guests() throws InterruptedException {
-    PreparedPlan known = guests;
-    if (known == null) {
-      known = guests(new TreeSet<>());
-      guests = known;
-    }
-    return known;
-  }
-
-  /** Only reads and compares some guests. That plan doesn't list undeclared ones. */
-  PreparedPlan guests(SortedSet<Integer> vmids) throws InterruptedException {
-    PreparedPlan plan = manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS).on(vmids));
-    seen = plan.planned().inventory();
-    return plan;
-  }
-
-  PlanReport report() throws InterruptedException {
-    return guests().planned().report();
+  StatusReport status(Set<StatusReport.Part> parts) throws InterruptedException {
+    StatusReport status = manager.ask(new StatusReport.Read(workspace, parts));
+    seen = status.guests().seen();
+    return status;
   }
 
   /** Returns true if the cluster can only be changed by merging a commit. */

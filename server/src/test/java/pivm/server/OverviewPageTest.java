@@ -205,7 +205,7 @@ class OverviewPageTest {
 
       assertThat(site.root().get("/").body())
           .contains("90 % must stay free", "GiB over the limit")
-          .containsPattern("At risk</h2>.*>pve-2</a>: 2\\d % of its memory is allocated");
+          .containsPattern("At risk</h2>.*>node pve-2</a>: 2\\d % of its memory allocated");
     }
   }
 

@@ -8,7 +8,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +23,6 @@ import pivm.engine.PivmException;
 import pivm.engine.answers.GuestSearch;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.connect.NewerKeys;
-import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.GuestManifests;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.Inventory;
@@ -32,16 +30,11 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.orders.Manager;
-import pivm.engine.plan.result.PlanningResult;
-import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.GuestAspect;
 import pivm.engine.report.GuestState;
-import pivm.engine.report.GuestStates;
 import pivm.engine.report.TextTable;
-import pivm.engine.request.Request;
-import pivm.gitops.agent.CommitWork;
-import pivm.gitops.agent.Following;
+import pivm.gitops.status.ComparedGuests;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm guest list}: lists all guests in the cluster, declared or not. */
@@ -91,10 +84,10 @@ public final class GuestListCommand implements Command {
     Map<Integer, List<String>> addresses = Map.of();
     SortedMap<Integer, GuestState> states = new TreeMap<>();
     try (Manager manager = followed.manager(call)) {
-      PlanningResult planned =
-          call.output().json() || !show.isEmpty() ? null : planned(call, manager, new TreeSet<>());
+      ComparedGuests compared =
+          call.output().json() || !show.isEmpty() ? null : compared(call, manager, Set.of());
       Inventory inventory =
-          planned != null ? planned.inventory() : manager.ask(InventoryQuery.OUTLINE);
+          compared != null ? compared.seen() : manager.ask(InventoryQuery.OUTLINE);
       VisibilityNote.warn(call, inventory, manager);
       GuestSearch.Listing listing =
           manager.ask(
@@ -117,10 +110,10 @@ public final class GuestListCommand implements Command {
         addresses = network.reported();
       } else if (aspect == null && !call.output().json()) {
         addresses = manager.ask(new GuestSearch.Addresses(guests));
-        states = states(call, manager, planned);
         for (ObservedGuest guest : guests) {
-          states.putIfAbsent(
-              guest.vmid(), declared.contains(guest.vmid()) ? GuestState.SYNC : GuestState.FOREIGN);
+          GuestState uncompared =
+              declared.contains(guest.vmid()) ? GuestState.UNKNOWN : GuestState.FOREIGN;
+          states.put(guest.vmid(), compared == null ? uncompared : compared.state(guest.vmid()));
         }
       }
     }
@@ -183,10 +176,10 @@ public final class GuestListCommand implements Command {
    *
    * @param guests empty for all
    */
-  public static @Nullable PlanningResult planned(
-      CommandCall call, Manager manager, SortedSet<Integer> guests) throws InterruptedException {
+  static @Nullable ComparedGuests compared(CommandCall call, Manager manager, Set<Integer> guests)
+      throws InterruptedException {
     try {
-      return manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS).on(guests)).planned();
+      return manager.ask(new ComparedGuests.Of(guests));
     } catch (PivmException wrong) {
       if (wrong.exit() != ExitCode.BAD_MANIFEST) {
         throw wrong;
@@ -195,36 +188,6 @@ public final class GuestListCommand implements Command {
           "warning: states are not shown, because the manifests have errors; run pivm validate");
       return null;
     }
-  }
-
-  /** Plans what the applied commit has left to do. Only this plan asks about restarts. */
-  private @Nullable PreparedPlan waitingCommit(CommandCall call) throws InterruptedException {
-    Workspace applied = followed.appliedWorkspace(call);
-    if (applied == null) {
-      return null;
-    }
-    try (Manager manager = Manager.open(applied, call.caller())) {
-      return manager.ask(CommitWork.open()).orElse(null);
-    }
-  }
-
-  private SortedMap<Integer, GuestState> states(
-      CommandCall call, Manager manager, @Nullable PlanningResult planned)
-      throws InterruptedException {
-    var states = new TreeMap<Integer, GuestState>();
-    if (planned != null) {
-      states.putAll(planned.guestStates(call.output().dates()));
-      PreparedPlan open = manager.ask(Following.SOURCE).isEmpty() ? null : waitingCommit(call);
-      if (open != null) {
-        GuestStates.of(open.planned().report(), call.output().dates())
-            .forEach((vmid, state) -> {
-              if (state == GuestState.APPROVAL || state == GuestState.DECLINED) {
-                states.put(vmid, state);
-              }
-            });
-      }
-    }
-    return states;
   }
 
   private static void show(

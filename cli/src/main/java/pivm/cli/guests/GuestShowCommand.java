@@ -47,6 +47,7 @@ import pivm.engine.report.TextTable;
 import pivm.engine.report.TroubleText;
 import pivm.engine.report.plan.DiskGrowth;
 import pivm.engine.text.SpelledTime;
+import pivm.gitops.status.ComparedGuests;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
@@ -71,8 +72,9 @@ public final class GuestShowCommand implements Command {
       boolean declared = GuestListCommand.declared(followed.workspace(call)).contains(vmid);
       var one = new TreeSet<>(Set.of(vmid));
       boolean json = call.output().json();
-      PlanningResult planned =
-          declared && !json ? GuestListCommand.planned(call, manager, one) : null;
+      ComparedGuests compared =
+          declared && !json ? GuestListCommand.compared(call, manager, one) : null;
+      PlanningResult planned = compared == null ? null : compared.planned();
       Inventory seen = planned != null ? planned.inventory() : manager.ask(InventoryQuery.of(one));
       if (json) {
         call.output()
@@ -94,7 +96,7 @@ public final class GuestShowCommand implements Command {
                   Part.SNAPSHOTS,
                   Part.BACKUPS));
       ObservedGuest guest = details.guest();
-      head(call.output(), guest, details.addresses(), state(call, planned, vmid, declared));
+      head(call.output(), guest, details.addresses(), state(call, compared, vmid, declared));
       if (!seen.online(guest.node())) {
         call.output()
             .line(guest.node() + " is offline, so the settings, load and snapshots can't be read.");
@@ -134,16 +136,15 @@ public final class GuestShowCommand implements Command {
   }
 
   private String state(
-      CommandCall call, @Nullable PlanningResult planned, int vmid, boolean declared) {
+      CommandCall call, @Nullable ComparedGuests compared, int vmid, boolean declared) {
     DeclaredIn source = followed.declaredIn(call);
     if (!declared) {
       return source.text(GuestState.FOREIGN, 1);
     }
-    if (planned == null) {
+    if (compared == null) {
       return "declared, not compared";
     }
-    GuestState state =
-        planned.guestStates(call.output().dates()).getOrDefault(vmid, GuestState.SYNC);
+    GuestState state = compared.state(vmid);
     return state == GuestState.SYNC ? "in sync with " + source.words() : source.text(state, 1);
   }
 

@@ -1,7 +1,9 @@
 package pivm.cli.nodes;
 
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.install.NextTimers;
 import pivm.cli.plan.FollowedCluster;
@@ -14,6 +16,7 @@ import pivm.cli.terminal.CommandOutput;
 import pivm.cli.terminal.Prompt;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
+import pivm.engine.answers.Troubles;
 import pivm.engine.connect.NodeAccess;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.ClusterHealth;
@@ -37,7 +40,7 @@ import pivm.engine.report.TroubleText;
 import pivm.engine.report.plan.DiskGrowth;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.run.notice.NoticeSender;
-import pivm.gitops.agent.StatusReport;
+import pivm.gitops.status.StatusReport;
 import pivm.proxmox.json.Json;
 
 /**
@@ -62,13 +65,16 @@ public final class StatusCommand implements Command {
       NodeAccess.requireMounted();
       return unconnected(call);
     }
+    var parts = EnumSet.of(StatusReport.Part.BACKUPS, StatusReport.Part.WORK);
+    if (new Prompt(call).present()) {
+      parts.add(StatusReport.Part.CATCH_UP);
+    }
     StatusReport status;
     try (Manager manager = followed.manager(call)) {
-      status =
-          manager.ask(new StatusReport.Summarize(call.workspace(), new Prompt(call).present()));
+      status = manager.ask(new StatusReport.Read(call.workspace(), parts));
     }
     VisibilityNote.warn(
-        call, status.planned().inventory(), status.planned().request().access().identity());
+        call, status.guests().seen(), status.guests().planned().request().access().identity());
     if (call.output().json()) {
       call.output().json(form(call, status));
     } else {
@@ -93,29 +99,21 @@ public final class StatusCommand implements Command {
     return ExitCode.DONE;
   }
 
-  private void show(CommandCall call, StatusReport status) throws IOException {
-    PlanningResult planned = status.planned();
-    ClusterHealth health = status.health();
+  private static void show(CommandCall call, StatusReport status) throws IOException {
+    Troubles troubles = status.troubles();
+    StatusReport.Work work = status.work();
     CommandOutput output = call.output();
-    Inventory seen = planned.inventory();
-    List<ClusterHealth.Risk> risks = health.pressing(call.settings().railPolicy()).risks();
     var text = new TroubleText(output.dates());
-    var rows = new StatusRows(output.screen(), planned, status.commit(), followed.declaredIn(call));
-    rows.offline(seen);
-    rows.some("Broken", health.broken().stream().map(text::line).toList());
-    rows.states(planned.desired().guests().size());
-    rows.some(
-        "At risk",
-        risks.stream().filter(risk -> !risk.cause().isBroken()).map(text::line).toList());
-    List<String> unread =
-        health.unknown().stream()
-            .filter(one -> !seen.unknown().contains(one))
-            .map(UnreadPart::subject)
-            .toList();
+    var rows = new StatusRows(output.screen(), status.guests());
+    rows.offline(troubles.seen());
+    rows.some("Broken", troubles.broken().stream().map(text::line).toList());
+    rows.states();
+    rows.some("At risk", troubles.atRisk().stream().map(text::line).toList());
+    List<String> unread = troubles.unread().stream().map(UnreadPart::subject).toList();
     if (!unread.isEmpty()) {
       rows.add("Not checked", NameList.some(unread, 3) + "; pivm health says why");
     }
-    for (OutOfService one : status.outOfService()) {
+    for (OutOfService one : work.outOfService()) {
       String command = "pivm node maintenance " + one.node();
       rows.add(
           "Maintenance",
@@ -126,30 +124,35 @@ public final class StatusCommand implements Command {
                   ? ". To bring it back: " + command + " --end"
                   : ". Not all of its guests have moved: " + command + " [--end]"));
     }
-    BackupText.withoutUnproven(status.backups()).forEach(one -> rows.add("Backups", one));
-    SameReasons.ofLines(status.waiting())
-        .forEach(one -> rows.add(status.ended().contains(one) ? "Ended" : "Open", one));
+    BackupText.gaps(Objects.requireNonNull(troubles.backups()), troubles.gaps())
+        .forEach(one -> rows.add("Backups", one));
+    SameReasons.ofLines(work.waiting())
+        .forEach(one -> rows.add(work.ended().contains(one) ? "Ended" : "Open", one));
     NoticeSender.undelivered(call.workspace()).forEach(one -> rows.add("Notices", one));
-    if (status.last() != null) {
-      rows.add("Last run", lastRun(call, status.last(), status.holder()));
+    if (work.last() != null) {
+      rows.add("Last run", lastRun(call, work.last(), work.holder()));
     }
-    ImageSummary images = ImageSummary.of(call, status.imageCheck());
+    ImageSummary images = ImageSummary.of(call, work.imageCheck());
     if (images != null) {
       rows.add("Images", images.text());
     }
-    status.updates().forEach(one -> rows.add(one.label(), one.text()));
+    work.updates().forEach(one -> rows.add(one.label(), one.text()));
     NextTimers timers = NextTimers.of(call);
     if (timers != null) {
       rows.add("Timers", timers.text(output.dates()));
     }
-    var headline =
-        new ClusterHeadline().add(seen, status.offlineSince(), output.dates(), _ -> true);
-    if (status.refusal() != null) {
-      headline.add(ClusterConcern.FAULTY_COMMIT, PrintableText.line(status.refusal()));
-    }
-    output.line(rows.answer(headline, seen, health));
+    ClusterHeadline headline =
+        status.headline(
+            new ClusterHeadline().add(ClusterConcern.BROKEN, troubles.broken().size()),
+            one -> PrintableText.line(one.sentence()));
+    boolean well =
+        headline.worst() == ClusterConcern.WELL
+            && status.guests().report().inSync()
+            && troubles.isWell();
+    output.line(
+        headline.withoutNames().text() + (well ? " No node or storage is near its limit." : ""));
     output.text(rows.text());
-    String next = next(status, rows.report(), risks);
+    String next = next(status);
     if (!next.isEmpty()) {
       output.line("\nNext: " + next);
     }
@@ -161,11 +164,13 @@ public final class StatusCommand implements Command {
         : "still running, since " + HistoryCommand.begun(call, last) + ": " + holder;
   }
 
-  private static String next(
-      StatusReport status, PlanReport report, List<ClusterHealth.Risk> risks) {
-    PlanningResult planned = status.planned();
-    Run last = status.last();
-    if (last != null && status.holder() != null) {
+  private static String next(StatusReport status) {
+    PlanningResult planned = status.guests().planned();
+    PlanReport report = status.guests().report();
+    List<ClusterHealth.Risk> risks = status.troubles().risks();
+    StatusReport.Work work = status.work();
+    Run last = work.last();
+    if (last != null && work.holder() != null) {
       return "pivm history " + last.id() + "     shows what the run has done so far";
     }
     if (last != null && last.ended() == null) {
@@ -226,20 +231,21 @@ public final class StatusCommand implements Command {
   }
 
   private static Json.Obj form(CommandCall call, StatusReport status) throws IOException {
-    PlanningResult planned = status.planned();
-    ClusterHealth health = status.health();
+    PlanningResult planned = status.guests().planned();
+    ClusterHealth health = status.troubles().health();
+    StatusReport.Work work = status.work();
     Inventory seen = planned.inventory();
-    PlanReport report = planned.report();
+    PlanReport report = status.guests().report();
     Boolean quorate = seen.cluster().quorate();
     Json.Builder updates = Json.object();
-    status.updates().forEach(one -> updates.put(one.part().word(), one.form()));
-    ImageSummary images = ImageSummary.of(call, status.imageCheck());
+    work.updates().forEach(one -> updates.put(one.part().word(), one.form()));
+    ImageSummary images = ImageSummary.of(call, work.imageCheck());
     NextTimers timers = NextTimers.of(call);
     return Json.object()
         .put("updates", updates.build())
         .put("images", images == null ? Json.Null.NULL : images.form())
         .put("timers", timers == null ? Json.Null.NULL : timers.form())
-        .put("waits", Json.array(status.waiting().stream().map(Json::of).toList()))
+        .put("waits", Json.array(work.waiting().stream().map(Json::of).toList()))
         .put(
             "notices",
             Json.array(NoticeSender.undelivered(call.workspace()).stream().map(Json::of).toList()))
@@ -261,11 +267,11 @@ public final class StatusCommand implements Command {
         .put("risks", health.risks().size())
         .put("broken", TroubleText.json(health.broken()))
         .put("notChecked", HealthCommand.form(health.unknown()))
-        .put("lastRun", status.last() == null ? null : status.last().id())
-        .put("backups", BackupJson.gaps(status.backups()))
+        .put("lastRun", work.last() == null ? null : work.last().id())
+        .put("backups", BackupJson.gaps(Objects.requireNonNull(status.troubles().backups())))
         .put(
             "outOfService",
-            Json.array(status.outOfService().stream().map(OutOfService::form).toList()))
+            Json.array(work.outOfService().stream().map(OutOfService::form).toList()))
         .build();
   }
 }

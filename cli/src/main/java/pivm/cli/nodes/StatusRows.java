@@ -1,24 +1,16 @@
 package pivm.cli.nodes;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.outage.ReplicaStart;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Side;
-import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.ReviewRequest;
-import pivm.engine.rails.review.ReviewedPlan;
-import pivm.engine.report.ClusterConcern;
-import pivm.engine.report.ClusterHeadline;
 import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.GuestStates;
@@ -26,9 +18,9 @@ import pivm.engine.report.OutputMedium;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.SameReasons;
 import pivm.engine.report.TextTable;
-import pivm.engine.report.plan.PlanReport;
+import pivm.gitops.status.ComparedGuests;
 
-/** The summary of the cluster: one line with the main result, then a table with details. */
+/** The table below the headline of the status. */
 final class StatusRows {
   private static final int MOST_HOLDS = 3;
   private static final int MOST_RISKS = 15;
@@ -37,67 +29,11 @@ final class StatusRows {
   private final TextTable.Builder table = TextTable.of("", "");
   private boolean empty = true;
 
-  private final PlanReport report;
-  private final Map<GuestState, List<String>> states = new LinkedHashMap<>();
-  private final List<Answer> declined;
-  private final int questions;
-  private final ReviewRequest review;
-  private final DeclaredIn source;
+  private final ComparedGuests guests;
 
-  /**
-   * @param commit the plan for what is left of the applied commit; null if there is none
-   */
-  StatusRows(
-      OutputMedium screen,
-      PlanningResult planned,
-      @Nullable PlanningResult commit,
-      DeclaredIn source) {
-    this.source = source;
-    this.review = planned.request();
+  StatusRows(OutputMedium screen, ComparedGuests guests) {
     this.screen = screen;
-    this.report = planned.report();
-    ReviewedPlan asking = (commit == null ? planned : commit).reviewed();
-    this.declined = asking.declined();
-    this.questions =
-        declined.isEmpty() ? asking.openConfirmations().size() : asking.undecided().size();
-    Map<GuestState, List<String>> others = GuestStates.names(report, screen.dates());
-    if (commit != null) {
-      states.putAll(GuestStates.names(commit.report(), screen.dates()));
-      states.values().forEach(names -> others.values().forEach(all -> all.removeAll(names)));
-    }
-    others.forEach((state, names) ->
-        states
-            .computeIfAbsent(
-                commit != null && state == GuestState.APPROVAL ? GuestState.DIFFERS : state,
-                _ -> new ArrayList<>())
-            .addAll(names));
-    states.values().removeIf(List::isEmpty);
-  }
-
-  PlanReport report() {
-    return report;
-  }
-
-  /**
-   * Returns problems and pending approvals, most severe first.
-   *
-   * @param headline the facts that are independent of the plan
-   */
-  String answer(ClusterHeadline headline, Inventory seen, ClusterHealth health) {
-    headline.add(ClusterConcern.BROKEN, health.broken().size());
-    headline.add(ClusterConcern.APPROVAL, questions);
-    headline.add(ClusterConcern.DECLINED, declined.size());
-    headline.add(ClusterConcern.BLOCKED, states.getOrDefault(GuestState.BLOCKED, List.of()).size());
-    int differing = states.getOrDefault(GuestState.DIFFERS, List.of()).size();
-    if (differing > 0) {
-      headline.add(ClusterConcern.DIFFERS, source.differing(differing));
-    }
-    headline.add(ClusterConcern.UNCHECKED, GuestStates.unchecked(report, seen, screen.dates()));
-    if (!headline.isEmpty()) {
-      return headline.text();
-    }
-    boolean well = report.inSync() && !health.atRisk() && health.unknown().isEmpty();
-    return report.status() + (well ? " No node or storage is near its limit." : "");
+    this.guests = guests;
   }
 
   /** Adds the offline nodes and the affected guests. */
@@ -144,19 +80,24 @@ final class StatusRows {
   }
 
   /** Adds the number of guests in each state, unless all guests are in sync. */
-  void states(int declared) {
+  void states() {
+    DeclaredIn source = guests.source();
+    ReviewRequest review = guests.planned().request();
     int others = 0;
-    for (var state : states.entrySet()) {
-      String label = source.text(state.getKey(), 1);
-      List<String> names = state.getValue();
-      others += state.getKey() == GuestState.FOREIGN ? 0 : names.size();
-      add(
-          Character.toUpperCase(label.charAt(0)) + label.substring(1),
-          names.size() + "  " + GuestStates.some(names));
+    for (GuestState state : GuestState.URGENT_FIRST) {
+      List<String> names = new ArrayList<>(guests.names(state));
+      others += state == GuestState.FOREIGN || state == GuestState.SYNC ? 0 : names.size();
+      names.addAll(GuestStates.others(guests.next().report(), state, screen.dates()));
+      if (state != GuestState.SYNC && !names.isEmpty()) {
+        String label = source.text(state, 1);
+        add(
+            Character.toUpperCase(label.charAt(0)) + label.substring(1),
+            names.size() + "  " + GuestStates.some(names));
+      }
     }
     for (Side side : List.of(Side.PROXMOX, Side.BOTH)) {
       List<String> names =
-          report.coverage().comparison().differences().stream()
+          guests.report().coverage().comparison().differences().stream()
               .filter(one -> one.side() == side)
               .map(one -> one.about().name())
               .distinct()
@@ -185,7 +126,7 @@ final class StatusRows {
                       + " "
                       + screen.dates().moments(one.explanation()))));
     }
-    for (Answer decline : declined) {
+    for (Answer decline : guests.next().planned().reviewed().declined()) {
       add(
           "Declined by",
           "%s, %s: %s. To take that back: pivm approve --withdraw %s"
@@ -195,6 +136,7 @@ final class StatusRows {
                   decline.question().question(),
                   decline.question().id()));
     }
+    int declared = guests.planned().desired().guests().size();
     if (others > 0 && declared > others) {
       add("In sync", Integer.toString(declared - others));
     }

@@ -79,6 +79,23 @@ class GitopsWindowTest extends GitScene {
   }
 
   @Test
+  void everyCommandSaysThatAWaitingGuestIsScheduled() throws Exception {
+    follow(ENTRY.formatted(102, "\"memory\": 512"));
+    pivm().run("gitops", "run", "--once");
+    git.write(
+        "compute/guest/proxmox_dsc_state.json",
+        "[" + ENTRY.formatted(102, "\"memory\": 640") + "]");
+    git.commit("Tonight");
+    pivm().run("gitops", "run", "--once");
+
+    assertThat(pivm().run("status").out())
+        .startsWith("1 guest will change ")
+        .containsPattern("Scheduled +1  ct102");
+    assertThat(pivm().run("guest", "list").out()).containsPattern("ct102 .* scheduled");
+    assertThat(pivm().run("guest", "show", "102").out()).startsWith("ct102: scheduled");
+  }
+
+  @Test
   void anApprovalEndsWhenItsCommitIsReverted() throws Exception {
     follow(ENTRY.formatted(100, "\"state\": \"absent\""));
     person("approve", AssistantScene.plan(pivm().run("gitops", "run", "--once").out()));

@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +32,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
 import pivm.simulator.api.call.SimResponse;
+import pivm.simulator.config.Kind;
 import pivm.simulator.state.Access;
 import pivm.simulator.state.User;
 
@@ -91,6 +94,22 @@ class StatusTest {
     assertThat(shown.exit()).as(shown.toString()).isEqualTo(ExitCode.PARTLY_DONE);
     assertThat(shown.out()).contains("online", "local").doesNotContain("kernel");
     assertThat(shown.err()).contains("status of pve-1", "Sys.Audit");
+  }
+
+  @Test
+  void aNodeWithoutRoomIsAtRiskEvenIfOvercommittingIsAccepted() {
+    simulation.cluster().addGuest(Kind.QEMU, 200, NODE, "memory: 16384\n", true);
+    var variables = new HashMap<>(elsewhere.environment());
+    variables.putAll(
+        Map.of("PIVM_RAILS_RAM_HEADROOM_PERCENT", "90", "PIVM_ACCEPTED_OVERCOMMIT", "idle"));
+    InProcess tight = elsewhere.with(variables);
+
+    assertThat(lines(tight, "At risk"))
+        .singleElement()
+        .asString()
+        .startsWith("node pve-1")
+        .endsWith("no more guests can be started on this node");
+    assertThat(tight.run("status").out()).doesNotContain("No node or storage is near its limit");
   }
 
   private static Json.Obj json(InProcess pivm) {

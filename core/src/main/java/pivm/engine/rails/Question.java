@@ -212,6 +212,11 @@ public record Question(
     return about().address().kind().equals(Address.PLANS);
   }
 
+  /** Returns the first guest that it covers; 0 if there is none. */
+  public int vmid() {
+    return guests().isEmpty() ? 0 : guests().first();
+  }
+
   /** True if both questions are about the same steps or permission, however they are worded. */
   public boolean sameQuestion(Question other) {
     return identity().equals(other.identity());

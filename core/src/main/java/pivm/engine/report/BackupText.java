@@ -87,7 +87,7 @@ public record BackupText(DateText dates) {
     return gaps(status, EnumSet.complementOf(EnumSet.of(BackupGap.UNPROVEN)));
   }
 
-  private static List<String> gaps(BackupStatus status, Set<BackupGap> kinds) {
+  public static List<String> gaps(BackupStatus status, Set<BackupGap> kinds) {
     List<String> gaps = new ArrayList<>();
     for (BackupGap gap : kinds) {
       List<GuestBackup> guests = status.having(gap);

@@ -35,13 +35,19 @@ public enum ClusterConcern {
   String sentence(long guests) {
     return switch (this) {
       case BROKEN -> CountedNouns.of(guests, "thing is", "things are") + " broken.";
-      case APPROVAL -> CountedNouns.of(guests, "change needs", "changes need") + " your approval.";
       case BLOCKED -> CountedNouns.of(guests, "guest is", "guests are") + " blocked.";
       case DIFFERS -> DeclaredIn.GIT.differing(guests);
       case DECLINED -> CountedNouns.of(guests, "change was", "changes were") + " declined.";
       case PENDING -> CountedNouns.of(guests, "change waits", "changes wait") + " for a restart.";
       case UNCHECKED -> CountedNouns.of(guests, "guest") + " could not be checked.";
-      case UNREACHABLE, NO_QUORUM, NODE_OFFLINE, FAULTY_COMMIT, OUT_OF_SERVICE, SCHEDULED, WELL ->
+      case UNREACHABLE,
+          NO_QUORUM,
+          NODE_OFFLINE,
+          FAULTY_COMMIT,
+          APPROVAL,
+          OUT_OF_SERVICE,
+          SCHEDULED,
+          WELL ->
           throw new IllegalArgumentException(this + " isn't described by a number of guests");
     };
   }

@@ -6,6 +6,9 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
@@ -19,6 +22,18 @@ public final class ClusterHeadline {
   private static final int MOST_NAMES = 3;
 
   private final Map<ClusterConcern, List<String>> sentences = new EnumMap<>(ClusterConcern.class);
+
+  /** What follows a concern's last sentence, for a reader who isn't shown a table of names. */
+  private final Map<ClusterConcern, String> names = new EnumMap<>(ClusterConcern.class);
+
+  /**
+   * @param answerable how many of the changes the reader may approve
+   */
+  public static String asks(int answerable, int seen) {
+    return answerable > 0
+        ? CountedNouns.of(answerable, "change needs", "changes need") + " your approval"
+        : CountedNouns.of(seen, "change needs", "changes need") + " somebody else’s approval";
+  }
 
   public ClusterHeadline add(ClusterConcern concern, String sentence) {
     sentences.computeIfAbsent(concern, _ -> new ArrayList<>()).add(sentence);
@@ -36,12 +51,32 @@ public final class ClusterHeadline {
   }
 
   private ClusterHeadline addNamed(ClusterConcern concern, String counted, List<String> guests) {
-    if (guests.size() > MOST_NAMES) {
-      return add(concern, counted);
+    return add(concern, counted)
+        .naming(concern, () -> guests.size() > MOST_NAMES ? "" : ": " + String.join(", ", guests));
+  }
+
+  /**
+   * @param words what to add to the concern's sentence; only asked for if it has one
+   */
+  public ClusterHeadline naming(ClusterConcern concern, Supplier<String> words) {
+    if (sentences.containsKey(concern)) {
+      names.put(concern, words.get());
     }
-    return add(
-        concern,
-        counted.substring(0, counted.length() - 1) + ": " + String.join(", ", guests) + ".");
+    return this;
+  }
+
+  public ClusterHeadline withoutNames() {
+    names.clear();
+    return this;
+  }
+
+  private Stream<String> texts() {
+    return sentences.entrySet().stream()
+        .map(one -> {
+          String text = String.join(" ", one.getValue());
+          String more = names.getOrDefault(one.getKey(), "");
+          return more.isEmpty() ? text : text.substring(0, text.length() - 1) + more + ".";
+        });
   }
 
   /**
@@ -95,16 +130,12 @@ public final class ClusterHeadline {
 
   /** All messages about the most urgent problem. */
   public String title() {
-    return sentences.values().stream().findFirst().map(all -> String.join(" ", all)).orElse("");
+    return texts().findFirst().orElse("");
   }
 
   /** The text below the title; may be empty. */
   public String rest() {
-    return sentences.values().stream()
-        .skip(1)
-        .map(all -> String.join(" ", all))
-        .reduce((one, other) -> one + " " + other)
-        .orElse("");
+    return texts().skip(1).collect(Collectors.joining(" "));
   }
 
   /** Returns the title and text on one line. */

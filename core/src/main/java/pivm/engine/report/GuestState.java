@@ -1,5 +1,7 @@
 package pivm.engine.report;
 
+import java.util.List;
+
 /** The state of a guest compared with its manifest. Each guest is in exactly one state. */
 public enum GuestState {
   SYNC("in sync"),
@@ -15,6 +17,10 @@ public enum GuestState {
   /** The guest could not be compared, for example because its node is offline. */
   UNKNOWN("not checked"),
   FOREIGN("not in git");
+
+  public static final List<GuestState> URGENT_FIRST =
+      List.of(
+          APPROVAL, BLOCKED, DIFFERS, DECLINED, UNKNOWN, PENDING, SCHEDULED, HELD, SYNC, FOREIGN);
 
   private final String text;
 

@@ -1,17 +1,11 @@
 package pivm.engine.report;
 
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Subject;
-import pivm.engine.rails.Hold;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanLine;
 import pivm.engine.report.plan.PlanLines;
@@ -40,42 +34,14 @@ public final class GuestStates {
     return Collections.unmodifiableSortedMap(states);
   }
 
-  /** Includes the guests that are on hold although they match their entries. */
-  public static SortedMap<Integer, GuestState> of(
-      PlanReport report, List<Hold> holds, DateText dates) {
-    var states = new TreeMap<>(of(report, dates));
-    holds.forEach(hold -> states.putIfAbsent(hold.vmid(), GuestState.HELD));
-    return Collections.unmodifiableSortedMap(states);
-  }
-
-  /** The number of guests that could not be compared even though their nodes are online. */
-  public static long unchecked(PlanReport report, Inventory seen, DateText dates) {
-    return of(report, dates).entrySet().stream()
-        .filter(one -> one.getValue() == GuestState.UNKNOWN)
-        .map(one -> seen.guest(one.getKey()))
-        .filter(guest -> guest != null && seen.online(guest.node()))
-        .count();
-  }
-
-  /** The names of the guests in each state, most important state first. */
-  public static SequencedMap<GuestState, List<String>> names(PlanReport report, DateText dates) {
-    SequencedMap<GuestState, List<String>> names = new LinkedHashMap<>();
-    for (PlanLine line : PlanLines.each(report, dates)) {
-      for (PlanSubject subject : line.subjects()) {
-        GuestState state = state(line.category(), report.removable().contains(subject.vmid()));
-        if (state != null) {
-          names.computeIfAbsent(state, _ -> new ArrayList<>()).add(subject.name());
-        }
-      }
-    }
-    if (!report.foreign().isEmpty()) {
-      names.put(
-          GuestState.FOREIGN,
-          report.foreign().stream()
-              .map(Subject::name)
-              .collect(Collectors.toCollection(ArrayList::new)));
-    }
-    return names;
+  /** Returns the names of the plan's other objects in one state. */
+  public static List<String> others(PlanReport report, GuestState state, DateText dates) {
+    return PlanLines.each(report, dates).stream()
+        .filter(line -> state(line.category(), false) == state)
+        .flatMap(line -> line.subjects().stream())
+        .filter(subject -> !subject.isGuest())
+        .map(PlanSubject::name)
+        .toList();
   }
 
   /** {@code web-01 to web-34, db-01 and 3 more}. */

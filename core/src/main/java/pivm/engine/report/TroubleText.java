@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.ClusterHealth;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeTask;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.proxmox.json.Json;
@@ -14,6 +16,8 @@ import pivm.proxmox.json.Json;
 public record TroubleText(DateText dates) {
   /** Begins the sentence about the change that came before. */
   public static final String BEFORE = ". Changed before: ";
+
+  private static final double FULL = 0.995;
 
   public String message(ClusterHealth.Risk risk) {
     String message = PrintableText.line(dates.moments(risk.message()));
@@ -43,6 +47,28 @@ public record TroubleText(DateText dates) {
         (risk.cause() == ClusterHealth.Cause.BACKUP_FAILED ? "the " + risk.subject() + " " : "")
             + message(risk);
     return Character.toUpperCase(text.charAt(0)) + PrintableText.ended(text.substring(1));
+  }
+
+  /**
+   * Returns what can be read at a glance: {@code wiki wasn’t backed up}; null if the subject and
+   * the message say it better.
+   */
+  public static @Nullable String heading(ClusterHealth.Risk risk, Inventory seen) {
+    ClusterHealth.Cause cause = risk.cause();
+    List<Integer> vmids = risk.guests();
+    ObservedGuest guest = vmids.isEmpty() ? null : seen.guest(vmids.getFirst());
+    boolean backup = cause == ClusterHealth.Cause.BACKUP_FAILED;
+    if (backup && (guest == null || vmids.size() > 1)) {
+      return vmids.size() > 1 ? vmids.size() + " guests weren’t backed up" : "A backup has failed";
+    }
+    String name =
+        guest != null && (backup || guest.subject().equals(risk.subject()))
+            ? guest.asSubject().shortName()
+            : risk.subject().replaceFirst("^node ", "").replaceFirst("^storage ", "Storage ");
+    if (cause == ClusterHealth.Cause.STORAGE_FULL && risk.share() != null && risk.share() >= FULL) {
+      return name + " is full";
+    }
+    return cause.predicate().isEmpty() ? null : name + " " + cause.predicate();
   }
 
   public String line(ClusterHealth.Risk risk) {

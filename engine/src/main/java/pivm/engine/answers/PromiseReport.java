@@ -45,6 +45,10 @@ public record PromiseReport(List<PromiseResult> results) {
         : VisibleNetwork.isWhole(viewer);
   }
 
+  public static boolean showsAny(Visibility viewer) {
+    return Stream.of(PromiseResult.Kind.values()).anyMatch(kind -> shows(kind, viewer));
+  }
+
   public PromiseReport seenBy(Visibility viewer) {
     return new PromiseReport(results.stream().filter(one -> shows(one.kind(), viewer)).toList());
   }

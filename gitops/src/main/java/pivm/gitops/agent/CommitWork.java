@@ -3,6 +3,7 @@ package pivm.gitops.agent;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -114,7 +115,21 @@ public final class CommitWork {
   /** Like {@link #open(ClusterSession)}, for guests and the given kinds. */
   public static @Nullable PreparedPlan open(ClusterSession manager, List<ResourceKind<?>> kinds)
       throws InterruptedException {
+    return open(manager, kinds, AgentState.of(manager.context().store()).requested());
+  }
+
+  /** Like {@link #open(ClusterSession)}, for some guests alone. */
+  public static @Nullable PreparedPlan open(ClusterSession manager, Set<Integer> vmids)
+      throws InterruptedException {
     RequestedFields left = AgentState.of(manager.context().store()).requested();
+    SortedSet<Integer> guests = left.guests();
+    guests.retainAll(vmids);
+    return open(manager, List.of(), left.ofGuests(guests).withCommitsOf(left));
+  }
+
+  private static @Nullable PreparedPlan open(
+      ClusterSession manager, List<ResourceKind<?>> kinds, RequestedFields left)
+      throws InterruptedException {
     RequestedFields usual = left.ofGuests(left.guests());
     for (ResourceKind<?> kind : kinds) {
       usual = kind.equals(ResourceKinds.GUESTS) ? usual : usual.and(left.ofKind(kind.object()));
@@ -153,10 +168,6 @@ public final class CommitWork {
       fields = fields.and(left.withoutGuests()).and(left.ofGuests(free));
     }
     return new RequestedFields.CommitPart(commit.id(), fields);
-  }
-
-  public static Query<Optional<PreparedPlan>> open() {
-    return (cluster, _) -> Optional.ofNullable(open(cluster));
   }
 
   public static Query<Optional<PreparedPlan>> open(List<ResourceKind<?>> kinds) {

@@ -1,8 +1,12 @@
 package pivm.gitops.agent;
 
 import java.util.Optional;
+import java.util.function.Function;
 import pivm.engine.answers.RecordQuery;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.plan.books.GitSource;
+import pivm.engine.report.ClusterConcern;
+import pivm.engine.report.ClusterHeadline;
 
 /**
  * How a cluster stands to the repository that it follows. The status may name any guest, so only
@@ -17,6 +21,20 @@ public record GitStanding(GitSource source, AgentState agent, SyncStatus status)
                 AgentState agent = AgentState.of(store);
                 return new GitStanding(source, agent, agent.shown(store));
               });
+
+  /**
+   * Adds the fault of the newest commit, if it has one.
+   *
+   * @param wording chooses between the sentences with and without commands
+   */
+  public ClusterHeadline addRefusal(
+      ClusterHeadline headline, Visibility viewer, Function<SyncStatus, String> wording) {
+    return isRefused()
+        ? headline.add(
+            ClusterConcern.FAULTY_COMMIT,
+            viewer.seesEverything() ? wording.apply(status) : "The newest commit was not applied.")
+        : headline;
+  }
 
   /** True if the newest commit has a fault. */
   public boolean isRefused() {

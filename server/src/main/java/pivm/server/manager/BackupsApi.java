@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.BackupCoverage;
+import pivm.engine.answers.Troubles;
 import pivm.engine.answers.cluster.TaskReport;
 import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.engine.model.action.Action;
@@ -33,6 +34,7 @@ import pivm.engine.report.RehearsalText;
 import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.cache.ClusterIndex;
 import pivm.server.manager.plan.GuestOffers;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.BackupsView;
@@ -85,7 +87,7 @@ public record BackupsApi(ClusterCache cache) {
     return job.enabled() && job.selection().pool() == null;
   }
 
-  BackupsView backups(AccessRights rights, GuestOverview overview) {
+  BackupsView backups(AccessRights rights, ClusterIndex index) {
     ClusterCache.View view = cache.view();
 
     BackupStatus status = status(view, rights);
@@ -100,13 +102,14 @@ public record BackupsApi(ClusterCache cache) {
             .filter(gap -> !gap.rows().isEmpty())
             .toList();
     List<JobContent> jobs = Objects.requireNonNullElse(status.jobs(), List.of());
-    var risks = new ClusterRisks(cache, overview, rights);
+    Troubles risks = new TroubleReadings(cache, index, view).risks(rights);
     Set<Integer> missed = risks.failedBackups();
     List<String> findings = new ArrayList<>(findings(status, gaps, missed, view.dates()));
     Map<String, List<TaskReport.Task>> runs =
         new TaskApi(cache, rights).ofJobs(jobs.stream().map(JobContent::job).toList());
     List<Overview.Fact> failed =
-        risks.broken(risk -> risk.cause() == ClusterHealth.Cause.BACKUP_FAILED);
+        new TroubleFacts(risks, view, rights, List::of)
+            .of(risk -> risk.cause() == ClusterHealth.Cause.BACKUP_FAILED);
     if (!failed.isEmpty() || findings.isEmpty()) {
       findings.addFirst(CountedNouns.of(failed.size(), "backup has", "backups have") + " failed.");
     }
@@ -249,11 +252,7 @@ public record BackupsApi(ClusterCache cache) {
         .map(gap -> BackupText.gap(gap.kind(), gap.rows().size()))
         .forEach(
             text -> sentences.add(Character.toUpperCase(text.charAt(0)) + text.substring(1) + "."));
-    int unknown = status.in(GuestBackup.State.UNKNOWN).size();
-    if (unknown > 0) {
-      sentences.add(
-          "The backups or jobs of " + CountedNouns.of(unknown, "guest") + " can’t be read.");
-    }
+    sentences.addAll(unknown(status));
     // The backup before a failed one may still count as current.
     if (missed.isEmpty()
         && (sentences.isEmpty() || !status.in(GuestBackup.State.CURRENT).isEmpty())) {
@@ -275,6 +274,15 @@ public record BackupsApi(ClusterCache cache) {
                     + ": "
                     + RehearsalText.summary(status.rehearsals())));
     return List.copyOf(sentences);
+  }
+
+  /** Returns a sentence if the state of some guests isn't known. */
+  static List<String> unknown(BackupStatus status) {
+    int unknown = status.in(GuestBackup.State.UNKNOWN).size();
+    return unknown == 0
+        ? List.of()
+        : List.of(
+            "The backups or jobs of " + CountedNouns.of(unknown, "guest") + " can’t be read.");
   }
 
   /** Returns the action that closes a gap; null if that takes an edit. */

@@ -21,6 +21,7 @@ import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.store.StoreUnavailable;
 import pivm.gitops.proposal.Proposals;
+import pivm.gitops.status.StatusReport;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.https.Endpoint;
@@ -170,7 +171,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     this.runs = new RunApi(visitors, cache, index, tracker, starter);
     this.guests = new GuestApi(managers, visitors, cache, index, proposals, nodes, time);
     this.images = new ImageApi(cache, time);
-    this.finder = new ClusterSearch(cache, index.side(), images, proposals, guests);
+    this.finder = new ClusterSearch(cache, index, images, proposals, guests);
     this.networks = new NetworkApi(managers, cache, time);
     this.updates = new UpdateApi(cache);
     this.history = new HistoryApi(cache, index, time);
@@ -210,7 +211,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
             LatestChanges.class,
             Integer.class,
             (rights, vmid) -> history.latest(index.guests(), rights, vmid, LatestChanges.OF_GUEST))
-        .view(BackupsView.class, rights -> backups.backups(rights, index.guests()))
+        .view(BackupsView.class, rights -> backups.backups(rights, index))
         .view(RehearsalView.class, Integer.class, backups::rehearsal)
         .view(FirewallView.class, FirewallView.Search.class, firewall::firewall)
         .view(FirewallView.RuleChoices.class, firewall::ruleChoices)
@@ -356,14 +357,17 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
 
   private PageHeader banner(AccessRights rights) {
     ClusterCache.View view = cache.view();
-    int questions = PlanApi.changes(PlanApi.answerable(view, rights));
+    int questions = view.answerable(rights);
     Overview.Assistants plans = Assistants.of(view.records(), rights);
     PageHeader.Unconfirmed network = urgent(rights);
     return new PageHeader(
         name(),
         questions,
         questions + (plans == null ? 0 : plans.asked().size()) + (network == null ? 0 : 1),
-        new UrgentConcerns(view, rights).title(),
+        view.records()
+            .ask(
+                StatusReport.urgent(view.planned().inventory(), view.dates()),
+                new Visibility(rights)),
         network,
         cache.asOf(),
         !neighbours.name().isEmpty(),
@@ -445,9 +449,10 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
             overview.view().isLarge()
                 ? List.of()
                 : history.latest(overview, rights, 0, Integer.MAX_VALUE).lines();
-    ClusterRisks.Found found = new ClusterRisks(cache, overview, rights).all(latest);
-    var risks =
-        GuestRisks.of(overview.view(), index, rights, BackgroundReadings.FIRST, found, latest);
+    var viewer = new Visibility(rights);
+    var readings = new TroubleReadings(cache, index, overview.view());
+    StatusReport status = overview.status(readings.all(viewer, BackgroundReadings.FIRST), viewer);
+    var troubles = new TroubleFacts(status.troubles(), overview.view(), rights, latest);
     var objects = new ObjectApi(cache, rights);
     List<Overview.Fact> differing = objects.networks();
     List<Overview.Fact> ofNetworks = differing == null ? List.of() : differing;
@@ -456,11 +461,11 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
             .summaries(overview.view(), rights, last, index.side());
     var facts =
         new Overview.Facts(
-            Stream.of(found.facts(), risks.facts(), ofNetworks).flatMap(List::stream).toList(),
-            found.broken(),
-            found.urgent(),
-            risks.marks(),
-            Stream.concat(found.unchecked().stream(), risks.unchecked().stream()).toList(),
+            Stream.concat(troubles.all().stream(), ofNetworks.stream()).toList(),
+            status.troubles().broken().size(),
+            troubles.isUrgent(),
+            troubles.marks(),
+            troubles.unchecked(),
             OutageApi.may(rights),
             Stream.concat(
                     OutageApi.facts(overview.view(), rights, last, index.side()).stream(),
@@ -468,12 +473,8 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
                 .toList(),
             Stream.concat(objects.planned(overview.view()).stream(), managed.facts().stream())
                 .toList(),
-            managed.fine()
-                && unsentNotices != null
-                && differing != null
-                && cache.isRecent(ClusterRisks.TROUBLES)
-                && GuestRisks.areRecent(index.side()));
-    return new OverviewBuilder(overview, runIndex, rights, cache.asOf(), neighbours.name())
+            managed.fine() && unsentNotices != null && differing != null && readings.areRecent());
+    return new OverviewBuilder(overview, status, runIndex, rights, cache.asOf(), neighbours.name())
         .overview(
             unsentNotices == null ? List.of() : unsentNotices,
             proposals.open(rights),

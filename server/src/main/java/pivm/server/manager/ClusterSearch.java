@@ -28,6 +28,7 @@ import pivm.engine.report.LoadText;
 import pivm.engine.text.SpelledNumbers;
 import pivm.server.manager.cache.BackgroundReadings;
 import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.cache.ClusterIndex;
 import pivm.server.manager.cache.RunIndex;
 import pivm.server.service.Count;
 import pivm.server.service.GuestLine;
@@ -54,20 +55,9 @@ final class ClusterSearch {
   private static final Pattern SET = Pattern.compile("\\bip6?=([0-9A-Fa-f]*[.:][0-9A-Fa-f.:]*)");
 
   /** Guests that need attention come first. */
-  static final List<GuestState> ORDER =
-      List.of(
-          GuestState.APPROVAL,
-          GuestState.BLOCKED,
-          GuestState.DIFFERS,
-          GuestState.DECLINED,
-          GuestState.UNKNOWN,
-          GuestState.PENDING,
-          GuestState.SCHEDULED,
-          GuestState.HELD,
-          GuestState.SYNC,
-          GuestState.FOREIGN);
-
   private final ClusterCache cache;
+
+  private final ClusterIndex index;
   private final BackgroundReadings side;
   private final ImageApi images;
   private final GuestApi guests;
@@ -75,12 +65,13 @@ final class ClusterSearch {
 
   ClusterSearch(
       ClusterCache cache,
-      BackgroundReadings side,
+      ClusterIndex index,
       ImageApi images,
       ProposalApi proposals,
       GuestApi guests) {
     this.guests = guests;
-    this.side = side;
+    this.index = index;
+    this.side = index.side();
     this.cache = cache;
     this.images = images;
     this.proposals = proposals;
@@ -119,7 +110,8 @@ final class ClusterSearch {
         loads(overview.view(), shown),
         overview.view().isLarge()
             ? List.of()
-            : List.copyOf(new ClusterRisks(cache, overview, rights).failedBackups()),
+            : List.copyOf(
+                new TroubleReadings(cache, index, overview.view()).risks(rights).failedBackups()),
         GuestSelection.of(
             found.size() > GuestSelection.MOST
                 ? List.of()
@@ -189,7 +181,7 @@ final class ClusterSearch {
   }
 
   private List<SearchResult.Load> loads(ClusterCache.View view, List<GuestLine> shown) {
-    SlowGuestReader.Result pressure = GuestRisks.load(view, side, Duration.ZERO);
+    SlowGuestReader.Result pressure = new TroubleReadings(cache, index, view).load(Duration.ZERO);
     Map<Integer, Double> cpus = cpus(view);
     List<SearchResult.Load> loads = new ArrayList<>();
     for (GuestLine line : shown) {
@@ -232,7 +224,7 @@ final class ClusterSearch {
   static List<StateCount> states(Collection<GuestLine> guests) {
     Map<GuestState, Integer> counts = new EnumMap<>(GuestState.class);
     guests.forEach(guest -> counts.merge(guest.state(), 1, Integer::sum));
-    return ORDER.stream()
+    return GuestState.URGENT_FIRST.stream()
         .map(state -> new StateCount(state, counts.getOrDefault(state, 0)))
         .toList();
   }

@@ -8,16 +8,18 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.Troubles;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.outage.OutageForecast;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
 import pivm.engine.report.OutageText;
+import pivm.gitops.status.StatusReport;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.ClusterIndex;
 import pivm.server.manager.cache.RunIndex;
-import pivm.server.manager.plan.PlanApi;
 import pivm.server.manager.plan.WaitingChanges;
 import pivm.server.service.ClusterSummary;
 import pivm.server.service.ClusterSummary.Group;
@@ -40,23 +42,29 @@ record ClusterStatusApi(ClusterCache cache, ClusterIndex index) {
     }
     PastMoment past = cache.asOf();
     GuestOverview guests = GuestOverview.of(view);
+    var viewer = new Visibility(rights);
+    boolean judged = (past == null || past.away() == null) && OutageApi.may(rights);
+    StatusReport status =
+        guests.status(
+            judged
+                ? new TroubleReadings(cache, index, view).all(viewer, Duration.ZERO)
+                : Troubles.unread(view.planned().inventory()),
+            viewer);
     ClusterHeadline headline =
-        new OverviewBuilder(guests, RunIndex.NONE, rights, past, "").headline();
+        new OverviewBuilder(guests, status, RunIndex.NONE, rights, past, "").headline();
     Group group = group(Objects.requireNonNullElse(headline.worst(), ClusterConcern.WELL));
     String answer = headline.title();
     String rest = headline.rest();
     String path = group == Group.APPROVAL ? "/plan" : "/";
-    if (group != Group.UNREACHABLE && OutageApi.may(rights)) {
+    if (judged) {
       OutageForecast forecast = new OutageApi(cache).last(view, rights);
+      var troubles = new TroubleFacts(status.troubles(), view, rights, List::of);
       List<Danger> dangers = new ArrayList<>();
-      ClusterRisks.Found found = new ClusterRisks(cache, guests, rights).all(List::of);
-      found.facts().forEach(one -> dangers.add(new Danger(one.text(), one.path())));
+      troubles.all().forEach(one -> dangers.add(new Danger(one.text(), one.path())));
       String outage = forecast == null ? null : OutageText.risk(forecast);
       if (outage != null) {
-        dangers.add(new Danger(outage, "/outages"));
+        dangers.add(troubles.of(_ -> true).size(), new Danger(outage, "/outages"));
       }
-      var risks = GuestRisks.of(view, index, rights, Duration.ZERO, found, List::of);
-      risks.facts().forEach(one -> dangers.add(new Danger(one.text(), one.path())));
       if (!dangers.isEmpty() && group.compareTo(Group.AT_RISK) > 0) {
         Danger first = dangers.removeFirst();
         rest = group == Group.WELL ? "" : headline.text();
@@ -66,9 +74,9 @@ record ClusterStatusApi(ClusterCache cache, ClusterIndex index) {
       } else if (forecast == null && group == Group.WELL) {
         group = Group.NOT_KNOWN;
         rest = "No outage prediction is available for this cluster yet.";
-      } else if (!risks.unchecked().isEmpty() && group == Group.WELL) {
+      } else if (!troubles.unchecked().isEmpty() && group == Group.WELL) {
         group = Group.NOT_KNOWN;
-        rest = String.join(" ", risks.unchecked());
+        rest = String.join(" ", troubles.unchecked());
       }
       rest = (rest + " " + some(dangers)).strip();
     } else if (group == Group.WELL) {
@@ -88,7 +96,7 @@ record ClusterStatusApi(ClusterCache cache, ClusterIndex index) {
         group,
         answer,
         rest,
-        PlanApi.changes(PlanApi.answerable(view, rights)),
+        view.answerable(rights),
         view.dates().now(),
         since(group, guests, rights, past),
         guests.nodes(rights, List.of()),

@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.Troubles;
 import pivm.engine.answers.cluster.NodeQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.backup.BackupStatus;
@@ -64,16 +65,17 @@ final class DashboardFigures {
   private final Map<Integer, GuestTrouble> troubles = new HashMap<>();
 
   DashboardFigures(Overview overview, ClusterCache cache, ClusterIndex index, AccessRights rights) {
-    GuestOverview guests = index.guests();
+
     this.overview = overview;
     this.index = index;
     this.rights = rights;
-    view = guests.view();
+    view = index.guests().view();
     seen = view.planned().inventory();
     away = cache.isAway();
-    BackupStatus status = away ? null : GuestRisks.backups(view, index, Duration.ZERO);
+    var readings = new TroubleReadings(cache, index, view);
+    BackupStatus status = away ? null : readings.backups(Duration.ZERO);
     backups = status == null ? Map.of() : status.seenBy(rights).guests();
-    var risks = new ClusterRisks(cache, guests, rights);
+    Troubles risks = readings.risks(rights);
     failedBackups = risks.failedBackups();
     risks
         .guests(cause -> cause.isBroken() && cause != ClusterHealth.Cause.BACKUP_FAILED)

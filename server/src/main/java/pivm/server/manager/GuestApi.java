@@ -19,6 +19,7 @@ import pivm.engine.answers.GuestDetails;
 import pivm.engine.answers.GuestQuery;
 import pivm.engine.answers.GuestQuery.Part;
 import pivm.engine.answers.Rehearsals;
+import pivm.engine.answers.Troubles;
 import pivm.engine.answers.records.RunQueries;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.memory.Run;
@@ -35,7 +36,6 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.StepStatus;
-import pivm.engine.observe.SlowGuestReader;
 import pivm.engine.orders.Manager;
 import pivm.engine.orders.records.HoldGuests;
 import pivm.engine.orders.records.ReleaseGuests;
@@ -62,7 +62,6 @@ import pivm.server.manager.plan.GuestOffers;
 import pivm.server.manager.plan.PageRequests;
 import pivm.server.manager.plan.PendingRestarts;
 import pivm.server.manager.plan.PlanFilter;
-import pivm.server.manager.plan.ScheduledChanges;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestService;
@@ -124,7 +123,8 @@ final class GuestApi implements GuestService {
     boolean template = details.guest().template();
 
     List<GuestLine> others = others(overview, rights);
-    var risks = new ClusterRisks(cache, overview, rights);
+    var readings = new TroubleReadings(cache, index, overview.view());
+    Troubles risks = readings.risks(rights);
     return new GuestView(
         line,
         details.guest().uptime(),
@@ -164,7 +164,9 @@ final class GuestApi implements GuestService {
         new BackupScopes(details.guest(), entry, rights)
             .of(view.planned().inventory().cluster().backups()),
         others,
-        others.isEmpty() ? List.of() : troubled(others, risks, overview.view()),
+        others.isEmpty()
+            ? List.of()
+            : troubled(others, risks.with(null, null, readings.load(Duration.ZERO))),
         entry != null
             && entry.power() != DesiredGuest.Power.ABSENT
             && line.unseen() == null
@@ -175,7 +177,8 @@ final class GuestApi implements GuestService {
         ProposalApi.may(rights, vmid),
         proposals.followed(),
         details.wasAsked() ? charts(details, entry, rights, view) : null,
-        risks.broken(risk -> risk.guests().contains(vmid)));
+        new TroubleFacts(risks, overview.view(), rights, List::of)
+            .of(risk -> risk.cause().isBroken() && risk.guests().contains(vmid)));
   }
 
   /** Returns the last run that did anything to a guest, if it was to destroy it, and failed. */
@@ -219,13 +222,11 @@ final class GuestApi implements GuestService {
     return GuestDetails.lastSeen(known);
   }
 
-  private List<Integer> troubled(
-      List<GuestLine> guests, ClusterRisks risks, ClusterCache.View view) {
+  private static List<Integer> troubled(List<GuestLine> guests, Troubles risks) {
     Set<Integer> broken = risks.guests(cause -> cause.isBroken() || cause == Cause.DISK_FULL);
-    SlowGuestReader.Result load = GuestRisks.load(view, index.side(), Duration.ZERO);
     return guests.stream()
         .map(GuestLine::vmid)
-        .filter(vmid -> broken.contains(vmid) || (load != null && load.slow().containsKey(vmid)))
+        .filter(vmid -> broken.contains(vmid) || risks.slow().contains(vmid))
         .toList();
   }
 
@@ -301,7 +302,7 @@ final class GuestApi implements GuestService {
   private static List<String> notes(
       ClusterCache.View view, AccessRights rights, int vmid, boolean blocked) {
     List<String> notes = new ArrayList<>();
-    var next = ScheduledChanges.of(view);
+    var next = view.scheduled();
     if (next.guests().contains(vmid) && !blocked) {
       notes.add(next.title() + ", in the maintenance window.");
     }

@@ -3,20 +3,19 @@ package pivm.server.manager;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.GuestDrift;
+import pivm.engine.answers.Troubles;
 import pivm.engine.answers.cluster.NodeQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
@@ -24,12 +23,14 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.NodeMemory;
+import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.GuestState;
-import pivm.engine.report.GuestStates;
 import pivm.engine.report.plan.PlanGroup;
+import pivm.gitops.agent.GitStanding;
+import pivm.gitops.status.ComparedGuests;
+import pivm.gitops.status.StatusReport;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.plan.PlannedGuests;
-import pivm.server.manager.plan.ScheduledChanges;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestLine.StateReason;
 import pivm.server.service.Overview.GuestGroup;
@@ -48,6 +49,7 @@ import pivm.server.service.Overview.NodeView;
  */
 public record GuestOverview(
     ClusterCache.View view,
+    ComparedGuests compared,
     List<GuestLine> all,
     List<GuestLine> planned,
     Map<Integer, Instant> since,
@@ -57,7 +59,7 @@ public record GuestOverview(
     SortedMap<String, NodeMemory> memory) {
 
   private static final Comparator<GuestLine> URGENT_FIRST =
-      Comparator.comparingInt((GuestLine guest) -> ClusterSearch.ORDER.indexOf(guest.state()))
+      Comparator.comparingInt((GuestLine guest) -> GuestState.URGENT_FIRST.indexOf(guest.state()))
           .thenComparingInt(GuestLine::vmid);
 
   public static GuestOverview of(ClusterCache.View view) {
@@ -75,35 +77,22 @@ public record GuestOverview(
     if (before != null) {
       before.all().stream().filter(GuestLine::running).forEach(one -> ran.add(one.vmid()));
     }
-    SortedMap<Integer, GuestState> states =
-        new TreeMap<>(GuestStates.of(view.report(), view.dates()));
-    var answered = new TreeSet<>(view.next().manual());
-    states.keySet().retainAll(answered);
-
-    GuestStates.of(view.next().report(), view.dates())
-        .forEach((vmid, state) -> states.putIfAbsent(vmid, state));
-    view.planned()
-        .request()
-        .activeHolds()
-        .forEach(hold -> states.putIfAbsent(hold.vmid(), GuestState.HELD));
+    ComparedGuests compared =
+        ComparedGuests.of(
+            view.planned(),
+            view.report(),
+            view.next(),
+            view.scheduled(),
+            view.records().ask(GitStanding.QUERY).isEmpty() ? DeclaredIn.FOLDER : DeclaredIn.GIT,
+            view.dates());
     Map<Integer, StateReason> why = why(view);
-    var next = ScheduledChanges.of(view).guests();
-    // A commit's changes may be waiting for the maintenance window; these differences don't count
-    // as manual changes.
-    states.replaceAll((vmid, state) ->
-        (state == GuestState.DIFFERS || state == GuestState.PENDING) && next.contains(vmid)
-            ? GuestState.SCHEDULED
-            : (state == GuestState.APPROVAL || state == GuestState.DECLINED)
-                    && answered.contains(vmid)
-                ? GuestState.DIFFERS
-                : state);
     List<GuestLine> guests = new ArrayList<>();
     for (ObservedGuest guest : view.planned().inventory().guests().values()) {
       if (!guest.template()) {
         GuestLine line =
             line(
                 guest,
-                states.getOrDefault(guest.vmid(), GuestState.SYNC),
+                compared.state(guest.vmid()),
                 why.getOrDefault(guest.vmid(), StateReason.NONE));
         if (view.planned().inventory().online(guest.node())) {
           guests.add(line);
@@ -125,8 +114,9 @@ public record GuestOverview(
     GuestDrift drift = view.records().ask(GuestDrift.QUERY);
     return new GuestOverview(
         view,
+        compared,
         List.copyOf(guests),
-        PlannedGuests.of(view, states, why),
+        PlannedGuests.of(view, compared.states(), why),
         drift.since(),
         drift.by(),
         outages,
@@ -140,8 +130,7 @@ public record GuestOverview(
     if (guest == null || !guest.template()) {
       return null;
     }
-    GuestState state = view.planned().guestStates(view.dates()).getOrDefault(vmid, GuestState.SYNC);
-    GuestLine line = line(guest, state, StateReason.NONE);
+    GuestLine line = line(guest, compared.state(vmid), StateReason.NONE);
     return view.planned().inventory().online(guest.node())
         ? line
         : lost(
@@ -166,7 +155,6 @@ public record GuestOverview(
 
   /** Returns the list entry for a guest whose node is offline. The guest may still be running. */
   private static GuestLine lost(GuestLine line, String name, boolean ran, Instant since) {
-    boolean open = line.state() == GuestState.APPROVAL || line.state() == GuestState.FOREIGN;
     return new GuestLine(
         line.vmid(),
         line.type(),
@@ -175,8 +163,10 @@ public record GuestOverview(
         line.memory(),
         line.running() || ran,
         since,
-        open ? line.state() : GuestState.UNKNOWN,
-        open ? line.reason() : StateReason.of(line.node() + " is offline"),
+        line.state(),
+        line.state() == GuestState.UNKNOWN
+            ? StateReason.of(line.node() + " is offline")
+            : line.reason(),
         line.tags());
   }
 
@@ -184,6 +174,7 @@ public record GuestOverview(
   public GuestOverview unseen(Instant away) {
     return new GuestOverview(
         view,
+        compared,
         all.stream().map(one -> one.unseen(away)).toList(),
         planned,
         since,
@@ -193,25 +184,29 @@ public record GuestOverview(
         memory);
   }
 
-  /**
-   * Shows guests as scheduled while a commit is applied to them.
-   *
-   * @param running false once the run has ended, so that guests that are in sync stay so
-   */
+  /** See {@link ComparedGuests#changing}. */
   public GuestOverview changing(Set<Integer> vmids, boolean running) {
-    Set<GuestState> replaced = EnumSet.of(GuestState.DIFFERS, GuestState.BLOCKED);
-    if (running) {
-      replaced.add(GuestState.SYNC);
-    }
-    List<GuestLine> guests =
-        all.stream()
-            .map(one ->
-                vmids.contains(one.vmid()) && replaced.contains(one.state())
-                    ? one.in(GuestState.SCHEDULED, "is being changed")
-                    : one)
-            .sorted(URGENT_FIRST)
-            .toList();
-    return new GuestOverview(view, guests, planned, since, by, outages, last, memory);
+    ComparedGuests now = compared.changing(vmids, running);
+    UnaryOperator<GuestLine> change =
+        one ->
+            one.state() == now.state(one.vmid())
+                ? one
+                : one.in(now.state(one.vmid()), "is being changed");
+    return new GuestOverview(
+        view,
+        now,
+        all.stream().map(change).sorted(URGENT_FIRST).toList(),
+        planned.stream().map(change).toList(),
+        since,
+        by,
+        outages,
+        last,
+        memory);
+  }
+
+  StatusReport status(Troubles troubles, Visibility viewer) {
+    return view.records()
+        .ask(StatusReport.of(compared, troubles, outages, StatusReport.Work.UNREAD), viewer);
   }
 
   private static Map<Integer, StateReason> why(ClusterCache.View view) {
@@ -314,7 +309,7 @@ public record GuestOverview(
   }
 
   private NodeView node(String name, AccessRights rights, List<GuestGroup> piles) {
-    NodeMemory known = rights.has("/nodes/" + name, "Sys.Audit") ? memory.get(name) : null;
+    NodeMemory known = new Visibility(rights).seesFigures(name) ? memory.get(name) : null;
     RailPolicy policy = view.planned().request().policy();
     return new NodeView(
         name,

@@ -55,7 +55,7 @@ record MonitoringAnswers(ClusterCache cache, UserLookup visitors, String cluster
     }
 
     Inventory seen = view.planned().inventory();
-    NodeConditions conditions = ClusterRisks.conditions(cache, seen);
+    NodeConditions conditions = TroubleReadings.conditions(cache, seen);
     Instant now = view.dates().now();
     ClusterHealth health =
         conditions == null

@@ -10,37 +10,27 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.plan.books.GitSource;
 import pivm.engine.rails.Actor;
-import pivm.engine.rails.Answer;
-import pivm.engine.rails.Question;
 import pivm.engine.rails.WindowState;
 import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
-import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.GuestState;
 import pivm.engine.text.SpelledTime;
-import pivm.gitops.agent.AgentState;
 import pivm.gitops.agent.GitStanding;
 import pivm.gitops.agent.SyncStatus;
 import pivm.gitops.proposal.Proposals;
+import pivm.gitops.status.StatusReport;
 import pivm.server.manager.assistant.Assistants;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.CommitIndex;
 import pivm.server.manager.cache.RunIndex;
 import pivm.server.manager.plan.GuestOffers;
-import pivm.server.manager.plan.PlanApi;
 import pivm.server.manager.plan.PlanFilter;
 import pivm.server.manager.plan.PlanViews;
-import pivm.server.manager.plan.ScheduledChanges;
-import pivm.server.manager.plan.UserPlan;
 import pivm.server.manager.plan.WaitingChanges;
 import pivm.server.service.CommitLine;
 import pivm.server.service.GuestLine;
@@ -60,6 +50,7 @@ import pivm.server.service.RunView;
  */
 record OverviewBuilder(
     GuestOverview guestOverview,
+    StatusReport status,
     RunIndex runIndex,
     AccessRights rights,
     @Nullable PastMoment asOf,
@@ -110,8 +101,8 @@ record OverviewBuilder(
     Inventory seen = view.planned().inventory();
     List<GuestLine> here = guestOverview.listed(rights);
     var waiting = new WaitingChanges(guestOverview, rights);
-    GitStanding followed = followed();
-    ClusterHeadline headline = headline(() -> waiting, followed);
+    GitStanding followed = status.git();
+    ClusterHeadline headline = headline(() -> waiting);
     SyncStatus git = followed == null ? null : followed.status();
     var filter = new PlanFilter(view.planned(), rights);
     CommitLine commit =
@@ -128,12 +119,12 @@ record OverviewBuilder(
         riskFirst ? title(facts) : headline.title(),
         riskFirst ? headline.text() : (quorum(headline, seen) + headline.rest()).strip(),
         asOf == null
-            && visibility().seesEverything()
+            && status.viewer().seesEverything()
             && headline.worst() == ClusterConcern.WELL
             && view.report().inSync()
             && view.report().reported().isEmpty()
             && (git == null || git.state() == SyncStatus.State.APPLIED),
-        git != null && faultyCommit && visibility().seesEverything() ? git.details() : List.of(),
+        git != null && faultyCommit && status.viewer().seesEverything() ? git.details() : List.of(),
         followed == null
             ? null
             // The status contains guest names and counts, so it is only shown to users who can see
@@ -142,7 +133,7 @@ record OverviewBuilder(
                 ? git(followed.status(), followed.agent().applied())
                 : "This cluster follows git.",
         commit,
-        PlanApi.changes(PlanApi.answerable(view, rights)),
+        view.answerable(rights),
         ClusterSearch.states(here),
         guestOverview.nodes(rights, many ? here : List.of()),
         many ? List.of() : here,
@@ -155,7 +146,9 @@ record OverviewBuilder(
         facts,
         unseen(seen),
         // These messages contain recipients' addresses.
-        rights.has("/", "Sys.Audit") && visibility().seesEverything() ? unsentNotices : List.of(),
+        rights.has("/", "Sys.Audit") && status.viewer().seesEverything()
+            ? unsentNotices
+            : List.of(),
         window(view),
         rights.has("/nodes", GuestApi.ALL),
         held(view, followed),
@@ -174,14 +167,6 @@ record OverviewBuilder(
         : all.getFirst().title();
   }
 
-  private @Nullable GitStanding followed() {
-    return guestOverview.view().records().ask(GitStanding.QUERY).orElse(null);
-  }
-
-  private Visibility visibility() {
-    return new Visibility(rights);
-  }
-
   /** Returns details of the repository's state that the title doesn't mention. */
   private static String git(SyncStatus status, @Nullable String applied) {
     return status.state() != SyncStatus.State.REFUSED
@@ -196,20 +181,18 @@ record OverviewBuilder(
    * that everything is in sync.
    */
   ClusterHeadline headline() {
-    return headline(() -> new WaitingChanges(guestOverview, rights), followed());
+    return headline(() -> new WaitingChanges(guestOverview, rights));
   }
 
   /**
    * @param waiting only needed if a change waits for approval
    */
-  private ClusterHeadline headline(
-      Supplier<WaitingChanges> waiting, @Nullable GitStanding followed) {
-    DeclaredIn source = followed == null ? DeclaredIn.FOLDER : DeclaredIn.GIT;
+  private ClusterHeadline headline(Supplier<WaitingChanges> waiting) {
     ClusterCache.View view = guestOverview.view();
-    List<GuestLine> guests = guestOverview.listed(rights);
-    ClusterHeadline headline = new UrgentConcerns(view, rights).headline(guestOverview.outages());
+    // Only a page shows readings that are out of date.
+    var outdated = new ClusterHeadline();
     if (asOf != null && asOf.away() != null) {
-      headline.add(
+      outdated.add(
           ClusterConcern.UNREACHABLE,
           (name.isEmpty()
                   ? Objects.requireNonNullElse(
@@ -219,103 +202,14 @@ record OverviewBuilder(
               + view.dates().since(asOf.away())
               + ".");
     }
-    int asked = PlanApi.changes(PlanApi.questions(view, rights));
-    if (asked > 0) {
-      headline.add(
-          ClusterConcern.APPROVAL,
-          PlanViews.asks(PlanApi.changes(PlanApi.answerable(view, rights)), asked)
-              + PlanViews.names(waiting.get().asked())
-              + ".");
-    }
-    headline.addNamed(ClusterConcern.BLOCKED, names(guests, GuestState.BLOCKED));
-    headline.addDiffering(source, names(guests, GuestState.DIFFERS));
-    headline.addNamed(
-        ClusterConcern.DECLINED,
-        view.next().planned().reviewed().declined().stream()
-            .map(Answer::question)
-            .filter(one -> new Visibility(rights).seesGuest(UserPlan.vmid(one)))
-            .filter(one -> UserPlan.vmid(one) != 0 || rights.everything())
-            .map(Question::name)
-            .toList());
-    headline.addNamed(ClusterConcern.PENDING, names(guests, GuestState.PENDING));
-    headline.add(
-        ClusterConcern.UNCHECKED,
-        guests.stream()
-            .filter(one -> one.state() == GuestState.UNKNOWN && one.unseen() == null)
-            .count());
-    var next = ScheduledChanges.of(view);
-    long scheduled =
-        guests.stream()
-            .filter(
-                one -> one.state() == GuestState.SCHEDULED && next.guests().contains(one.vmid()))
-            .count();
-    if (scheduled > 0) {
-      headline.add(
-          ClusterConcern.SCHEDULED,
-          CountedNouns.of(scheduled, "guest will", "guests will")
-              + " change "
-              + next.opens()
-              + ".");
-    }
-    if (followed != null) {
-      addUncompared(headline, view, followed.agent());
-    }
-    if (!headline.isEmpty() && asked == 0 && visibility().seesEverything()) {
-      addOtherObjects(headline, view);
-    }
-    return headline.isEmpty()
-        ? headline.add(
-            ClusterConcern.WELL,
-            guestOverview.seenBy(rights).size() < guestOverview.all().size()
-                ? statusText(guests, source)
-                : view.report().status() + absent(view))
-        : headline;
-  }
-
-  /** The other concerns only count guests, and replace the sentence that sums the plan up. */
-  private static void addOtherObjects(ClusterHeadline headline, ClusterCache.View view) {
-    long objects =
-        view.report().changes().stream()
-            .filter(
-                one -> one.vmid() == null && (one.action() != ChangeAction.REPORT || one.keeps()))
-            .count();
-    if (objects > 0) {
-      headline.add(
-          ClusterConcern.WELL,
-          CountedNouns.of(objects, "other object differs", "other objects differ")
-              + " from the manifests.");
-    }
-  }
-
-  /** Keeps the page from saying "in sync" about a commit that it hasn't compared. */
-  private void addUncompared(ClusterHeadline headline, ClusterCache.View view, AgentState agent) {
-    String applied = agent.applied();
-    if (applied == null) {
-      headline.add(ClusterConcern.SCHEDULED, "No commit has been applied yet.");
-    } else if (!applied.equals(view.commit())) {
-      headline.add(
+    String applied = status.git() == null ? null : status.git().agent().applied();
+    if (applied != null && !applied.equals(view.commit())) {
+      outdated.add(
           ClusterConcern.UNCHECKED, "The newest commit is being compared with the cluster.");
-    } else if (headline.isEmpty() && agent.status().state() == SyncStatus.State.UNREACHABLE) {
-      headline.add(
-          ClusterConcern.UNCHECKED,
-          visibility().seesEverything()
-              ? agent.status().plain()
-              : "PIVM can’t check for new commits.");
     }
-  }
-
-  /** Explains why more guests are in sync than the page shows. */
-  private String absent(ClusterCache.View view) {
-    long absent =
-        view.planned().desired().guests().stream()
-            .filter(one ->
-                one.power() == DesiredGuest.Power.ABSENT && visibility().seesGuest(one.vmid()))
-            .count();
-    return absent == 0
-            || absent == view.planned().desired().guests().size()
-            || !view.report().inSync()
-        ? ""
-        : " That includes " + CountedNouns.of(absent, "guest") + " declared as absent.";
+    return status
+        .headline(outdated, SyncStatus::plain)
+        .naming(ClusterConcern.APPROVAL, () -> PlanViews.names(waiting.get().asked()));
   }
 
   private static String quorum(ClusterHeadline headline, Inventory seen) {
@@ -323,29 +217,6 @@ record OverviewBuilder(
             && Boolean.TRUE.equals(seen.cluster().quorate())
         ? "The cluster still has quorum. "
         : "";
-  }
-
-  private static List<String> names(List<GuestLine> guests, GuestState state) {
-    return guests.stream().filter(guest -> guest.state() == state).map(GuestLine::name).toList();
-  }
-
-  /**
-   * Summarizes the state for users who can only see some guests. Guests that the user can't see are
-   * neither shown nor reported as healthy.
-   */
-  private String statusText(List<GuestLine> seen, DeclaredIn source) {
-    long scheduled = seen.stream().filter(guest -> guest.state() == GuestState.SCHEDULED).count();
-    long same = seen.stream().filter(guest -> guest.state() == GuestState.SYNC).count();
-    if (scheduled > 0) {
-      return CountedNouns.of(scheduled, "guest is", "guests are") + " scheduled to change.";
-    }
-    return same == 0
-        ? "You don't have permission to see any managed guests."
-        : CountedNouns.of(
-                same, "managed guest that you can see is", "managed guests that you can see are")
-            + " in sync with "
-            + source.words()
-            + ".";
   }
 
   /** If nothing is declared yet, the page shows the steps for getting started. */
@@ -394,7 +265,7 @@ record OverviewBuilder(
         .forEach(guest -> reported.add(guest.subject()));
     return seen.unknown().stream()
         .filter(
-            one -> !reported.contains(one.subject()) && visibility().sees(one.about().address()))
+            one -> !reported.contains(one.subject()) && status.viewer().sees(one.about().address()))
         .map(one -> one.subject() + ": " + one.reason())
         .toList();
   }

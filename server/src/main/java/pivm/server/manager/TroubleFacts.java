@@ -1,85 +1,242 @@
 package pivm.server.manager;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.PromiseReport;
+import pivm.engine.answers.Troubles;
+import pivm.engine.answers.viewer.Visibility;
+import pivm.engine.memory.Run;
+import pivm.engine.model.action.Action;
+import pivm.engine.model.backup.BackupGap;
+import pivm.engine.model.backup.BackupStatus;
+import pivm.engine.model.backup.GuestBackup;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ClusterHealth;
-import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.report.DateText;
+import pivm.engine.model.inventory.ClusterHealth.Cause;
+import pivm.engine.model.inventory.ClusterHealth.Risk;
+import pivm.engine.model.inventory.ClusterHealth.Severity;
+import pivm.engine.model.inventory.NodeTask;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.load.Shortage;
+import pivm.engine.model.manifest.PromiseResult;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.observe.SlowGuestReader;
+import pivm.engine.report.BackupText;
+import pivm.engine.report.LoadText;
+import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TroubleText;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.plan.GuestOffers;
+import pivm.server.service.ChangeLine;
+import pivm.server.service.LoadView;
 import pivm.server.service.Overview.Fact;
+import pivm.server.service.Overview.GuestMark;
 import pivm.server.service.Overview.Remedy;
+import pivm.server.service.PageRequest;
+import pivm.server.service.ShortageCause;
+import pivm.server.service.TaskLog;
 
-/** Gives a trouble a heading that can be read at a glance: {@code wiki wasn’t backed up}. */
-record TroubleFacts(Inventory seen, DateText dates) {
-  private static final double FULL = 0.995;
+/**
+ * Gives troubles their headings, links and buttons.
+ *
+ * @param latest the changes whose revert can be offered; only called if one may explain a trouble
+ */
+record TroubleFacts(
+    Troubles troubles,
+    ClusterCache.View view,
+    AccessRights rights,
+    Supplier<List<ChangeLine>> latest) {
+  private static final int MOST_NAMED = 3;
 
-  Fact of(ClusterHealth.Risk risk, String path, List<Remedy> remedies) {
-    var text = new TroubleText(dates);
-    String heading = heading(risk);
+  /** More signs than this would hide the map. */
+  private static final int MOST_MARKED = 100;
+
+  /** Returns the worst first, without those that the headline has. */
+  List<Fact> all() {
+    List<Fact> facts = new ArrayList<>(of(TroubleFacts::isUrgent));
+    PromiseReport promises = troubles.promises();
+    if (promises != null) {
+      promises.problems().forEach(one -> facts.add(promise(one)));
+    }
+    facts.addAll(of(risk -> !isUrgent(risk)));
+    SlowGuestReader.Result load = troubles.load();
+    if (load != null && !load.slow().isEmpty()) {
+      List<ChangeLine> changes = latest.get();
+      load.slow()
+          .forEach((vmid, one) -> facts.add(slow(vmid, one.shortages().getFirst(), changes)));
+    }
+    troubles.gaps().forEach(gap -> facts.add(gap(gap)));
+    return facts;
+  }
+
+  /** True if something is broken, or a disk or storage is full. */
+  boolean isUrgent() {
+    return listed().anyMatch(TroubleFacts::isUrgent);
+  }
+
+  private static boolean isUrgent(Risk risk) {
+    return risk.cause().severity().compareTo(Severity.SPACE) <= 0;
+  }
+
+  /** The load says more about slow guests than their risks do. */
+  private Stream<Risk> listed() {
+    return troubles.risks().stream()
+        .filter(risk ->
+            risk.cause().scope() != ClusterHealth.Scope.CLUSTER
+                && risk.cause() != Cause.GUEST_SLOW);
+  }
+
+  List<Fact> of(Predicate<Risk> wanted) {
+    List<Risk> risks = listed().filter(wanted).toList();
+    List<ChangeLine> changes =
+        risks.stream().anyMatch(risk -> risk.before() != null) ? latest.get() : List.of();
+    return risks.stream().map(risk -> fact(risk, changes)).toList();
+  }
+
+  private Fact fact(Risk risk, List<ChangeLine> changes) {
+    var text = new TroubleText(view.dates());
+    String heading = TroubleText.heading(risk, troubles.seen());
+    List<Remedy> remedies =
+        Stream.concat(revert(risk.before(), changes), remedies(risk).stream()).toList();
     return heading == null
-        ? new Fact(risk.subject(), PrintableText.ended(text.message(risk)), path, remedies)
-        : Fact.headed(heading, text.sentence(risk), path, remedies);
+        ? new Fact(risk.subject(), PrintableText.ended(text.message(risk)), path(risk), remedies)
+        : Fact.headed(heading, text.sentence(risk), path(risk), remedies);
   }
 
-  static String name(ObservedGuest guest) {
-    return guest.name().isEmpty() ? guest.subject() : guest.name();
-  }
-
-  /** Returns null if the subject and the message say it better. */
-  private @Nullable String heading(ClusterHealth.Risk risk) {
-    String name = name(risk);
-    return switch (risk.cause()) {
-      case BACKUP_FAILED -> failedBackup(risk.guests());
-      case STORAGE_FULL ->
-          name + (risk.share() != null && risk.share() >= FULL ? " is full" : " is nearly full");
-      case STORAGE_INACTIVE -> name + " isn’t available";
-      case DISK_FULL -> name + " is running out of disk space";
-      case CPU -> name + " is busy";
-      case MEMORY_USED -> name + " is short of memory";
-      case REBOOT_PENDING -> name + " needs a reboot";
-      case REPLICATION_FAILED, REPLICATION_DISABLED -> name + " isn’t being replicated";
-      case STALE_LOCK -> name + " is locked";
-      case CANNOT_START -> name + " can’t start";
-      case WOULD_NOT_START -> name + " wouldn’t start again";
-      case DISCONNECTED -> name + " has no network";
-      case OFFLINE,
-          NO_QUORUM,
-          MEMORY_PROMISED,
-          SERVICE_FAILED,
-          TASK_STUCK,
-          DISK_USED_TWICE,
-          POOL_DAMAGED,
-          DISK_FAILING,
-          DISK_WORN,
-          THIN_METADATA_FULL,
-          HA_ERROR,
-          GUEST_PAUSED,
-          TASK_FAILED,
-          CERTIFICATE_EXPIRING,
-          ADDRESS_USED_TWICE,
-          NODES_DIFFER,
-          GUEST_SLOW,
-          ACCOUNT_EXPIRING,
-          BACKUP_DAMAGED,
-          BACKUP_SERVER_JOB ->
-          null;
+  /** Returns the page that explains a risk. */
+  private String path(Risk risk) {
+    NodeTask task = risk.task();
+    if (task != null) {
+      return TaskLog.address(task.id());
+    }
+    return switch (risk.cause().scope()) {
+      case CLUSTER -> "/";
+      case NODE, TASK -> "/nodes/" + risk.node();
+      case GUEST -> risk.guests().isEmpty() ? "/" : "/guests/" + risk.guests().getFirst();
+      case STORAGE -> "/storages/" + risk.storage(troubles.seen());
+      case BACKUP_SERVER -> "/backups";
+      case ACCOUNT -> "/datacenter/users";
     };
   }
 
-  private String name(ClusterHealth.Risk risk) {
-    ObservedGuest guest = risk.guests().isEmpty() ? null : seen.guest(risk.guests().getFirst());
-    return guest != null && guest.subject().equals(risk.subject())
-        ? name(guest)
-        : risk.subject().replaceFirst("^node ", "").replaceFirst("^storage ", "Storage ");
+  private static Stream<Remedy> revert(
+      ClusterHealth.@Nullable Preceding change, List<ChangeLine> changes) {
+    if (change == null) {
+      return Stream.empty();
+    }
+    String observed = new PageRequest(Action.UNDO, change.id(), "").address();
+    return changes.stream()
+        .filter(one -> one.revert().isOpen())
+        .filter(one ->
+            one.run().isEmpty()
+                ? one.revert().path().equals(observed)
+                : Run.shortId(one.run()).equals(change.id()))
+        .limit(1)
+        .map(one ->
+            new Remedy(
+                one.run().isEmpty() ? "Revert the change" : "Revert the run", one.revert().path()));
   }
 
-  private String failedBackup(List<Integer> guests) {
-    if (guests.size() > 1) {
-      return guests.size() + " guests weren’t backed up";
+  private List<Remedy> remedies(Risk risk) {
+    return switch (risk.cause()) {
+      case BACKUP_FAILED -> backUp(risk.guests());
+      case STALE_LOCK ->
+          new GuestOffers(view, rights).remedy("Unlock", Action.UNLOCK, risk.guests());
+      case DISK_FULL ->
+          risk.guests().stream()
+              .filter(vmid ->
+                  view.planned().desired().guest(vmid) != null
+                      && rights.has("/vms/" + vmid, "VM.Config.Disk"))
+              .map(vmid -> new Remedy("Grow its disk", "/guests/" + vmid))
+              .toList();
+      default -> List.of();
+    };
+  }
+
+  private List<Remedy> backUp(List<Integer> vmids) {
+    return new GuestOffers(view, rights).remedy("Back up now", Action.BACK_UP, vmids);
+  }
+
+  private static Fact promise(PromiseResult one) {
+    return new Fact(
+        one.isBroken() ? "Broken promise" : "Unchecked promise",
+        one.promise() + ": " + one.finding() + ".",
+        one.kind() == PromiseResult.Kind.ACCESS ? "/datacenter/permissions" : "/firewall");
+  }
+
+  private Fact slow(int vmid, Shortage worst, List<ChangeLine> changes) {
+    ShortageCause cause = ShortageCause.of(vmid, LoadView.Scarcity.of(worst), changes);
+    return Fact.headed(
+        troubles.seen().subject(vmid, null).name() + " " + LoadText.brief(worst.figure()),
+        new LoadText(view.dates()).sentence(worst) + (cause == null ? "" : " " + cause.sentence()),
+        "/guests/" + vmid,
+        cause == null ? List.of() : cause.remedies());
+  }
+
+  private Fact gap(BackupGap gap) {
+    List<GuestBackup> guests = Objects.requireNonNull(troubles.backups()).having(gap);
+    return Fact.headed(
+        BackupText.gap(gap, guests.size()),
+        NameList.some(guests.stream().map(BackupText::name).toList(), MOST_NAMED)
+            + (new Visibility(rights).seesEverything() ? BackupText.cause(gap, guests) : "")
+            + ".",
+        "/backups",
+        BackupsApi.remedy(gap) == Action.BACK_UP
+            ? backUp(guests.stream().map(one -> one.guest().vmid()).toList())
+            : List.of());
+  }
+
+  List<GuestMark> marks() {
+    List<GuestMark> marks = new ArrayList<>();
+    troubles
+        .guests(Cause.DISK_FULL::equals)
+        .forEach(vmid -> marks.add(new GuestMark(vmid, GuestMark.Kind.FULL)));
+    troubles.slow().forEach(vmid -> marks.add(new GuestMark(vmid, GuestMark.Kind.SLOW)));
+    BackupStatus backups = troubles.backups();
+    for (BackupGap gap : BackupGap.values()) {
+      if (backups != null
+          && gap != BackupGap.UNPROVEN
+          && backups.having(gap).size() <= MOST_MARKED) {
+        backups
+            .having(gap)
+            .forEach(one -> marks.add(new GuestMark(one.guest().vmid(), GuestMark.Kind.BACKUP)));
+      }
     }
-    ObservedGuest guest = guests.isEmpty() ? null : seen.guest(guests.getFirst());
-    return guest == null ? "A backup has failed" : name(guest) + " wasn’t backed up";
+    return marks;
+  }
+
+  /** Says what the list of risks lacks, to those who would see it. */
+  List<String> unchecked() {
+    var viewer = new Visibility(rights);
+    List<String> lacking = new ArrayList<>();
+    List<String> unread = troubles.unread().stream().map(UnreadPart::subject).toList();
+    if (!troubles.nodesRead() && viewer.seesEverything()) {
+      lacking.add("Tasks and disks haven’t been read yet.");
+    } else if (!unread.isEmpty()) {
+      lacking.add("Not read: " + NameList.some(unread, MOST_NAMED) + ".");
+    }
+    if (troubles.promises() == null && PromiseReport.showsAny(viewer)) {
+      lacking.add("Promises haven’t been checked yet.");
+    }
+    SlowGuestReader.Result load = troubles.load();
+    if (load == null) {
+      lacking.add("The guests’ load hasn’t been read yet.");
+    } else if (!load.unchecked().isEmpty()) {
+      lacking.add(
+          "The load of " + CountedNouns.of(load.unchecked().size(), "guest") + " wasn’t read.");
+    }
+    BackupStatus backups = troubles.backups();
+    if (backups == null) {
+      lacking.add("The backups haven’t been read yet.");
+    } else {
+      lacking.addAll(BackupsApi.unknown(backups));
+    }
+    return lacking;
   }
 }

@@ -32,102 +32,106 @@ public record ClusterHealth(
     List<Risk> risks,
     List<UnreadPart> unknown) {
 
-  /** Causes of risks. */
+  /** How bad a risk is, the worst first. */
+  public enum Severity {
+    /** Something has stopped working. */
+    BROKEN,
+    /** Guests stop working when their space runs out. */
+    SPACE,
+    /** A limit is near. */
+    LIMIT,
+    /** It is only predicted, or may be intended. */
+    DOUBT
+  }
+
+  /** What a risk is about. That decides who may see it, and which page explains it. */
+  public enum Scope {
+    /** Whole nodes and the quorum, which headlines name. */
+    CLUSTER,
+    NODE,
+    GUEST,
+    STORAGE,
+    TASK,
+    BACKUP_SERVER,
+    ACCOUNT
+  }
+
+  /** Causes of risks. Front ends need nothing else to show a new one. */
   public enum Cause {
-    OFFLINE,
-    NO_QUORUM,
-    CPU,
-    MEMORY_USED,
-    MEMORY_PROMISED,
-    STORAGE_FULL,
-    DISK_FULL,
-    SERVICE_FAILED,
-    TASK_STUCK,
-    REBOOT_PENDING,
-    REPLICATION_FAILED,
-    DISK_USED_TWICE,
-    STORAGE_INACTIVE,
-    POOL_DAMAGED,
-    DISK_FAILING,
-    DISK_WORN,
-    THIN_METADATA_FULL,
-    BACKUP_FAILED,
-    HA_ERROR,
-    GUEST_PAUSED,
-    STALE_LOCK,
-    CANNOT_START,
-    TASK_FAILED,
-    CERTIFICATE_EXPIRING,
+    OFFLINE(Severity.BROKEN, Scope.CLUSTER),
+    NO_QUORUM(Severity.BROKEN, Scope.CLUSTER),
+    CPU(Severity.LIMIT, Scope.NODE, "is busy"),
+    MEMORY_USED(Severity.LIMIT, Scope.NODE, "is short of memory"),
+    MEMORY_PROMISED(Severity.LIMIT, Scope.NODE),
+    STORAGE_FULL(Severity.SPACE, Scope.STORAGE, "is nearly full"),
+    DISK_FULL(Severity.SPACE, Scope.GUEST, "is running out of disk space"),
+    SERVICE_FAILED(Severity.BROKEN, Scope.NODE),
+    TASK_STUCK(Severity.LIMIT, Scope.TASK),
+    REBOOT_PENDING(Severity.LIMIT, Scope.NODE, "needs a reboot"),
+    REPLICATION_FAILED(Severity.BROKEN, Scope.GUEST, "isn’t being replicated"),
+    DISK_USED_TWICE(Severity.BROKEN, Scope.GUEST),
+    STORAGE_INACTIVE(Severity.BROKEN, Scope.STORAGE, "isn’t available"),
+    POOL_DAMAGED(Severity.BROKEN, Scope.NODE),
+    DISK_FAILING(Severity.BROKEN, Scope.NODE),
+    DISK_WORN(Severity.LIMIT, Scope.NODE),
+    THIN_METADATA_FULL(Severity.LIMIT, Scope.NODE),
+    BACKUP_FAILED(Severity.BROKEN, Scope.GUEST, "wasn’t backed up"),
+    HA_ERROR(Severity.BROKEN, Scope.GUEST),
+    GUEST_PAUSED(Severity.BROKEN, Scope.GUEST),
+    STALE_LOCK(Severity.BROKEN, Scope.GUEST, "is locked"),
+    CANNOT_START(Severity.BROKEN, Scope.GUEST, "can’t start"),
+    TASK_FAILED(Severity.BROKEN, Scope.GUEST),
+    CERTIFICATE_EXPIRING(Severity.LIMIT, Scope.NODE),
     /** Only the configurations say so; a guest may use another address. */
-    ADDRESS_USED_TWICE,
+    ADDRESS_USED_TWICE(Severity.DOUBT, Scope.GUEST),
     /** HA would start a guest from a replica that is no longer updated. */
-    REPLICATION_DISABLED,
+    REPLICATION_DISABLED(Severity.DOUBT, Scope.GUEST, "isn’t being replicated"),
     /** A node that HA may move a guest to lacks settings of its system. */
-    NODES_DIFFER,
+    NODES_DIFFER(Severity.DOUBT, Scope.GUEST),
     /** A running guest's network cards are all switched off, perhaps on purpose. */
-    DISCONNECTED,
+    DISCONNECTED(Severity.DOUBT, Scope.GUEST, "has no network"),
     /** A guest has been waiting for its disk, memory or processors. That may pass by itself. */
-    GUEST_SLOW,
+    GUEST_SLOW(Severity.DOUBT, Scope.GUEST),
     /** A user or token is about to expire, or just has. It may no longer be needed. */
-    ACCOUNT_EXPIRING,
+    ACCOUNT_EXPIRING(Severity.DOUBT, Scope.ACCOUNT),
     /** A running guest lacks something that its next start needs. */
-    WOULD_NOT_START,
+    WOULD_NOT_START(Severity.DOUBT, Scope.GUEST, "wouldn’t start again"),
     /** A backup has failed its verification on a backup server. */
-    BACKUP_DAMAGED,
+    BACKUP_DAMAGED(Severity.BROKEN, Scope.BACKUP_SERVER),
     /**
      * A backup server's verification, sync, pruning or garbage collection has failed or is overdue.
      */
-    BACKUP_SERVER_JOB;
+    BACKUP_SERVER_JOB(Severity.BROKEN, Scope.BACKUP_SERVER);
 
-    /** True if something has stopped working; false if a limit is near. */
-    public boolean isBroken() {
-      return switch (this) {
-        case CPU,
-            MEMORY_USED,
-            MEMORY_PROMISED,
-            STORAGE_FULL,
-            DISK_FULL,
-            TASK_STUCK,
-            REBOOT_PENDING,
-            DISK_WORN,
-            THIN_METADATA_FULL,
-            CERTIFICATE_EXPIRING,
-            ADDRESS_USED_TWICE,
-            NODES_DIFFER,
-            DISCONNECTED,
-            GUEST_SLOW,
-            ACCOUNT_EXPIRING,
-            REPLICATION_DISABLED,
-            WOULD_NOT_START ->
-            false;
-        case OFFLINE,
-            NO_QUORUM,
-            SERVICE_FAILED,
-            REPLICATION_FAILED,
-            DISK_USED_TWICE,
-            STORAGE_INACTIVE,
-            POOL_DAMAGED,
-            DISK_FAILING,
-            BACKUP_FAILED,
-            BACKUP_DAMAGED,
-            BACKUP_SERVER_JOB,
-            HA_ERROR,
-            GUEST_PAUSED,
-            STALE_LOCK,
-            CANNOT_START,
-            TASK_FAILED ->
-            true;
-      };
+    private final Severity severity;
+    private final Scope scope;
+    private final String predicate;
+
+    Cause(Severity severity, Scope scope) {
+      this(severity, scope, "");
     }
 
-    private boolean mayBeHarmless() {
-      return this == WOULD_NOT_START
-          || this == ADDRESS_USED_TWICE
-          || this == REPLICATION_DISABLED
-          || this == NODES_DIFFER
-          || this == DISCONNECTED
-          || this == GUEST_SLOW
-          || this == ACCOUNT_EXPIRING;
+    Cause(Severity severity, Scope scope, String predicate) {
+      this.severity = severity;
+      this.scope = scope;
+      this.predicate = predicate;
+    }
+
+    public Severity severity() {
+      return severity;
+    }
+
+    public Scope scope() {
+      return scope;
+    }
+
+    /** Follows a name in a heading; empty if the risk's subject and message say it better. */
+    public String predicate() {
+      return predicate;
+    }
+
+    public boolean isBroken() {
+      return severity == Severity.BROKEN;
     }
 
     /** Its name in JSON and metrics. */
@@ -203,6 +207,34 @@ public record ClusterHealth(
       return new Risk(guest.subject(), null, cause, null, message).about(guest);
     }
 
+    /**
+     * @param full true if the memory rail lets no more guests start
+     */
+    public static Risk ofMemory(String node, long allocated, long total, boolean full) {
+      double share = (double) allocated / total;
+      return new Risk(
+          "node " + node,
+          node,
+          Cause.MEMORY_PROMISED,
+          share,
+          percent(share)
+              + " of its memory allocated ("
+              + SpelledNumbers.size(allocated)
+              + " of "
+              + SpelledNumbers.size(total)
+              + ")"
+              + (full ? "; no more guests can be started on this node" : ""));
+    }
+
+    /** Returns the id of the storage that is full or inactive; empty if there is none. */
+    public String storage(Inventory seen) {
+      return seen.storages().values().stream()
+          .filter(one -> concerns(this, one))
+          .map(Storage::id)
+          .findFirst()
+          .orElse("");
+    }
+
     Risk about(ObservedGuest guest) {
       return new Risk(subject, node, cause, share, message, List.of(guest.vmid()), task, next);
     }
@@ -240,8 +272,12 @@ public record ClusterHealth(
   }
 
   public ClusterHealth with(List<Risk> others) {
+    return with(others, unknown);
+  }
+
+  public ClusterHealth with(List<Risk> others, List<UnreadPart> unread) {
     return new ClusterHealth(
-        cluster, quorate, nodesOnline, nodesTotal, guestsRunning, guestsTotal, others, unknown);
+        cluster, quorate, nodesOnline, nodesTotal, guestsRunning, guestsTotal, others, unread);
   }
 
   /**
@@ -259,14 +295,13 @@ public record ClusterHealth(
    */
   public List<Risk> broken() {
     return risks.stream()
-        .filter(one ->
-            one.cause.isBroken() && one.cause != Cause.OFFLINE && one.cause != Cause.NO_QUORUM)
+        .filter(one -> one.cause.isBroken() && one.cause.scope != Scope.CLUSTER)
         .toList();
   }
 
   /** What is only predicted, or may be intended, doesn't count. */
   public boolean atRisk() {
-    return risks.stream().anyMatch(one -> !one.cause.mayBeHarmless());
+    return risks.stream().anyMatch(one -> one.cause.severity != Severity.DOUBT);
   }
 
   /** Returns a sorted list of the nodes that have at least one risk. */
@@ -483,23 +518,10 @@ public record ClusterHealth(
                   + ")"));
     }
     long promised = RailPolicy.RamBasis.COMMITTED.promised(used, configured);
-    double promisedShare = (double) promised / total;
-    if (promisedShare > limits.memoryPromised()) {
+    if ((double) promised / total > limits.memoryPromised()) {
       RailPolicy rails = limits.rails();
       boolean full = !rails.leavesHeadroom(rails.ramBasis().promised(used, configured), total);
-      risks.add(
-          new Risk(
-              subject,
-              node.name(),
-              Cause.MEMORY_PROMISED,
-              promisedShare,
-              percent(promisedShare)
-                  + " of its memory allocated ("
-                  + SpelledNumbers.size(promised)
-                  + " of "
-                  + SpelledNumbers.size(total)
-                  + ")"
-                  + (full ? "; no more guests can be started on this node" : "")));
+      risks.add(Risk.ofMemory(node.name(), promised, total, full));
     }
   }
 

@@ -9,6 +9,8 @@ import pivm.engine.kinds.datacenter.sdn.SdnRows;
 import pivm.engine.model.access.AccessGap;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.ClusterHealth;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.rails.Question;
 
@@ -87,6 +89,24 @@ public record Visibility(AccessRights rights) {
   public boolean sees(Question question) {
     return (question.isAboutWholePlan() || sees(question.about().address()))
         && question.guests().stream().allMatch(this::seesGuest);
+  }
+
+  /** A task's log may name any object. */
+  public boolean sees(ClusterHealth.Risk risk, Inventory seen) {
+    if (risk.task() != null) {
+      return seesEverything();
+    }
+    return switch (risk.cause().scope()) {
+      case CLUSTER -> true;
+      case NODE -> seesFigures(String.valueOf(risk.node()));
+      case GUEST ->
+          risk.guests().isEmpty()
+              ? seesEverything()
+              : risk.guests().stream().allMatch(this::seesGuest);
+      case STORAGE -> rights.listsStorage(risk.storage(seen));
+      case TASK, BACKUP_SERVER -> seesEverything();
+      case ACCOUNT -> rights.has("/access/groups", NODE);
+    };
   }
 
   /** True if Proxmox would list a guest's backup for the reader. */

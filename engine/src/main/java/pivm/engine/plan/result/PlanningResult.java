@@ -20,9 +20,6 @@ import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.consequence.ConnectionComparison;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
-import pivm.engine.report.DateText;
-import pivm.engine.report.GuestState;
-import pivm.engine.report.GuestStates;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.root.RootEffect;
 import pivm.engine.report.root.RootEffects;
@@ -84,21 +81,6 @@ public record PlanningResult(
 
   public PlanReport report() {
     return PlanReport.of(reviewed, inventory, preflights, took);
-  }
-
-  /**
-   * Returns how each guest compares with its entry. Of a plan for some guests, only theirs count.
-   */
-  public SortedMap<Integer, GuestState> guestStates(DateText dates) {
-    var states = new TreeMap<>(GuestStates.of(report(), request.activeHolds(), dates));
-    for (int vmid : inventory.guests().keySet()) {
-      boolean declared = desired.guest(vmid) != null;
-      states.putIfAbsent(vmid, declared ? GuestState.SYNC : GuestState.FOREIGN);
-      if (!declared && request.activeHold(vmid) != null) {
-        states.put(vmid, GuestState.HELD);
-      }
-    }
-    return states;
   }
 
   /** Says how the plan would cut off a person who approves it; empty if it wouldn't. */

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +14,9 @@ import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.ConnectionQuery;
 import pivm.engine.answers.DriftHistory;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.DeclaredResources;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.HealthLimits;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.settings.SettingKeys;
@@ -29,9 +31,10 @@ import pivm.engine.report.plan.PlanReport;
 import pivm.engine.request.Request;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.fleet.Fleet;
+import pivm.gitops.status.NextChanges;
+import pivm.gitops.status.ScheduledChanges;
 import pivm.proxmox.TimeSource;
 import pivm.server.manager.ManagerFactory;
-import pivm.server.manager.plan.NextChanges;
 import pivm.server.service.ChangeCounter;
 import pivm.server.service.PastMoment;
 import pivm.server.service.ServiceUnavailable;
@@ -135,9 +138,18 @@ public final class ClusterCache {
       return planned().inventory().guests().size() >= MANY;
     }
 
+    public ScheduledChanges scheduled() {
+      return records.ask(ScheduledChanges.of(planned(), dates));
+    }
+
+    /** Counts the changes that a user may approve. */
+    public int answerable(AccessRights rights) {
+      return NextChanges.count(next.answerable(new Visibility(rights)));
+    }
+
     /** Returns the view of a plan that was made from other manifests. */
     public View of(PreparedPlan other) {
-      NextChanges all = NextChanges.whole(other.planned(), List.of());
+      NextChanges all = NextChanges.whole(other.planned(), other.planned().report());
       return new View(
           other,
           all.report(),
@@ -437,14 +449,15 @@ public final class ClusterCache {
       if (request.equals(ALL)) {
         manager.ask(new DriftHistory.Of(planned, DriftHistory.Authors.OF_NEW_FIELDS));
       }
+      PlanReport report = planned.report();
       NextChanges next =
           request.equals(ALL)
-              ? NextChanges.of(planned, manager)
-              : NextChanges.whole(planned, List.of());
+              ? manager.ask(NextChanges.of(planned, report, Set.of()))
+              : NextChanges.whole(planned, report);
       var dates = new DateText(ZoneId.systemDefault(), now, false);
       return new View(
           prepared,
-          planned.report(),
+          report,
           sharing == null
               ? records
               : records.lastKnownWhile(() -> databaseAway() != null, ClusterCache::withoutDatabase),

@@ -16,11 +16,11 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.plan.result.PlanningResult;
+import pivm.engine.rails.Question;
 import pivm.gitops.proposal.Proposals;
 import pivm.gitops.reason.GuestReasons.Origin;
 import pivm.gitops.reason.ReasonFinder;
 import pivm.server.manager.plan.PlanFilter;
-import pivm.server.manager.plan.UserPlan;
 import pivm.server.service.CommitLine;
 import pivm.server.service.RunLine;
 
@@ -136,7 +136,7 @@ public final class CommitIndex {
   public Map<Integer, List<Origin>> requesting(ClusterCache.View view) {
     PlanningResult planned = view.next().planned();
     Set<Integer> asked =
-        planned.reviewed().choices().stream().map(UserPlan::vmid).collect(Collectors.toSet());
+        planned.reviewed().choices().stream().map(Question::vmid).collect(Collectors.toSet());
     Map<Integer, List<String>> fields = new TreeMap<>();
     planned.request().plan().changes().stream()
         .filter(change -> change.vmid() != null && !change.isLeft())

@@ -18,6 +18,7 @@ import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Verdict;
 import pivm.engine.request.Request;
+import pivm.gitops.status.NextChanges;
 import pivm.proxmox.TimeSource;
 import pivm.server.manager.ManagerFactory;
 import pivm.server.manager.PendingEdits;
@@ -63,36 +64,6 @@ public final class PlanApi implements PlanService {
     this.commits = commits;
     this.starter = starter;
     this.time = time;
-  }
-
-  /** Returns the unanswered questions in the full plan, omitting any that the user may not see. */
-  public static List<Question> questions(ClusterCache.View view, AccessRights rights) {
-    return UserPlan.questions(view.next(), view.next().planned()).stream()
-        .filter(new Visibility(rights)::sees)
-        .toList();
-  }
-
-  /** Counts the changes that the questions cover. Each guest counts once, as on the map. */
-  public static int changes(List<Question> questions) {
-    return (int)
-        questions.stream()
-            .map(one -> UserPlan.vmid(one) == 0 ? one.key() : "" + UserPlan.vmid(one))
-            .distinct()
-            .count();
-  }
-
-  /** Returns the questions that the user may answer. */
-  public static List<Question> answerable(ClusterCache.View view, AccessRights rights) {
-    List<Question> seen = questions(view, rights);
-    if (rights.everything() || seen.isEmpty()) {
-      return seen;
-    }
-    PlanningResult planned = view.next().planned();
-    var permissionCheck = PermissionCheck.of(planned.request(), rights);
-    return seen.stream()
-        .filter(
-            one -> permissionCheck.against(PermissionCheck.steps(planned.plan(), one)).isEmpty())
-        .toList();
   }
 
   @Override
@@ -220,7 +191,7 @@ public final class PlanApi implements PlanService {
     if (answers.isEmpty()) {
       return new RequestResult(true, "");
     }
-    if (!ScheduledChanges.of(view).isEmpty()
+    if (!view.scheduled().isEmpty()
         || answers.stream().allMatch(one -> one.when() == Answer.When.WINDOW)) {
       return approve(
           visitor,

@@ -17,6 +17,7 @@ import pivm.engine.plan.result.TextUndo;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.review.RailCheck;
 import pivm.engine.rails.review.RailChecks;
+import pivm.engine.report.ClusterHeadline;
 import pivm.engine.report.SameReasons;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanReport;
@@ -65,7 +66,7 @@ public record PlanViews(
         rails(),
         emptyReason(),
         runs && !asks && !blocked,
-        request.isAll() ? ScheduledChanges.of(seen).opens() : "",
+        request.isAll() ? seen.scheduled().opens() : "",
         request.isAll()
             ? new GuestOffers(seen, rights).trial(userPlan.planned(), cache)
             : PlanView.Trial.NONE,
@@ -213,13 +214,6 @@ public record PlanViews(
         : blocked < steps.size();
   }
 
-  /** {@code 2 changes need your approval}. */
-  public static String asks(int answerable, int seen) {
-    return answerable > 0
-        ? CountedNouns.of(answerable, "change needs", "changes need") + " your approval"
-        : CountedNouns.of(seen, "change needs", "changes need") + " somebody else’s approval";
-  }
-
   private String title(boolean runs) {
     if (request.action() == Action.UNDO) {
       ObservedChange manual =
@@ -252,7 +246,7 @@ public record PlanViews(
         asked.isEmpty() && declined > 0
             ? CountedNouns.of(declined, "change was", "changes were") + " declined"
             : !asked.isEmpty()
-                ? asks(may, userPlan.open())
+                ? ClusterHeadline.asks(may, userPlan.open())
                     + names(asked.stream().map(PlanView.Row::line).toList())
                 : runs
                     ? "Nothing needs your approval"

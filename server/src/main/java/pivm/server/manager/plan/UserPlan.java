@@ -38,6 +38,8 @@ import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.plan.PlanSign;
 import pivm.engine.request.Request;
 import pivm.engine.text.SpelledNumbers;
+import pivm.gitops.status.NextChanges;
+import pivm.gitops.status.ScheduledChanges;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.PageRequest;
@@ -72,7 +74,7 @@ public final class UserPlan {
   UserPlan(LoggedInUser visitor, PageRequest request, ClusterCache.View view, AccessRights rights) {
     this.view = view;
     this.rights = rights;
-    this.next = request.isAll() ? ScheduledChanges.of(view) : ScheduledChanges.NOTHING;
+    this.next = request.isAll() ? view.scheduled() : ScheduledChanges.NOTHING;
     this.filter = new PlanFilter(view.planned(), rights);
     this.planned = reviewedFor(visitor, filter.of(view.next().planned()));
     if (!request.isAll()) {
@@ -93,11 +95,6 @@ public final class UserPlan {
     }
     ReviewRequest own = shared.request().withActor(new Actor.Human(visitor.user()));
     return shared.withReview(own, Rails.review(own));
-  }
-
-  /** Returns the open questions that were not declined. */
-  static List<Question> questions(NextChanges next, PlanningResult planned) {
-    return planned.reviewed().choices().stream().filter(one -> decline(next, one) == null).toList();
   }
 
   private static @Nullable Answer decline(NextChanges next, Question question) {
@@ -137,7 +134,10 @@ public final class UserPlan {
   }
 
   private void build() {
-    List<Question> open = questions(view.next(), planned);
+    List<Question> open =
+        planned.reviewed().choices().stream()
+            .filter(one -> decline(view.next(), one) == null)
+            .toList();
     var placed = new HashSet<Question>();
     SortedMap<Kind, Map<Category, List<Row>>> all = new TreeMap<>();
     for (PlanGroup group :
@@ -181,7 +181,7 @@ public final class UserPlan {
                 "",
                 List.of(),
                 List.of(),
-                vmid(one) == 0 ? List.of() : List.of(vmid(one)),
+                one.vmid() == 0 ? List.of() : List.of(one.vmid()),
                 List.copyOf(one.steps()));
         PlanView.Question question = question(line, List.of(one));
         add(all, Kind.ASKS, Category.APPROVAL, new Row(line, question, null, List.of()));
@@ -375,10 +375,6 @@ public final class UserPlan {
       }
     });
     return rooms;
-  }
-
-  public static int vmid(Question question) {
-    return question.guests().isEmpty() ? 0 : question.guests().first();
   }
 
   /** Returns the questions that the user was asked, and hasn't answered. */

@@ -10,16 +10,20 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.review.ReviewedPlan;
+import pivm.engine.report.ClusterHeadline;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanGroup.Category;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.proposal.Proposals;
+import pivm.gitops.status.NextChanges;
+import pivm.gitops.status.ScheduledChanges;
 import pivm.server.manager.GuestOverview;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.Overview.Wait;
@@ -46,8 +50,9 @@ public record WaitingChanges(GuestOverview overview, AccessRights rights, List<P
    * must approve.
    */
   public List<PlanGroup.Line> asked() {
-    List<Question> mine = PlanApi.answerable(overview.view(), rights);
-    return lines(groups, mine.isEmpty() ? PlanApi.questions(overview.view(), rights) : mine);
+    List<Question> mine = overview.view().next().answerable(new Visibility(rights));
+    return lines(
+        groups, mine.isEmpty() ? overview.view().next().questions(new Visibility(rights)) : mine);
   }
 
   /** Returns the time at which those changes started waiting; null if it isn't known. */
@@ -56,7 +61,7 @@ public record WaitingChanges(GuestOverview overview, AccessRights rights, List<P
   }
 
   private static List<PlanGroup> groups(ClusterCache.View view, AccessRights rights) {
-    return ScheduledChanges.of(view)
+    return view.scheduled()
         .splitScheduled(
             new PlanFilter(view.planned(), rights)
                 .of(PlanGroup.of(view.next().report(), view.dates())));
@@ -64,9 +69,9 @@ public record WaitingChanges(GuestOverview overview, AccessRights rights, List<P
 
   public List<Wait> all(List<Proposals.OpenProposal> proposals) {
     ClusterCache.View view = overview.view();
-    var next = ScheduledChanges.of(view);
-    List<Question> mine = PlanApi.answerable(view, rights);
-    List<Question> others = new ArrayList<>(PlanApi.questions(view, rights));
+    var next = view.scheduled();
+    List<Question> mine = view.next().answerable(new Visibility(rights));
+    List<Question> others = new ArrayList<>(view.next().questions(new Visibility(rights)));
     others.removeAll(new HashSet<>(mine));
     List<Wait> waits = new ArrayList<>();
     if (!mine.isEmpty()) {
@@ -185,7 +190,7 @@ public record WaitingChanges(GuestOverview overview, AccessRights rights, List<P
     List<PlanGroup.Line> lines = lines(groups, questions);
     List<String> descriptions =
         lines.stream().map(line -> line.names() + " " + line.predicate()).toList();
-    int number = PlanApi.changes(questions);
+    int number = NextChanges.count(questions);
     String action = mine ? "Review" : "See plan";
     if (number == 1 && lines.size() == 1 && !lines.getFirst().word().isEmpty()) {
       // The title already gives the number.
@@ -202,7 +207,7 @@ public record WaitingChanges(GuestOverview overview, AccessRights rights, List<P
     return new Wait(
         "somebody else",
         mine,
-        PlanViews.asks(mine ? number : 0, number),
+        ClusterHeadline.asks(mine ? number : 0, number),
         "",
         String.join(", ", descriptions.subList(0, Math.min(MOST_NAMED, descriptions.size())))
             + (descriptions.size() > MOST_NAMED ? " and more" : ""),

@@ -23,7 +23,7 @@ import pivm.engine.run.activity.ActivityEntry;
 import pivm.gitops.proposal.Proposals;
 import pivm.proxmox.TimeSource;
 import pivm.server.manager.GuestOverview;
-import pivm.server.manager.GuestRisks;
+import pivm.server.manager.TroubleReadings;
 import pivm.server.manager.assistant.Assistants;
 import pivm.server.manager.cache.BackgroundReadings;
 import pivm.server.manager.cache.ClusterCache;
@@ -159,7 +159,7 @@ public record HistoryApi(ClusterCache cache, ClusterIndex index, TimeSource time
             rights,
             filter,
             read == null ? new TimelineUndos(List.of(), Map.of()) : read.undos(),
-            destroyed -> GuestRisks.hasBackup(view, index, rights, destroyed));
+            destroyed -> new TroubleReadings(cache, index, view).hasBackup(rights, destroyed));
     RunIndex all = index.runs(view);
     Map<String, CommitLine> commits =
         view.commit().isEmpty()

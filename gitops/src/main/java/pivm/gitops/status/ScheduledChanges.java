@@ -1,14 +1,17 @@
-package pivm.server.manager.plan;
+package pivm.gitops.status;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import pivm.engine.answers.RecordQuery;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.WindowState;
+import pivm.engine.report.DateText;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanGroup.Category;
 import pivm.gitops.agent.AgentState;
-import pivm.server.manager.cache.ClusterCache;
 
 /**
  * The changes in the latest commit that are waiting for the maintenance window.
@@ -17,17 +20,20 @@ import pivm.server.manager.cache.ClusterCache;
  * @param opens the start of the window, in words
  */
 public record ScheduledChanges(SortedSet<Integer> guests, String opens) {
-  static final ScheduledChanges NOTHING = new ScheduledChanges(new TreeSet<>(), "");
+  public static final ScheduledChanges NOTHING = new ScheduledChanges(new TreeSet<>(), "");
 
-  public static ScheduledChanges of(ClusterCache.View view) {
-    WindowState window = view.planned().request().window();
-    SortedSet<Integer> guests = view.records().ask(AgentState.stored()).scheduled();
-    return window.open() || window.opens() == null || guests.isEmpty()
-        ? NOTHING
-        : new ScheduledChanges(guests, view.dates().next(window.opens()));
+  public static RecordQuery<ScheduledChanges> of(PlanningResult planned, DateText dates) {
+    WindowState window = planned.request().window();
+    return (store, _) -> {
+      Instant opens = window.open() ? null : window.opens();
+      SortedSet<Integer> guests = AgentState.of(store).scheduled();
+      return opens == null || guests.isEmpty()
+          ? NOTHING
+          : new ScheduledChanges(guests, dates.next(opens));
+    };
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return guests.isEmpty();
   }
 
@@ -36,7 +42,7 @@ public record ScheduledChanges(SortedSet<Integer> guests, String opens) {
   }
 
   /** Moves the scheduled changes of a plan to a separate group. */
-  List<PlanGroup> splitScheduled(List<PlanGroup> groups) {
+  public List<PlanGroup> splitScheduled(List<PlanGroup> groups) {
     List<PlanGroup> all = new ArrayList<>();
     for (PlanGroup group : groups) {
       boolean free = !isEmpty() && group.category() == Category.FREE;

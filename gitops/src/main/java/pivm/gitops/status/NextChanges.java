@@ -1,4 +1,4 @@
-package pivm.server.manager.plan;
+package pivm.gitops.status;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,16 +10,19 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.Query;
 import pivm.engine.answers.records.PlanQueries;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
-import pivm.engine.orders.Manager;
+import pivm.engine.plan.PermissionCheck;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.rails.Answer;
+import pivm.engine.rails.Question;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.report.plan.PlanReport;
@@ -49,19 +52,32 @@ public record NextChanges(
   }
 
   /** Selects all differences. */
-  public static NextChanges whole(PlanningResult all, List<Answer> declines) {
-    return new NextChanges(all, all.report(), new TreeSet<>(), declines, null);
+  public static NextChanges whole(PlanningResult all, PlanReport report) {
+    return new NextChanges(all, report, new TreeSet<>(), List.of(), null);
   }
 
-  public static NextChanges of(PlanningResult all, Manager manager) throws InterruptedException {
-    List<Answer> declines = manager.ask(PlanQueries.answers(Answer::isDecline));
-    if (manager.ask(AgentState.stored()).applied() == null) {
-      return whole(all, declines);
-    }
+  /**
+   * @param all compares the cluster with the manifests in force
+   * @param vmids the guests that it is limited to; empty if it isn't
+   */
+  public static Query<NextChanges> of(PlanningResult all, PlanReport report, Set<Integer> vmids) {
+    return (cluster, viewer) -> {
+      List<Answer> declines = PlanQueries.answers(Answer::isDecline).answer(cluster, viewer);
+      return AgentState.of(cluster.context().store()).applied() == null
+          ? new NextChanges(all, report, new TreeSet<>(), declines, null)
+          : of(
+              all,
+              vmids.isEmpty() ? CommitWork.open(cluster) : CommitWork.open(cluster, vmids),
+              declines);
+    };
+  }
+
+  private static NextChanges of(
+      PlanningResult all, @Nullable PreparedPlan open, List<Answer> declines) {
     Plan whole = all.request().plan();
     SortedSet<Integer> manual = guests(whole);
     PlanningResult still = all.without(whole.steps().stream().map(Step::id).toList(), manual);
-    PreparedPlan open = manager.ask(CommitWork.open()).orElse(null);
+
     if (open == null) {
       return new NextChanges(still, still.report(), manual, declines, null);
     }
@@ -90,10 +106,36 @@ public record NextChanges(
         asked.basis());
   }
 
+  /** Returns the questions that nobody has answered or declined. */
+  public List<Question> questions(Visibility viewer) {
+    return planned.reviewed().undecided().stream().filter(viewer::sees).toList();
+  }
+
+  /** Returns those that the viewer may answer. */
+  public List<Question> answerable(Visibility viewer) {
+    List<Question> seen = questions(viewer);
+    if (viewer.rights().everything() || seen.isEmpty()) {
+      return seen;
+    }
+    var check = PermissionCheck.of(planned.request(), viewer.rights());
+    return seen.stream()
+        .filter(one -> check.against(PermissionCheck.steps(planned.plan(), one)).isEmpty())
+        .toList();
+  }
+
+  /** Counts the changes that questions cover. Each guest counts once. */
+  public static int count(List<Question> questions) {
+    return (int)
+        questions.stream()
+            .map(one -> one.vmid() == 0 ? one.key() : "" + one.vmid())
+            .distinct()
+            .count();
+  }
+
   /** Returns the answer that declined a guest's change; null if there is none. */
   public @Nullable Answer decline(int vmid) {
     return planned.reviewed().declined().stream()
-        .filter(one -> UserPlan.vmid(one.question()) == vmid)
+        .filter(one -> one.question().vmid() == vmid)
         .findFirst()
         .orElse(null);
   }
