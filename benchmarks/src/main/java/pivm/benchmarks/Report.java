@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import pivm.engine.kinds.datacenter.ClusterCollections;
-import pivm.engine.manifests.Folders;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
+import pivm.engine.store.Folders;
 
 /** Measures PIVM's commands as whole processes, and prints a table with their limits and goals. */
 public final class Report {

@@ -15,7 +15,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
-import pivm.engine.manifests.Folders;
+import pivm.engine.store.Folders;
 import pivm.simulator.Simulation;
 
 /** {@code pivm demo}: demonstrates the main features with real commands on a simulated cluster. */

@@ -17,7 +17,7 @@ import pivm.cli.terminal.CommandOutput;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manifests.Folders;
+import pivm.engine.store.Folders;
 import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.json.Json;
 import pivm.simulator.PacedProxmox;

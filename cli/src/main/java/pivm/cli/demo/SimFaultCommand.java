@@ -134,11 +134,7 @@ public final class SimFaultCommand implements Command {
   }
 
   private static Json.@Nullable Obj body(FaultClient.Reply reply) {
-    try {
-      return JsonText.read(reply.text()) instanceof Json.Obj body ? body : null;
-    } catch (JsonText.Malformed notOurs) {
-      return null;
-    }
+    return JsonText.readLeniently(reply.text()) instanceof Json.Obj body ? body : null;
   }
 
   /**

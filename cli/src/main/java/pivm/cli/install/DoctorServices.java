@@ -28,12 +28,7 @@ record DoctorServices(CommandCall call, DoctorReport report) {
   private void check(UnitSandbox sandbox) throws IOException, InterruptedException {
     NodeShell.Result result =
         CommandRunner.local(null).run(sandbox.command("doctor", InstalledServices.HERE, "--json"));
-    List<Json.Obj> rows;
-    try {
-      rows = JsonText.read(result.output()).objects();
-    } catch (JsonText.Malformed noReport) {
-      rows = List.of();
-    }
+    List<Json.Obj> rows = JsonText.readLeniently(result.output()).objects();
     if (rows.isEmpty()) {
       String why = (result.errors() + result.output()).strip().lines().findFirst().orElse("");
       report.bad(sandbox.unit(), "PIVM can't be started with this service's settings: " + why);

@@ -14,7 +14,6 @@ import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.connect.NodeAccess;
-import pivm.engine.manifests.Folders;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.plan.books.AppliedRecord;
 import pivm.engine.plan.books.StartRecord;
@@ -25,6 +24,7 @@ import pivm.engine.procedures.install.SetupRecord;
 import pivm.engine.procedures.install.TimerPart;
 import pivm.engine.report.TextTable;
 import pivm.engine.store.FileStores;
+import pivm.engine.store.Folders;
 import pivm.engine.store.Store;
 
 /**

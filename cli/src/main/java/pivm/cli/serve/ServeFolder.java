@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
-import pivm.engine.manifests.Folders;
 import pivm.engine.manifests.StateFolder;
+import pivm.engine.store.Folders;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.store.secret.ThisUser;
 

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.manifests.SafeFile;
@@ -17,6 +16,7 @@ import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
+import pivm.engine.store.Folders;
 import pivm.engine.store.RecordCodec;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
@@ -109,11 +109,9 @@ public final class NewerKeys {
   private Map<GuestType, Set<String>> remember() {
     var all = new EnumMap<GuestType, Set<String>>(GuestType.class);
     Path folder = folder();
-    if (!Files.isDirectory(folder)) {
-      return all;
-    }
-    try (Stream<Path> files = Files.list(folder)) {
-      for (Path file : files.filter(one -> one.toString().endsWith(".json")).toList()) {
+    try {
+      for (Path file :
+          Folders.list(folder).stream().filter(one -> one.toString().endsWith(".json")).toList()) {
         read(file)
             .forEach(
                 (type, names) -> all.computeIfAbsent(type, _ -> new TreeSet<>()).addAll(names));

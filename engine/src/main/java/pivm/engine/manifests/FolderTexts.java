@@ -15,12 +15,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.memory.ManifestParts;
 import pivm.engine.model.settings.GitKeys;
+import pivm.engine.store.Folders;
 
 /** Reads the manifests of a folder, and the files that their entries name, without parsing them. */
 public record FolderTexts(Workspace workspace, Path root) {
@@ -52,11 +52,7 @@ public record FolderTexts(Workspace workspace, Path root) {
     for (ResourceKind<?> kind : ResourceKinds.manifests()) {
       files.add(root.resolve(kind.path()));
     }
-    if (Files.isDirectory(root.resolve(GuestManifests.FOLDER))) {
-      try (Stream<Path> guests = Files.list(root.resolve(GuestManifests.FOLDER))) {
-        files.addAll(guests.toList());
-      }
-    }
+    files.addAll(Folders.list(root.resolve(GuestManifests.FOLDER)));
     var texts = new TreeMap<String, String>();
     var named = new TreeSet<String>();
     for (Path file : files) {

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import pivm.engine.store.Expiry;
+import pivm.engine.store.Folders;
 
 /**
  * The files with the versions of one manifest folder, and their expiry.
@@ -30,7 +31,7 @@ record VersionFolder(Path path) {
 
   /** Returns the versions' ids, oldest first. */
   List<String> ids() throws IOException {
-    return names(path).stream().filter(ID.asMatchPredicate()).toList();
+    return Folders.names(path).stream().filter(ID.asMatchPredicate()).toList();
   }
 
   Path event(String id) {
@@ -61,7 +62,7 @@ record VersionFolder(Path path) {
       if (last.isAfter(now)) {
         touch(parent);
       } else if (Expiry.reached(Stream.of(last), now).equals(last)) {
-        for (String name : names(parent)) {
+        for (String name : Folders.names(parent)) {
           if (Files.isDirectory(parent.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
             new VersionFolder(parent.resolve(name)).expire(last.minus(LONGEST));
           }
@@ -113,7 +114,7 @@ record VersionFolder(Path path) {
       }
     }
     // A killed process may have left texts without a version.
-    for (String name : names(path)) {
+    for (String name : Folders.names(path)) {
       if (!kept.contains(path.resolve(name)) && isOlder(path.resolve(name), before)) {
         Files.deleteIfExists(path.resolve(name));
       }
@@ -121,7 +122,7 @@ record VersionFolder(Path path) {
   }
 
   static void empty(Path folder) throws IOException {
-    for (String name : names(folder)) {
+    for (String name : Folders.names(folder)) {
       Files.deleteIfExists(folder.resolve(name));
     }
   }
@@ -137,14 +138,5 @@ record VersionFolder(Path path) {
   /** Does nothing if the folder is missing or read-only. */
   private static void touch(Path folder) {
     var _ = folder.toFile().setLastModified(Instant.now().toEpochMilli());
-  }
-
-  private static List<String> names(Path folder) throws IOException {
-    if (!Files.isDirectory(folder)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.map(file -> String.valueOf(file.getFileName())).sorted().toList();
-    }
   }
 }

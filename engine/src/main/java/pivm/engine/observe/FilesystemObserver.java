@@ -188,17 +188,7 @@ final class FilesystemObserver implements Observer {
             storages.forEach(id ->
                 unknown.add(new UnreadPart(Subject.of("storage", id).on(node), NOT_IN_FILES))));
     needs.nodes().forEach(node -> unknown.add(new UnreadPart("bridges of " + node, NOT_IN_FILES)));
-    return new Inventory(
-        inventory.cluster(),
-        inventory.nodes(),
-        guests,
-        inventory.storages(),
-        inventory.rights(),
-        unknown.stream().distinct().toList(),
-        inventory.uses(),
-        inventory.hosting(),
-        inventory.objects(),
-        inventory.access());
+    return inventory.withGuests(guests).withUnknown(unknown.stream().distinct().toList());
   }
 
   /** The config files of all nodes are available, even those of offline nodes. */

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.Place;
 import pivm.proxmox.json.Json;
@@ -82,12 +81,8 @@ public record FileStore(Path folder) implements Store {
   @Override
   public List<String> journals() {
     Path runs = folder.resolve(RUNS);
-    if (!Files.isDirectory(runs)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(runs)) {
-      return files
-          .map(file -> String.valueOf(file.getFileName()))
+    try {
+      return Folders.names(runs).stream()
           .filter(name -> name.endsWith(LINES))
           .map(name -> name.substring(0, name.length() - LINES.length()))
           .sorted()

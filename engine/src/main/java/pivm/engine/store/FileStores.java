@@ -2,12 +2,10 @@ package pivm.engine.store;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /**
  * The stores of the clusters that this machine manages. Each cluster has its own store, because
@@ -35,13 +33,9 @@ public final class FileStores {
   /** Returns the stores of all clusters for which data has been stored. */
   public static List<FileStore> all(Path state) {
     Path clusters = state.resolve(CLUSTERS);
-    if (!Files.isDirectory(clusters)) {
-      return List.of();
-    }
-    try (Stream<Path> folders = Files.list(clusters)) {
-      return folders
+    try {
+      return Folders.list(clusters).stream()
           .filter(one -> !String.valueOf(one.getFileName()).startsWith("."))
-          .sorted()
           .map(FileStore::new)
           .toList();
     } catch (IOException unreadable) {

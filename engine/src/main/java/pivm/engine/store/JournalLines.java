@@ -8,7 +8,6 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /** What a store has to know about journals to order and index them. */
@@ -54,11 +53,7 @@ public final class JournalLines {
   }
 
   private static String member(String line, String name) {
-    try {
-      return JsonText.read(line) instanceof Json.Obj form ? form.text(name, "") : "";
-    } catch (JsonText.Malformed torn) {
-      return "";
-    }
+    return JsonText.readLeniently(line).asObject().text(name, "");
   }
 
   private JournalLines() {}

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
@@ -75,11 +74,8 @@ public record StoreFiles(FileStore own, @Nullable Path pmxcfs) {
   }
 
   private static void collect(Path folder, String prefix, Pattern skipped, Set<String> names) {
-    if (!Files.isDirectory(folder)) {
-      return;
-    }
-    try (Stream<Path> files = Files.list(folder)) {
-      for (Path file : files.toList()) {
+    try {
+      for (Path file : Folders.list(folder)) {
         String path = prefix + file.getFileName();
         String name = path.replaceFirst("\\.json$", "");
         if (skipped.matcher(name).matches()) {

@@ -9,10 +9,9 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manifests.Folders;
 import pivm.engine.manifests.ManifestSize;
+import pivm.engine.store.Folders;
 
 /**
  * Writes the manifests of a commit to a folder for PIVM to read. Settings are left out: a
@@ -143,16 +142,11 @@ public final class CommitManifests {
 
   /** Deletes the manifests of commits that are no longer used. */
   public void forget(List<String> retained, Instant before) throws IOException {
-    if (!Files.isDirectory(trees)) {
-      return;
-    }
-    try (Stream<Path> folders = Files.list(trees)) {
-      for (Path folder : folders.toList()) {
-        boolean old = Files.getLastModifiedTime(folder).toInstant().isBefore(before);
-        String name = String.valueOf(folder.getFileName());
-        if (old && retained.stream().noneMatch(name::startsWith)) {
-          Folders.delete(folder);
-        }
+    for (Path folder : Folders.list(trees)) {
+      boolean old = Files.getLastModifiedTime(folder).toInstant().isBefore(before);
+      String name = String.valueOf(folder.getFileName());
+      if (old && retained.stream().noneMatch(name::startsWith)) {
+        Folders.delete(folder);
       }
     }
   }

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manifests.Folders;
+import pivm.engine.store.Folders;
 import pivm.proxmox.json.ReadValues;
 
 /**

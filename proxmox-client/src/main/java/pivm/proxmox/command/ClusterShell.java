@@ -77,16 +77,13 @@ record ClusterShell(String local, Path pmxcfs, @Nullable Path folder) implements
   /** Reads the nodes' addresses from the cluster file system's {@code .members}. */
   static Map<String, String> addresses(String members) {
     var addresses = new HashMap<String, String>();
-    try {
-      JsonText.read(members)
-          .asObject()
-          .get("nodelist")
-          .asObject()
-          .members()
-          .forEach((node, facts) -> addresses.compute(node, (_, _) -> facts.asObject().text("ip")));
-    } catch (JsonText.Malformed unknown) {
-      return Map.of();
-    }
+    JsonText.readLeniently(members)
+        .asObject()
+        .get("nodelist")
+        .asObject()
+        .members()
+        .forEach((node, facts) -> addresses.compute(node, (_, _) -> facts.asObject().text("ip")));
+
     return Collections.unmodifiableMap(addresses);
   }
 }

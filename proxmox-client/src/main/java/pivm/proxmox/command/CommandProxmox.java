@@ -250,12 +250,7 @@ public final class CommandProxmox implements Proxmox {
     try {
       return JsonText.read(text);
     } catch (JsonText.Malformed mixed) {
-      String last = text.substring(text.lastIndexOf('\n') + 1);
-      try {
-        return JsonText.read(last);
-      } catch (JsonText.Malformed onlyLog) {
-        return Json.Null.NULL;
-      }
+      return JsonText.readLeniently(text.substring(text.lastIndexOf('\n') + 1));
     }
   }
 

@@ -115,6 +115,16 @@ public interface NodeShell {
     public boolean ok() {
       return exitCode == 0;
     }
+
+    /**
+     * @throws IOException with the last line of the errors, if the command has failed
+     */
+    public Result orFail(String otherwise) throws IOException {
+      if (!ok()) {
+        throw new IOException(errors.strip().lines().reduce((_, last) -> last).orElse(otherwise));
+      }
+      return this;
+    }
   }
 
   /** Runs a command without streaming its output to the caller. */

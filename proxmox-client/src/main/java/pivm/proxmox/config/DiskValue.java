@@ -4,12 +4,8 @@ import java.util.regex.Pattern;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.SubKey;
 
-/**
- * A disk, CD-ROM, mount point or unused volume of a guest.
- *
- * @param volumePart the name of the part that contains the volume: {@code file} or {@code volume}
- */
-public record DiskValue(String volumePart, VolumeRef volume, PropertyString string) {
+/** A disk, CD-ROM, mount point or unused volume of a guest. */
+public record DiskValue(VolumeRef volume, PropertyString string) {
 
   // drive_is_cloudinit of qemu-server, src/PVE/QemuServer/Drive.pm.
   private static final Pattern CLOUD_INIT =
@@ -30,7 +26,7 @@ public record DiskValue(String volumePart, VolumeRef volume, PropertyString stri
     if (reference == null) {
       throw new PropertyString.Malformed("names no volume");
     }
-    return new DiskValue(part.name(), VolumeRef.parse(reference), string);
+    return new DiskValue(VolumeRef.parse(reference), string);
   }
 
   public boolean cdrom() {

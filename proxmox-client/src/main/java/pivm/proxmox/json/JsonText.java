@@ -47,6 +47,15 @@ public final class JsonText {
     return first(() -> STRICT.createParser(ObjectReadContext.empty(), text));
   }
 
+  /** Returns {@link Json.Null#NULL} for a text that isn't JSON. */
+  public static Json readLeniently(String text) {
+    try {
+      return read(text);
+    } catch (Malformed other) {
+      return Json.Null.NULL;
+    }
+  }
+
   /**
    * Parses a JSON value in UTF-8.
    *

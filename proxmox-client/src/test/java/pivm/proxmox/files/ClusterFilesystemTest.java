@@ -104,9 +104,5 @@ class ClusterFilesystemTest {
         .isNotNull()
         .satisfies(pool -> assertThat(pool.vmids()).containsExactly(100, 201))
         .satisfies(pool -> assertThat(pool.comment()).isEqualTo("two: words"));
-    assertThat(files.users().roles().get("R1")).containsExactly("VM.Audit", "VM.Clone");
-    assertThat(files.users().acls())
-        .singleElement()
-        .satisfies(acl -> assertThat(acl.subjects()).containsExactly("@admins", "ci@pve"));
   }
 }

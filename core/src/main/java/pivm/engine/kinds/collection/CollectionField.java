@@ -20,6 +20,7 @@ import pivm.engine.model.backup.Retention;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.CachedPatterns;
+import pivm.proxmox.config.Digits;
 import pivm.proxmox.config.ValueCheck;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.ReadValues;
@@ -178,16 +179,7 @@ public record CollectionField(
   }
 
   private static int rank(String word) {
-    return isDigits(word) ? word.length() : Integer.MAX_VALUE;
-  }
-
-  private static boolean isDigits(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      if (text.charAt(i) < '0' || text.charAt(i) > '9') {
-        return false;
-      }
-    }
-    return !text.isEmpty();
+    return Digits.only(word, Integer.MAX_VALUE) ? word.length() : Integer.MAX_VALUE;
   }
 
   private static String choice(ValueConstraint constraint, String text) {
@@ -197,7 +189,7 @@ public record CollectionField(
   }
 
   private static String whole(String text) {
-    if (isDigits(text) && text.charAt(0) != '0') {
+    if (Digits.only(text, Integer.MAX_VALUE) && text.charAt(0) != '0') {
       return text;
     }
     return text.replaceFirst("^(?:\\+|(-))?0*(?=\\d)", "$1").replaceFirst("^-0$", "0");

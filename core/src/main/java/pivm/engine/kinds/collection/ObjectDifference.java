@@ -128,11 +128,7 @@ public record ObjectDifference(
     var after = new TreeMap<>(before);
     after.keySet().removeIf(name -> removes() || written.containsKey(name));
     after.putAll(Setting.values(written));
-    written.forEach((name, setting) -> {
-      if (setting instanceof Setting.Secret) {
-        after.put(name, SecretForm.SET);
-      }
-    });
+    Setting.secrets(written).keySet().forEach(name -> after.put(name, SecretForm.SET));
     return after;
   }
 

@@ -8,7 +8,6 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldChange;
@@ -36,13 +35,8 @@ public record ObjectRunChanges(
       fields.add(existence(change.id(), change.removes()));
     }
     SortedMap<String, String> after = change.after();
-    change
-        .written()
-        .forEach((name, setting) -> {
-          if (setting instanceof Setting.Secret(SecretReference reference)) {
-            after.put(name, "(" + reference.shown() + ")");
-          }
-        });
+    Setting.secrets(change.written())
+        .forEach((name, reference) -> after.put(name, "(" + reference.shown() + ")"));
     var names = new TreeSet<>(after.keySet());
     names.addAll(change.before().keySet());
     names.forEach(name -> fields.add(field(name, change.before().get(name), after.get(name))));

@@ -41,15 +41,11 @@ record SecretReview(ClusterCollection row, ObjectDifference change) {
 
   /** Otherwise, any committer could have a secret sent to their own server. */
   void sending(ObjectReview review) {
-    change
-        .written()
-        .forEach((name, setting) -> {
-          if (setting instanceof Setting.Secret(SecretReference reference)) {
+    Setting.secrets(change.written())
+        .forEach((name, reference) ->
             review.risk(
                 "use {}" + destination(),
-                reference.isEncrypted() ? "the encrypted " + name : "the secret " + reference);
-          }
-        });
+                reference.isEncrypted() ? "the encrypted " + name : "the secret " + reference));
   }
 
   private String destination() {

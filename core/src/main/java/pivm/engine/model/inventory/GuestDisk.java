@@ -91,11 +91,7 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
   }
 
   public static GuestDisk read(GuestType type, String key, String value) {
-    try {
-      return new GuestDisk(type, key, value, DiskSetting.parse(type, key, value));
-    } catch (IllegalArgumentException unreadable) {
-      return new GuestDisk(type, key, value, null);
-    }
+    return new GuestDisk(type, key, value, DiskSetting.read(type, key, value));
   }
 
   /** True if a key holds a disk or a mount point of a guest of this type. */

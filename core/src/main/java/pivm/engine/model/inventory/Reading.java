@@ -86,6 +86,11 @@ public sealed interface Reading<T> {
     return orElse(otherwise);
   }
 
+  /** Names the part of a guest that this reading is about, in case it has failed. */
+  default Reading<T> about(String part, String subject) {
+    return this instanceof Unreadable<T>(String cause, _) ? unreadable(part, subject, cause) : this;
+  }
+
   default <R> Reading<R> map(Function<T, R> change) {
     return switch (this) {
       case Known<T>(T value) -> of(change.apply(value));

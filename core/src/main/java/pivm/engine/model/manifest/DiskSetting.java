@@ -258,6 +258,15 @@ public sealed interface DiskSetting {
     return DiskText.parse(type, key, text);
   }
 
+  /** Like {@link #parse}; null if the value is invalid. */
+  static @Nullable DiskSetting read(GuestType type, String key, String text) {
+    try {
+      return parse(type, key, text);
+    } catch (IllegalArgumentException unreadable) {
+      return null;
+    }
+  }
+
   private static SequencedMap<String, String> frozen(SequencedMap<String, String> options) {
     return options.isEmpty()
         ? Collections.emptySortedMap()

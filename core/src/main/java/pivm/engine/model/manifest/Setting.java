@@ -1,5 +1,6 @@
 package pivm.engine.model.manifest;
 
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,6 +26,17 @@ public sealed interface Setting {
       }
     });
     return values;
+  }
+
+  /** Returns the secrets by key, in the order given. */
+  static Map<String, SecretReference> secrets(Map<String, Setting> settings) {
+    var secrets = new LinkedHashMap<String, SecretReference>();
+    settings.forEach((key, setting) -> {
+      if (setting instanceof Secret(SecretReference reference)) {
+        secrets.put(key, reference);
+      }
+    });
+    return secrets;
   }
 
   static Setting of(String text) {

@@ -19,6 +19,7 @@ import pivm.proxmox.schema.ApiHistory;
 import pivm.proxmox.schema.ApiHistory.Feature;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
+import pivm.proxmox.schema.KeyNumber;
 
 /**
  * The resources that a node must provide before a guest can start on it. The guest's pending
@@ -224,10 +225,8 @@ public record StartNeeds(
     if (key.startsWith("unused")) {
       return null;
     }
-    DiskSetting setting;
-    try {
-      setting = DiskSetting.parse(type, key, value);
-    } catch (IllegalArgumentException unreadable) {
+    DiskSetting setting = DiskSetting.read(type, key, value);
+    if (setting == null) {
       return new Item(Kind.HOST_DEVICE, key, value);
     }
     if (setting instanceof CdRom drive && drive.medium() instanceof CdRom.Empty) {
@@ -259,11 +258,7 @@ public record StartNeeds(
 
   /** A VM still starts if an unmapped USB device is missing, so such a device isn't required. */
   private static @Nullable Item device(GuestType type, String key, String value) {
-    int end = key.length();
-    while (end > 0 && Character.isDigit(key.charAt(end - 1))) {
-      end--;
-    }
-    return switch (key.substring(0, end)) {
+    return switch (key.substring(0, KeyNumber.start(key))) {
       case "net" -> item(Kind.BRIDGE, key, "", part(type, key, value, "bridge"));
       case "usb" -> item(Kind.MAPPING, key, "usb/", part(type, key, value, "mapping"));
       case "virtiofs" -> item(Kind.MAPPING, key, "dir/", part(type, key, value, "dirid"));
@@ -289,7 +284,7 @@ public record StartNeeds(
     return name == null ? null : new Item(kind, key, prefix + name);
   }
 
-  static @Nullable String part(GuestType type, String name, String value, String part) {
+  public static @Nullable String part(GuestType type, String name, String value, String part) {
     GuestKey key = GuestKeys.of(type).find(name);
     return key == null ? null : PropertyString.parseLeniently(key, value).get(part);
   }

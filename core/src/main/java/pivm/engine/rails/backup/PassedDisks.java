@@ -52,13 +52,7 @@ public final class PassedDisks {
       return null;
     }
     var values = new TreeMap<>(config.values());
-    change
-        .set()
-        .forEach((key, setting) -> {
-          if (setting instanceof Setting.Value(String text)) {
-            values.put(key, text);
-          }
-        });
+    values.putAll(Setting.values(change.set()));
     return guest.withConfig(
         new GuestConfig(guest.type(), values, config.pending(), config.digest()));
   }

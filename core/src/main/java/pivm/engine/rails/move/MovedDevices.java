@@ -7,12 +7,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.HostingFacts;
 import pivm.engine.model.inventory.MachineVersion;
+import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.rails.move.MigrationObstacles.MigrationObstacle;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
-import pivm.proxmox.config.PropertyString;
-import pivm.proxmox.schema.GuestKey;
-import pivm.proxmox.schema.GuestKeys;
 
 /**
  * Finds devices that tie a VM to its node (qemu-server, src/PVE/QemuMigrate/Helpers.pm {@code
@@ -86,17 +84,17 @@ final class MovedDevices {
   }
 
   private @Nullable String usb(String key, String value) {
-    if ("spice".equalsIgnoreCase(part(key, value, "host"))) {
+    if ("spice".equalsIgnoreCase(StartNeeds.part(GuestType.QEMU, key, value, "host"))) {
       return null;
     }
-    if (part(key, value, "mapping") == null) {
+    if (StartNeeds.part(GuestType.QEMU, key, value, "mapping") == null) {
       return "is a USB device on its node";
     }
     return running ? "is a mapped USB device, which prevents live migration" : null;
   }
 
   private @Nullable String pci(String key, String value) {
-    String name = part(key, value, "mapping");
+    String name = StartNeeds.part(GuestType.QEMU, key, value, "mapping");
     if (name == null) {
       return "is a PCI device on its node";
     }
@@ -108,10 +106,5 @@ final class MovedDevices {
         + (mapping == null
             ? "and PIVM can't read the mapping " + name + " without Mapping.Audit"
             : "and " + name + " isn't");
-  }
-
-  private static @Nullable String part(String name, String value, String part) {
-    GuestKey key = GuestKeys.of(GuestType.QEMU).find(name);
-    return key == null ? null : PropertyString.parseLeniently(key, value).get(part);
   }
 }

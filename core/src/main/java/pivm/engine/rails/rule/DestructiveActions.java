@@ -227,15 +227,8 @@ public final class DestructiveActions {
         return config(clone.source(), before);
       }
       if (step.operation() instanceof Operation.Create create && create.vmid() == vmid) {
-        var values = new TreeMap<String, String>();
-        create
-            .parameters()
-            .forEach((key, setting) -> {
-              if (setting instanceof Setting.Value(String text)) {
-                values.put(key, text);
-              }
-            });
-        return new GuestConfig(create.type(), values, new TreeMap<>(), null);
+        return new GuestConfig(
+            create.type(), Setting.values(create.parameters()), new TreeMap<>(), null);
       }
     }
     return null;

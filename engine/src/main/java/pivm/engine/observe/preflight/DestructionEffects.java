@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.identity.GuestIdentity;
@@ -35,16 +34,15 @@ import pivm.proxmox.json.Json;
 
 /** Determines what remains after a guest is destroyed, and what is removed with it. */
 final class DestructionEffects {
-  private final Function<ApiCall, PreflightReader.Reply> ask;
+
   private final ObservedGuest guest;
-  private PreflightReader.@Nullable Reply jobs;
+
   private final Proxmox proxmox;
   private List<GuestAttachment> jobPlaces = List.of();
 
-  DestructionEffects(
-      Proxmox proxmox, Function<ApiCall, PreflightReader.Reply> ask, ObservedGuest guest) {
+  DestructionEffects(Proxmox proxmox, ObservedGuest guest) {
     this.proxmox = proxmox;
-    this.ask = ask;
+
     this.guest = guest;
   }
 
@@ -59,15 +57,15 @@ final class DestructionEffects {
     var holders = new HashMap<String, String>();
     for (StoragePlace place : backupPlaces(inventory)) {
       Storage storage = place.storage();
-      PreflightReader.Reply answer =
-          ask.apply(
+      Reading<List<Json.Obj>> answer =
+          rows(
               ApiCall.get("/nodes/" + place.node() + "/storage/" + storage.id() + "/content")
                   .with("content", "backup")
                   .with("vmid", guest.vmid()));
-      if (answer.refusal() != null) {
-        refused.add(storage.id() + " (" + answer.refusal() + ")");
+      if (answer instanceof Reading.Unreadable(String reason, _)) {
+        refused.add(storage.id() + " (" + reason + ")");
       }
-      answer.data().objects().stream()
+      answer.orElse(List.of()).stream()
           .filter(one -> !isOfAnother(one) && UsableBackups.flaw(VolumeReading.of(one)) == null)
           .forEach(one -> {
             listed.add(one);
@@ -132,25 +130,20 @@ final class DestructionEffects {
 
   private List<TaskEntry> tasks(String type) {
     TaskQuery latest = TaskQuery.all(guest.node()).guest(guest.vmid()).type(type).limit(10);
-    return TaskEntry.of(ask.apply(latest.call()).data());
+    return Reading.attempt(() -> TaskEntry.of(proxmox.call(latest.call()))).orElse(List.of());
   }
 
-  private PreflightReader.Reply jobs() {
-    PreflightReader.Reply answer = jobs;
-    if (answer == null) {
-      answer = ask.apply(ApiCall.get("/cluster/replication"));
-      jobs = answer;
-    }
-    return answer;
+  private Reading<List<Json.Obj>> rows(ApiCall call) {
+    return Reading.attempt(() -> proxmox.call(call).objects());
   }
 
   Reading<List<String>> replication() {
-    PreflightReader.Reply answer = jobs();
-    if (answer.refusal() != null) {
-      return Reading.unreadable("replication can't be read: " + answer.refusal());
+    Reading<List<Json.Obj>> jobs = rows(ApiCall.get("/cluster/replication"));
+    if (jobs instanceof Reading.Unreadable(String reason, _)) {
+      return Reading.unreadable("replication can't be read: " + reason);
     }
     return Reading.of(
-        answer.data().objects().stream()
+        jobs.orElse(List.of()).stream()
             .filter(job -> job.integer("guest", 0) == guest.vmid())
             .map(job -> job.text("id", "") + " to " + job.text("target", "?"))
             .sorted()

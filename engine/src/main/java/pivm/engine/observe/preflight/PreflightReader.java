@@ -8,11 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -22,6 +20,7 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
+import pivm.engine.observe.SnapshotList;
 import pivm.engine.rails.GuestRole;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.backup.WayBack;
@@ -29,7 +28,6 @@ import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
-import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.ReadValues;
@@ -65,15 +63,15 @@ public final class PreflightReader {
    * @throws InterruptedException if the thread is interrupted
    */
   public Preflight read(ObservedGuest guest, Inventory inventory) throws InterruptedException {
-    Reply status = ask(ApiCall.get(guest.path() + "/status/current"));
+    Reading<Json> status = ask(ApiCall.get(guest.path() + "/status/current"));
     // Record when the uptime was read, because a guest agent may be slow to answer the other calls.
     Instant at = time.now();
-    Json.Obj now = status.data().asObject();
-    boolean known = status.refusal() == null;
+    Json.Obj now = status.orElse(Json.Null.NULL).asObject();
+    boolean known = status.isKnown();
     PowerState power = known ? power(now) : guest.power();
     boolean running = power == PowerState.RUNNING;
     Services services = running ? services(guest) : Services.NONE;
-    var effects = new DestructionEffects(proxmox, this::ask, guest);
+    var effects = new DestructionEffects(proxmox, guest);
     Reading<List<String>> addresses = running ? addresses(guest) : Reading.of(List.of());
     GuestRole role = role(guest, inventory, addresses);
     return new Preflight(
@@ -166,25 +164,8 @@ public final class PreflightReader {
         List.of());
   }
 
-  /**
-   * The result of a call.
-   *
-   * @param refusal Proxmox's message if it refused the call, else null
-   */
-  record Reply(Json data, @Nullable String refusal) {}
-
-  /**
-   * Sends an API call; if Proxmox refuses the call, returns the reason. Throws an exception only if
-   * the connection fails.
-   */
-  private Reply ask(ApiCall call) {
-    try {
-      return new Reply(proxmox.call(call), null);
-    } catch (ProxmoxException refused) {
-      refused.rethrowIfGeneral();
-      String message = refused.getMessage();
-      return new Reply(Json.Null.NULL, message == null ? "no reason given" : message.strip());
-    }
+  private Reading<Json> ask(ApiCall call) {
+    return Reading.attempt(() -> proxmox.call(call));
   }
 
   private static PowerState power(Json.Obj status) {
@@ -199,11 +180,9 @@ public final class PreflightReader {
   }
 
   private Reading<List<String>> addresses(ObservedGuest guest) {
-    Reply answer = ask(AddressReader.question(guest));
-    if (answer.refusal() != null) {
-      return Reading.unreadable("addresses", guest.subject(), answer.refusal());
-    }
-    return Reading.of(AddressReader.addresses(guest, answer.data()));
+    return ask(AddressReader.question(guest))
+        .about("addresses", guest.subject())
+        .map(answer -> AddressReader.addresses(guest, answer));
   }
 
   private Reading<List<String>> snapshots(ObservedGuest guest) {
@@ -211,16 +190,9 @@ public final class PreflightReader {
     if (read != null) {
       return Reading.of(read.stream().map(Snapshot::name).toList());
     }
-    Reply answer = ask(ApiCall.get(guest.path() + "/snapshot"));
-    if (answer.refusal() != null) {
-      return Reading.unreadable("snapshots", guest.subject(), answer.refusal());
-    }
-    var names = new TreeSet<String>();
-    for (Json.Obj one : answer.data().objects()) {
-      names.add(one.text("name", ""));
-    }
-    names.remove("current");
-    return Reading.of(List.copyOf(names));
+    return ask(ApiCall.get(guest.path() + "/snapshot"))
+        .about("snapshots", guest.subject())
+        .map(answer -> SnapshotList.of(answer).stream().map(Snapshot::name).sorted().toList());
   }
 
   private record Services(Reading<List<String>> names, Reading<List<String>> ports) {

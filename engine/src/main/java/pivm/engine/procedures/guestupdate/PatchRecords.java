@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.PrintableText;
 import pivm.engine.store.Expiry;
+import pivm.engine.store.Folders;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.proxmox.GuestType;
@@ -203,10 +204,7 @@ final class PatchRecords {
     if (folder == null || !Files.isDirectory(folder)) {
       return;
     }
-    List<Path> all;
-    try (Stream<Path> files = Files.list(folder)) {
-      all = files.toList();
-    }
+    List<Path> all = Folders.list(folder);
     Stream<Instant> written =
         all.stream()
             .flatMap(log -> Stream.ofNullable(day(log)))

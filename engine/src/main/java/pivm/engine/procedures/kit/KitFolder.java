@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
+import pivm.engine.store.Folders;
 import pivm.engine.store.OwnerOnly;
 
 /**
@@ -18,9 +18,7 @@ public record KitFolder(Path path) implements KitDestination {
     if (!Files.isDirectory(path)) {
       throw new IOException("there is no such folder; mount or create it");
     }
-    try (Stream<Path> files = Files.list(path)) {
-      return files.map(file -> String.valueOf(file.getFileName())).toList();
-    }
+    return Folders.names(path);
   }
 
   @Override

@@ -75,17 +75,9 @@ record KitScript(NodeShell shell, String node) {
             List.of("sh", "-c", PackagedText.of(KitScript.class, "kit.sh"), "pivm-kit"));
     command.addAll(List.of(words));
     List<String> lines = new ArrayList<>();
-    NodeShell.Result result =
-        shell.run(node, new NodeShell.Task(command, input, Duration.ofMinutes(3)), lines::add);
-    if (!result.ok()) {
-      throw new IOException(
-          result
-              .errors()
-              .strip()
-              .lines()
-              .reduce((_, last) -> last)
-              .orElse(node + " did not respond"));
-    }
+    shell
+        .run(node, new NodeShell.Task(command, input, Duration.ofMinutes(3)), lines::add)
+        .orFail(node + " did not respond");
     return lines;
   }
 }

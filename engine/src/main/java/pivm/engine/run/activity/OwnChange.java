@@ -78,13 +78,8 @@ public record OwnChange(
       var fields = new HashMap<String, FieldChange>();
       changing.getOrDefault(step.step(), List.of()).forEach(one -> fields.put(one.path(), one));
       if (intent.operation() instanceof Operation.Create create) {
-        create
-            .parameters()
-            .forEach((key, setting) -> {
-              if (setting instanceof Setting.Value(String text)) {
-                fields.put(key, new FieldChange(key, null, text));
-              }
-            });
+        Setting.values(create.parameters())
+            .forEach((key, text) -> fields.put(key, new FieldChange(key, null, text)));
       }
       Action action =
           intent.operation().makesGuest()

@@ -378,13 +378,8 @@ public final class TaskLeftovers {
     if (operation instanceof Operation.Clone clone) {
       addIfPresent(storages, clone.storage());
     } else if (operation instanceof Operation.Create create) {
-      create
-          .parameters()
-          .forEach((key, setting) -> {
-            if (setting instanceof Setting.Value(String text)) {
-              addIfPresent(storages, storage(key, text));
-            }
-          });
+      Setting.values(create.parameters())
+          .forEach((key, text) -> addIfPresent(storages, storage(key, text)));
     }
     return storages;
   }

@@ -27,6 +27,7 @@ import pivm.engine.PivmException;
 import pivm.engine.memory.observed.ObjectKey;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.store.Expiry;
+import pivm.engine.store.Folders;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
@@ -221,16 +222,10 @@ public final class ChangeLog {
   }
 
   private List<Long> files() throws IOException {
-    if (!Files.isDirectory(folder)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(folder)) {
-      return files
-          .map(file -> String.valueOf(file.getFileName()))
-          .filter(name -> name.matches("[1-9]\\d{0,17}\\.log"))
-          .map(name -> Long.valueOf(name.replace(".log", "")))
-          .sorted()
-          .toList();
-    }
+    return Folders.names(folder).stream()
+        .filter(name -> name.matches("[1-9]\\d{0,17}\\.log"))
+        .map(name -> Long.valueOf(name.replace(".log", "")))
+        .sorted()
+        .toList();
   }
 }

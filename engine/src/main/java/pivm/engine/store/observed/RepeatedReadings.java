@@ -14,12 +14,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import pivm.engine.memory.observed.LastSeen;
 import pivm.engine.memory.observed.ObjectKey;
 import pivm.engine.memory.observed.ObjectPart;
 import pivm.engine.memory.observed.Sighting;
+import pivm.engine.store.Folders;
 import pivm.engine.store.OwnerOnly;
 
 /**
@@ -54,7 +54,7 @@ record RepeatedReadings(Path folder) {
       seen.parts().keySet().forEach(part -> cells.add(part.name()));
       text.append(LastSeenFile.line(cells));
     }
-    if (files().size() >= MOST) {
+    if (Folders.list(folder).size() >= MOST) {
       clear();
     }
     Path file = file(sighting, salt);
@@ -66,7 +66,7 @@ record RepeatedReadings(Path folder) {
 
   /** Notes when each part was last seen unchanged. */
   void confirm(LastSeen last, Instant now) throws IOException {
-    for (Path file : files()) {
+    for (Path file : Folders.list(folder)) {
       Instant at = Files.getLastModifiedTime(file).toInstant();
       // A time with more than milliseconds is that of a copy of the folder.
       if (at.toEpochMilli() == 0
@@ -87,16 +87,8 @@ record RepeatedReadings(Path folder) {
   }
 
   void clear() throws IOException {
-    for (Path file : files()) {
+    for (Path file : Folders.list(folder)) {
       Files.delete(file);
-    }
-  }
-
-  private List<Path> files() throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.toList();
-    } catch (NoSuchFileException none) {
-      return List.of();
     }
   }
 

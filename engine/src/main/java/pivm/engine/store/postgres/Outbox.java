@@ -15,9 +15,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.store.FileLines;
+import pivm.engine.store.Folders;
 import pivm.engine.store.Store;
 import pivm.engine.store.StoreUnavailable;
 
@@ -50,11 +50,8 @@ record Outbox(Path folder, Receiver receiver) {
 
   /** Delivers what former writers have left behind. */
   void deliver() {
-    if (!Files.isDirectory(folder)) {
-      return;
-    }
-    try (Stream<Path> files = Files.list(folder)) {
-      for (Path file : files.sorted().toList()) {
+    try {
+      for (Path file : Folders.list(folder)) {
         Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
         if (name.matches()) {
           deliver(

@@ -36,7 +36,7 @@ final class EncryptionKey implements SecretForm {
     if (secret.equals(GENERATE)) {
       return Comparison.SAME;
     }
-    String fingerprint = keyFile(secret).text("fingerprint", "");
+    String fingerprint = JsonText.readLeniently(secret).asObject().text("fingerprint", "");
     if (!fingerprint.matches(FINGERPRINT) || !shown.matches(FINGERPRINT)) {
       return Comparison.UNKNOWN;
     }
@@ -45,7 +45,7 @@ final class EncryptionKey implements SecretForm {
 
   @Override
   public @Nullable String problem(String secret) {
-    Json.Obj key = keyFile(secret);
+    Json.Obj key = JsonText.readLeniently(secret).asObject();
     return secret.equals(GENERATE) || (key.has("data") && key.get("kdf") instanceof Json.Null)
         ? null
         : "is not a key file without a passphrase; create one with: proxmox-backup-client key"
@@ -55,13 +55,5 @@ final class EncryptionKey implements SecretForm {
   @Override
   public String sent(String secret) {
     return secret.strip();
-  }
-
-  private static Json.Obj keyFile(String secret) {
-    try {
-      return JsonText.read(secret).asObject();
-    } catch (JsonText.Malformed notJson) {
-      return Json.object().build();
-    }
   }
 }

@@ -90,12 +90,8 @@ public final class CloudInitDrive {
     if (text == null || !DiskSetting.isDisk(GuestType.QEMU, name)) {
       return false;
     }
-    try {
-      return DiskSetting.parse(GuestType.QEMU, name, text)
-          instanceof DiskSetting.CdRom(DiskSetting.CdRom.CloudInit _, _);
-    } catch (IllegalArgumentException unreadable) {
-      return false;
-    }
+    return DiskSetting.read(GuestType.QEMU, name, text)
+        instanceof DiskSetting.CdRom(DiskSetting.CdRom.CloudInit _, _);
   }
 
   /** Returns a free IDE slot of an existing guest; null if all are taken. */
@@ -129,14 +125,7 @@ public final class CloudInitDrive {
   }
 
   private static @Nullable String storageOf(String name, @Nullable String text) {
-    if (text == null) {
-      return null;
-    }
-    try {
-      DiskSetting disk = DiskSetting.parse(GuestType.QEMU, name, text);
-      return disk instanceof DiskSetting.CdRom ? null : disk.storage();
-    } catch (IllegalArgumentException unreadable) {
-      return null;
-    }
+    DiskSetting disk = text == null ? null : DiskSetting.read(GuestType.QEMU, name, text);
+    return disk == null || disk instanceof DiskSetting.CdRom ? null : disk.storage();
   }
 }

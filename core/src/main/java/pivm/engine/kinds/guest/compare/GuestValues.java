@@ -308,11 +308,7 @@ public final class GuestValues {
 
   /** Returns null if the key isn't a disk, or its value can't be read. */
   static @Nullable DiskSetting disk(GuestType type, String name, String text) {
-    try {
-      return DiskSetting.isDisk(type, name) ? DiskSetting.parse(type, name, text) : null;
-    } catch (IllegalArgumentException unreadable) {
-      return null;
-    }
+    return DiskSetting.isDisk(type, name) ? DiskSetting.read(type, name, text) : null;
   }
 
   private static String word(Enum<?> constant) {

@@ -17,13 +17,8 @@ public final class ImportedDisk {
    *     volume's name; otherwise the unchanged value, or null if the value can't be parsed
    */
   public static @Nullable DiskSetting of(GuestType type, int vmid, String key, String value) {
-    DiskSetting disk;
-    try {
-      disk = DiskSetting.parse(type, key, value);
-    } catch (IllegalArgumentException unreadable) {
-      return null;
-    }
-    if (disk.makesVolume()) {
+    DiskSetting disk = DiskSetting.read(type, key, value);
+    if (disk == null || disk.makesVolume()) {
       // The syntax for a new volume is only meaningful in a manifest. In a guest's config, such a
       // value doesn't refer to any volume.
       return null;

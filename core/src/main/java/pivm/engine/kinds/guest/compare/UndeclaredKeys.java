@@ -91,12 +91,7 @@ final class UndeclaredKeys {
       ObservedGuest template = inventory.guest(source);
       given.putAll(new CloneConfigForecast(desired.type(), null).of(template).values());
     } else if (!(desired.origin() instanceof Origin.Existing)) {
-      NewGuestSettings.of(desired)
-          .forEach((name, setting) -> {
-            if (setting instanceof Setting.Value(String text)) {
-              given.put(name, text);
-            }
-          });
+      given.putAll(Setting.values(NewGuestSettings.of(desired)));
     }
   }
 

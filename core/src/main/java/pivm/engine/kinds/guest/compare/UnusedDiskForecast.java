@@ -124,13 +124,9 @@ final class UnusedDiskForecast {
     if (text == null || !DiskSetting.isDisk(desired.type(), key)) {
       return null;
     }
-    try {
-      return DiskSetting.parse(desired.type(), key, text)
-              instanceof DiskSetting.Attach(String volume, _, _)
-          ? volume
-          : null;
-    } catch (IllegalArgumentException unreadable) {
-      return null;
-    }
+    return DiskSetting.read(desired.type(), key, text)
+            instanceof DiskSetting.Attach(String volume, _, _)
+        ? volume
+        : null;
   }
 }

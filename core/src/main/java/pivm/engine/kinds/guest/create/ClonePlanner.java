@@ -214,11 +214,8 @@ final class ClonePlanner {
   }
 
   private @Nullable String storageOf(String name, String text) {
-    try {
-      return DiskSetting.parse(guest.type(), name, text).storage();
-    } catch (IllegalArgumentException unreadable) {
-      return null;
-    }
+    DiskSetting disk = DiskSetting.read(guest.type(), name, text);
+    return disk == null ? null : disk.storage();
   }
 
   private String rootKey() {

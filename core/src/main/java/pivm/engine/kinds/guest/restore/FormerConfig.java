@@ -233,7 +233,7 @@ final class FormerConfig {
   /** Disks can't be shrunk. */
   private void size(String disk, FieldChange field) {
     String text = values.get(disk);
-    DiskSetting present = text == null ? null : read(disk, text);
+    DiskSetting present = text == null ? null : DiskSetting.read(type, disk, text);
     Long bytes = present == null ? null : present.bytes();
     ByteSize before = ByteSize.parse(field.from());
     if (bytes != null && before != null && bytes > before.bytes()) {
@@ -253,7 +253,7 @@ final class FormerConfig {
   private void storage(String name, FieldChange field) {
     String text = values.get(name);
     GuestKey key = GuestKeys.of(type).find(name);
-    DiskSetting disk = text == null ? null : read(name, text);
+    DiskSetting disk = text == null ? null : DiskSetting.read(type, name, text);
     String from = field.from();
     if (key == null
         || text == null
@@ -350,8 +350,8 @@ final class FormerConfig {
     if (!GuestDisk.isDisk(type, name) || name.equals("rootfs")) {
       return false;
     }
-    DiskSetting one = read(name, before);
-    DiskSetting other = read(name, after);
+    DiskSetting one = DiskSetting.read(type, name, before);
+    DiskSetting other = DiskSetting.read(type, name, after);
     return one != null
         && other != null
         && !one.volume().equals(other.volume())
@@ -364,7 +364,7 @@ final class FormerConfig {
       values.put(name, before);
       return;
     }
-    DiskSetting disk = read(name, before);
+    DiskSetting disk = DiskSetting.read(type, name, before);
     if (lacksMedium(name, disk)) {
       values.put(name, "none,media=cdrom");
       return;
@@ -410,13 +410,13 @@ final class FormerConfig {
     var parts = new TreeSet<>(was.keySet());
     parts.addAll(then.keySet());
     if (key.holdsVolume()) {
-      DiskSetting former = read(name, before);
+      DiskSetting former = DiskSetting.read(type, name, before);
       parts.removeAll(Set.of("file", "volume", "size"));
-      if (hasOutdatedSize(read(name, present), former)) {
+      if (hasOutdatedSize(DiskSetting.read(type, name, present), former)) {
         now = now.with("size", was.get("size"));
       }
       if (former instanceof DiskSetting.CdRom
-          && read(name, after) instanceof DiskSetting.CdRom inserted
+          && DiskSetting.read(type, name, after) instanceof DiskSetting.CdRom inserted
           && !former.volume().equals(inserted.volume())
           && !lacksMedium(name, former)) {
         parts.add("file");
@@ -515,8 +515,8 @@ final class FormerConfig {
     var one = new TreeMap<>(ValueComparison.normalParts(key, sent));
     var other = new TreeMap<>(ValueComparison.normalParts(key, present));
     if (key.holdsVolume()) {
-      DiskSetting asked = read(name, sent);
-      DiskSetting presentDisk = read(name, present);
+      DiskSetting asked = DiskSetting.read(type, name, sent);
+      DiskSetting presentDisk = DiskSetting.read(type, name, present);
       boolean alike =
           asked != null
               && presentDisk != null
@@ -538,13 +538,5 @@ final class FormerConfig {
         ProxmoxWrittenParts.of(key).contains(part)
             && (one.get(part) == null || other.get(part) == null));
     return parts.stream().allMatch(part -> Objects.equals(one.get(part), other.get(part)));
-  }
-
-  private @Nullable DiskSetting read(String name, String text) {
-    try {
-      return DiskSetting.parse(type, name, text);
-    } catch (IllegalArgumentException unreadable) {
-      return null;
-    }
   }
 }

@@ -223,15 +223,11 @@ public record ContradictionCheck(List<String> keys, String message) {
     }
 
     private @Nullable String volume(String name, String text) {
-      try {
-        return !name.startsWith("unused")
-                && DiskSetting.parse(type, name, text)
-                    instanceof DiskSetting.Attach(String volume, _, _)
-            ? volume
-            : null;
-      } catch (IllegalArgumentException unreadable) {
-        return null;
-      }
+      return !name.startsWith("unused")
+              && DiskSetting.read(type, name, text)
+                  instanceof DiskSetting.Attach(String volume, _, _)
+          ? volume
+          : null;
     }
   }
 }

@@ -2,6 +2,7 @@ package pivm.engine.model.manifest.schema;
 
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import pivm.proxmox.schema.KeyNumber;
 
 /** Suggests a known name as a correction for a misspelled name. */
 public final class NearestName {
@@ -19,11 +20,7 @@ public final class NearestName {
    * @param names the known names, with {@code [n]} at the end if a number follows
    */
   public static @Nullable String find(String written, Iterable<String> names) {
-    int digits = written.length();
-    while (digits > 0 && Character.isDigit(written.charAt(digits - 1))) {
-      digits--;
-    }
-    String number = written.substring(digits);
+    String number = written.substring(KeyNumber.start(written));
     String best = null;
     int least = 1 + Math.max(1, Math.min(3, written.length() / 3));
     for (String name : names) {

@@ -27,15 +27,7 @@ import pivm.proxmox.json.Json;
 public record SecretSender(ClusterCollection row, SecretReader secrets, SecretVersions versions) {
 
   private static SortedMap<String, SecretReference> references(ObjectOperation write) {
-    var references = new TreeMap<String, SecretReference>();
-    write
-        .values()
-        .forEach((name, setting) -> {
-          if (setting instanceof Setting.Secret(SecretReference reference)) {
-            references.put(name, reference);
-          }
-        });
-    return references;
+    return new TreeMap<>(Setting.secrets(write.values()));
   }
 
   /**

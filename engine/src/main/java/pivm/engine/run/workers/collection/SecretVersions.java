@@ -43,15 +43,12 @@ public final class SecretVersions {
     if (write.action() != ChangeAction.CHANGE) {
       words.removeIf(word -> word.startsWith(object(row.secretOf(write.id(), ""))));
     }
-    write
-        .values()
-        .forEach((name, setting) -> {
-          if (setting instanceof Setting.Secret(SecretReference reference)) {
-            ObjectSecret secret = row.secretOf(write.id(), name);
-            words.removeIf(word -> word.startsWith(key(secret)));
-            if (row.secret(name).form().isRecorded(reference)) {
-              words.add(word(secret, reference));
-            }
+    Setting.secrets(write.values())
+        .forEach((name, reference) -> {
+          ObjectSecret secret = row.secretOf(write.id(), name);
+          words.removeIf(word -> word.startsWith(key(secret)));
+          if (row.secret(name).form().isRecorded(reference)) {
+            words.add(word(secret, reference));
           }
         });
     if (!words.equals(words(comment))) {

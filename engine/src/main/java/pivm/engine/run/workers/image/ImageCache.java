@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import pivm.engine.store.Folders;
 import pivm.engine.store.OwnerOnly;
 
 /**
@@ -53,13 +53,11 @@ public final class ImageCache {
       return;
     }
     record Kept(Path file, Instant changed, long size) {}
-    List<Kept> files;
-    try (Stream<Path> all = Files.list(folder)) {
-      files =
-          all.map(file -> new Kept(file, changed(file), size(file)))
-              .sorted(Comparator.comparing(Kept::changed).reversed())
-              .toList();
-    }
+    List<Kept> files =
+        Folders.list(folder).stream()
+            .map(file -> new Kept(file, changed(file), size(file)))
+            .sorted(Comparator.comparing(Kept::changed).reversed())
+            .toList();
     long keptBytes = 0;
     for (Kept file : files) {
       keptBytes += file.size();

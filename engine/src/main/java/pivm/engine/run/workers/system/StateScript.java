@@ -82,15 +82,6 @@ record StateScript(NodeShell shell) {
   }
 
   static String output(NodeShell.Result result) throws IOException {
-    if (!result.ok()) {
-      throw new IOException(
-          result
-              .errors()
-              .strip()
-              .lines()
-              .reduce((_, last) -> last)
-              .orElse("the node doesn't answer"));
-    }
-    return result.output();
+    return result.orFail("the node doesn't answer").output();
   }
 }

@@ -23,7 +23,6 @@ import pivm.engine.kinds.network.NetworkRollback;
 import pivm.engine.kinds.network.RollbackScript;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.manifest.SecretReader;
-import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ObjectOperation;
@@ -96,16 +95,13 @@ public record SystemWorker(
       wanted.putAll(SystemReading.wanted(one.values()));
       reading.with(
           row, one.id(), one.action() == ChangeAction.DESTROY ? NodeSystem.ABSENT : wanted);
-      one.values()
-          .forEach((name, value) -> {
-            if (value instanceof Setting.Secret(SecretReference reference)) {
+      Setting.secrets(one.values())
+          .forEach((name, reference) ->
               hidden.put(
                   one.id(),
                   secrets
                       .read(reference, row.secretOf(one.id(), name))
-                      .getBytes(StandardCharsets.UTF_8));
-            }
-          });
+                      .getBytes(StandardCharsets.UTF_8)));
     }
     NodeSystem system = reading.read(change.node());
     var draft =

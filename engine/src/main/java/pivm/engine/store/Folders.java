@@ -1,4 +1,4 @@
-package pivm.engine.manifests;
+package pivm.engine.store;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +18,21 @@ public final class Folders {
         Files.deleteIfExists(file);
       }
     }
+  }
+
+  /** Returns a folder's entries, sorted; none if there is no such folder. */
+  public static List<Path> list(Path folder) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.sorted().toList();
+    }
+  }
+
+  /** Returns the names of the entries that {@link #list} finds. */
+  public static List<String> names(Path folder) throws IOException {
+    return list(folder).stream().map(file -> String.valueOf(file.getFileName())).toList();
   }
 
   private Folders() {}
