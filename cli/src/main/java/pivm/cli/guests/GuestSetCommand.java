@@ -52,12 +52,11 @@ public final class GuestSetCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
-    options
+    EditFlow.declare(options)
         .parameters("GUEST FIELD=VALUE", 1, Integer.MAX_VALUE, GuestAddCommand.FIELDS)
         .fields(GuestAddCommand::isField)
         .value(REFRESH, "FIELD", "apply a changed secret, such as cloud_init.password")
         .flag(DIRECT, "make a one-time change to a guest that isn't in a manifest");
-    EditFlow.declare(options);
   }
 
   @Override
