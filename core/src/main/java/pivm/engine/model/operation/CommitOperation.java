@@ -2,7 +2,6 @@ package pivm.engine.model.operation;
 
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -52,7 +51,7 @@ public record CommitOperation(
 
   @Override
   public WorkDescription description() {
-    return new WorkDescription("being applied", "applied", List.of(), null, Set.of());
+    return WorkDescription.of("being applied", "applied");
   }
 
   @Override

@@ -61,16 +61,9 @@ public sealed interface ContainerImageOperation extends Work {
 
     @Override
     public WorkDescription description() {
-      return new WorkDescription(
-          "pulling " + image.brief(),
-          "",
-          List.of(
-              new DestructiveAction(
-                  DestructiveAction.Kind.RUN_SCRIPT,
-                  "run the image " + image.brief() + " in",
-                  true)),
-          null,
-          Set.of(Trait.WITHOUT_GUEST, Trait.REPEATABLE));
+      return WorkDescription.of("pulling " + image.brief(), "")
+          .runsCode("run the image " + image.brief() + " in")
+          .is(Trait.WITHOUT_GUEST, Trait.REPEATABLE);
     }
 
     @Override
@@ -97,8 +90,7 @@ public sealed interface ContainerImageOperation extends Work {
       implements ContainerImageOperation {
     @Override
     public WorkDescription description() {
-      return new WorkDescription(
-          "recording its image", "", List.of(), null, Set.of(Trait.REPEATABLE));
+      return WorkDescription.of("recording its image", "").is(Trait.REPEATABLE);
     }
 
     @Override

@@ -2,7 +2,6 @@ package pivm.engine.model.operation;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.operation.WorkDescription.Trait;
@@ -46,12 +45,8 @@ public sealed interface DrainOperation extends Work {
 
   private static WorkDescription describe(Purpose purpose, String running, String done) {
     boolean unsure = purpose == Purpose.UPDATE_IF_NEEDED;
-    return new WorkDescription(
-        running + (unsure ? " if needed" : ""),
-        unsure ? "" : done,
-        List.of(),
-        null,
-        Set.of(Trait.PART, Trait.REPEATABLE));
+    return WorkDescription.of(running + (unsure ? " if needed" : ""), unsure ? "" : done)
+        .is(Trait.PART, Trait.REPEATABLE);
   }
 
   /** What happens to a guest. */

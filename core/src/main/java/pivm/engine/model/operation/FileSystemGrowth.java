@@ -1,7 +1,6 @@
 package pivm.engine.model.operation;
 
 import java.util.List;
-import java.util.Set;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.ObjectKind;
@@ -30,12 +29,8 @@ public record FileSystemGrowth(int vmid, String disk) implements Work {
 
   @Override
   public WorkDescription description() {
-    return new WorkDescription(
-        "enlarging its file system",
-        "",
-        List.of(),
-        null,
-        Set.of(WorkDescription.Trait.CHANGES_GUEST));
+    return WorkDescription.of("enlarging its file system", "")
+        .is(WorkDescription.Trait.CHANGES_GUEST);
   }
 
   @Override

@@ -2,7 +2,6 @@ package pivm.engine.model.operation;
 
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.RawLines;
@@ -114,17 +113,12 @@ public sealed interface GuestFileOperation extends Work {
 
     @Override
     public WorkDescription description() {
-      return new WorkDescription(
-          "writing its raw lines",
-          "",
-          List.of(
-              new DestructiveAction(
-                  DestructiveAction.Kind.RUN_SCRIPT, "write the raw lines of", true)),
-          null,
-          Set.of(
+      return WorkDescription.of("writing its raw lines", "")
+          .runsCode("write the raw lines of")
+          .is(
               WorkDescription.Trait.ONLY_ROOT,
               WorkDescription.Trait.CHANGES_GUEST,
-              WorkDescription.Trait.REPEATABLE));
+              WorkDescription.Trait.REPEATABLE);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package pivm.engine.model.operation;
 
 import java.util.List;
-import java.util.Set;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.DestructiveAction;
@@ -39,12 +38,10 @@ public record LockRemoval(GuestType type, int vmid, String lock) implements Work
                   + lock
                   + "\", whose task may have left the guest or a snapshot incomplete";
         };
-    return new WorkDescription(
-        "being unlocked",
-        "unlocked",
-        List.of(new DestructiveAction(DestructiveAction.Kind.UNLOCK, action)),
-        new UndoRemainder(subject(), "its lock isn't put back", ""),
-        Set.of(WorkDescription.Trait.REPEATABLE));
+    return WorkDescription.of("being unlocked", "unlocked")
+        .asks(DestructiveAction.Kind.UNLOCK, action)
+        .leaves(new UndoRemainder(subject(), "its lock isn't put back", ""))
+        .is(WorkDescription.Trait.REPEATABLE);
   }
 
   @Override

@@ -257,8 +257,7 @@ public sealed interface MaintenanceOperation extends Work {
   record PrepareReboot(String node, int timeout) implements MaintenanceOperation {
     @Override
     public WorkDescription description() {
-      return new WorkDescription(
-          "preparing its reboot", "", List.of(), null, Set.of(Trait.REPEATABLE));
+      return WorkDescription.of("preparing its reboot", "").is(Trait.REPEATABLE);
     }
 
     @Override
@@ -287,12 +286,10 @@ public sealed interface MaintenanceOperation extends Work {
 
     @Override
     public WorkDescription description() {
-      return new WorkDescription(
-          "rebooting",
-          "rebooted",
-          List.of(new DestructiveAction(DestructiveAction.Kind.REBOOT_NODE, "reboot")),
-          new UndoRemainder(subject(), "it was out of service for a reboot", ""),
-          Set.of(Trait.RESTARTS_NODE));
+      return WorkDescription.of("rebooting", "rebooted")
+          .asks(DestructiveAction.Kind.REBOOT_NODE, "reboot")
+          .leaves(new UndoRemainder(subject(), "it was out of service for a reboot", ""))
+          .is(Trait.RESTARTS_NODE);
     }
 
     @Override

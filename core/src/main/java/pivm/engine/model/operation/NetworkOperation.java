@@ -1,7 +1,6 @@
 package pivm.engine.model.operation;
 
 import java.util.List;
-import java.util.Set;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.DestructiveAction;
@@ -30,17 +29,12 @@ public sealed interface NetworkOperation extends Work {
             "network of " + node(), "it stays as it is", "pivm network rollback " + node());
     return switch (this) {
       case Stage _, Restage _ ->
-          new WorkDescription(
-              "writing its network", "network staged", List.of(), remainder, Set.of());
+          WorkDescription.of("writing its network", "network staged").leaves(remainder);
       case Apply _ ->
-          new WorkDescription(
-              "applying its network",
-              "network applied",
-              List.of(new DestructiveAction(DestructiveAction.Kind.APPLY_NETWORK, "activate the")),
-              remainder,
-              Set.of());
-      case Write write ->
-          new WorkDescription("writing " + write.what(), "", List.of(), remainder, Set.of());
+          WorkDescription.of("applying its network", "network applied")
+              .asks(DestructiveAction.Kind.APPLY_NETWORK, "activate the")
+              .leaves(remainder);
+      case Write write -> WorkDescription.of("writing " + write.what(), "").leaves(remainder);
     };
   }
 

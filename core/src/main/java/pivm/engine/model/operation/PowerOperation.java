@@ -64,11 +64,11 @@ public sealed interface PowerOperation extends Work {
   }
 
   private static WorkDescription switchingOff(String running, String done) {
-    return new WorkDescription(running, done, List.of(), null, Set.of(Trait.WITHOUT_QUORUM));
+    return WorkDescription.of(running, done).is(Trait.WITHOUT_QUORUM);
   }
 
   private static WorkDescription doing(String running, String done) {
-    return new WorkDescription(running, done, List.of(), null, Set.of());
+    return WorkDescription.of(running, done);
   }
 
   @Override

@@ -70,7 +70,7 @@ public sealed interface ReattachOperation extends Work {
     @Override
     public WorkDescription description() {
       String noun = attachments.getFirst().kind().noun();
-      return new WorkDescription("putting back its " + noun, "", List.of(), null, Set.of());
+      return WorkDescription.of("putting back its " + noun, "");
     }
 
     @Override
@@ -177,7 +177,7 @@ public sealed interface ReattachOperation extends Work {
 
     @Override
     public WorkDescription description() {
-      return new WorkDescription("renewing its replica", "", List.of(), null, Set.of());
+      return WorkDescription.of("renewing its replica", "");
     }
 
     @Override

@@ -1,7 +1,6 @@
 package pivm.engine.model.operation;
 
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -34,12 +33,8 @@ public sealed interface RebuildOperation extends Work {
   }
 
   private static WorkDescription described(String running, String done) {
-    return new WorkDescription(
-        running,
-        done,
-        List.of(),
-        null,
-        Set.of(WorkDescription.Trait.WITHOUT_GUEST, WorkDescription.Trait.REPEATABLE));
+    return WorkDescription.of(running, done)
+        .is(WorkDescription.Trait.WITHOUT_GUEST, WorkDescription.Trait.REPEATABLE);
   }
 
   /**

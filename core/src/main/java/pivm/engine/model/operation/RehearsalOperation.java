@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -104,12 +103,9 @@ public sealed interface RehearsalOperation extends Work {
     @Override
     public WorkDescription description() {
       boolean tries = members.getLast().trial() != null;
-      return new WorkDescription(
-          tries ? "trying on a copy" : "rehearsing",
-          tries ? "tried on a copy" : "rehearsed",
-          List.of(),
-          null,
-          Set.of(WorkDescription.Trait.ONLY_TESTS));
+      return WorkDescription.of(
+              tries ? "trying on a copy" : "rehearsing", tries ? "tried on a copy" : "rehearsed")
+          .is(WorkDescription.Trait.ONLY_TESTS);
     }
 
     @Override
@@ -170,7 +166,7 @@ public sealed interface RehearsalOperation extends Work {
 
     @Override
     public WorkDescription description() {
-      return new WorkDescription("removing", "removed", List.of(), null, Set.of());
+      return WorkDescription.of("removing", "removed");
     }
 
     @Override

@@ -1,7 +1,6 @@
 package pivm.engine.model.operation;
 
 import java.util.List;
-import java.util.Set;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.ObjectKind;
@@ -35,7 +34,7 @@ public record ReplicationRun(GuestType type, int vmid, List<String> jobs) implem
 
   @Override
   public WorkDescription description() {
-    return new WorkDescription("replicating", "", List.of(), null, Set.of());
+    return WorkDescription.of("replicating", "");
   }
 
   @Override

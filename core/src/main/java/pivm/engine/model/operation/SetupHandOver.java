@@ -1,7 +1,6 @@
 package pivm.engine.model.operation;
 
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.SetupSnippet;
 
@@ -24,7 +23,7 @@ public record SetupHandOver(
 
   @Override
   public WorkDescription description() {
-    return new WorkDescription("preparing its first start", "", List.of(), null, Set.of());
+    return WorkDescription.of("preparing its first start", "");
   }
 
   @Override

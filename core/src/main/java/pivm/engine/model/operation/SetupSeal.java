@@ -1,7 +1,6 @@
 package pivm.engine.model.operation;
 
 import java.util.List;
-import java.util.Set;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.ObjectKind;
@@ -20,14 +19,9 @@ public record SetupSeal(GuestType type, int vmid) implements Work {
 
   @Override
   public WorkDescription description() {
-    return new WorkDescription(
-        "removing its machine id and host keys",
-        "",
-        List.of(
-            new DestructiveAction(
-                DestructiveAction.Kind.TEMPLATE, "remove the machine id and host keys")),
-        null,
-        Set.of(WorkDescription.Trait.REPEATABLE));
+    return WorkDescription.of("removing its machine id and host keys", "")
+        .asks(DestructiveAction.Kind.TEMPLATE, "remove the machine id and host keys")
+        .is(WorkDescription.Trait.REPEATABLE);
   }
 
   @Override

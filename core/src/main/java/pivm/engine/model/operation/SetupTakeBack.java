@@ -1,7 +1,6 @@
 package pivm.engine.model.operation;
 
 import java.util.List;
-import java.util.Set;
 
 /** Removes the {@code cicustom} setting that an interrupted setup left in a VM's configuration. */
 @JournalName("take-back-setup")
@@ -9,7 +8,7 @@ public record SetupTakeBack(int vmid) implements CloudInitWork {
 
   @Override
   public WorkDescription description() {
-    return new WorkDescription("tidying its cloud-init", "", List.of(), null, Set.of());
+    return WorkDescription.of("tidying its cloud-init", "");
   }
 
   @Override

@@ -1,7 +1,6 @@
 package pivm.engine.model.operation;
 
 import java.util.List;
-import java.util.Set;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.ObjectKind;
@@ -29,8 +28,7 @@ public record SystemChange(String node, List<CommitOperation.Write> writes) impl
 
   @Override
   public WorkDescription description() {
-    return new WorkDescription(
-        "being changed", "changed", List.of(), null, Set.of(WorkDescription.Trait.ONLY_ROOT));
+    return WorkDescription.of("being changed", "changed").is(WorkDescription.Trait.ONLY_ROOT);
   }
 
   @Override

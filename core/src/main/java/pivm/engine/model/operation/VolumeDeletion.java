@@ -1,7 +1,6 @@
 package pivm.engine.model.operation;
 
 import java.util.List;
-import java.util.Set;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.VolumeName;
@@ -82,12 +81,12 @@ public record VolumeDeletion(
         key.isEmpty()
             ? rank.words + "permanently delete" + (guarded ? " the protected" : "")
             : "permanently delete the unused disk " + volume;
-    return new WorkDescription(
-        key.isEmpty() ? "being deleted" : "deleting " + key,
-        key.isEmpty() ? "deleted" : "had its unused disk deleted",
-        List.of(new DestructiveAction(DestructiveAction.Kind.DELETE_VOLUME, words)),
-        new UndoRemainder(subject(), "it was deleted permanently", ""),
-        Set.of(WorkDescription.Trait.REPEATABLE));
+    return WorkDescription.of(
+            key.isEmpty() ? "being deleted" : "deleting " + key,
+            key.isEmpty() ? "deleted" : "had its unused disk deleted")
+        .asks(DestructiveAction.Kind.DELETE_VOLUME, words)
+        .leaves(new UndoRemainder(subject(), "it was deleted permanently", ""))
+        .is(WorkDescription.Trait.REPEATABLE);
   }
 
   /**

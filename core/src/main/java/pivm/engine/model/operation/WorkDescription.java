@@ -27,6 +27,30 @@ public record WorkDescription(
     traits = Set.copyOf(traits);
   }
 
+  /** Describes work that needs no approval, and leaves nothing to revert. */
+  static WorkDescription of(String running, String done) {
+    return new WorkDescription(running, done, List.of(), null, Set.of());
+  }
+
+  WorkDescription asks(DestructiveAction.Kind kind, String words) {
+    return new WorkDescription(
+        running, done, List.of(new DestructiveAction(kind, words)), remainder, traits);
+  }
+
+  /** Says that its author's code runs in a guest, which the plan's line shows already. */
+  WorkDescription runsCode(String words) {
+    var action = new DestructiveAction(DestructiveAction.Kind.RUN_SCRIPT, words, true);
+    return new WorkDescription(running, done, List.of(action), remainder, traits);
+  }
+
+  WorkDescription leaves(@Nullable UndoRemainder rest) {
+    return new WorkDescription(running, done, destroys, rest, traits);
+  }
+
+  WorkDescription is(Trait... all) {
+    return new WorkDescription(running, done, destroys, remainder, Set.of(all));
+  }
+
   /** Properties that the safety rails take into account. */
   public enum Trait {
     RESTARTS_NODE,
