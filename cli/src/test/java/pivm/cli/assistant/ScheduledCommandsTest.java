@@ -58,6 +58,17 @@ class ScheduledCommandsTest extends ScheduleScene {
   }
 
   @Test
+  void aBackupCanBeScheduled() {
+    InProcess.Result asked =
+        run("guest", "backup", "100", "--storage", "local", "--at", "tomorrow 22:00", "--yes");
+    assertThat(scheduled()).as(asked.toString()).hasSize(1);
+
+    timePasses();
+    assertThat(run("assistant", "run-scheduled").out()).contains("Done: back up 100");
+    assertThat(run("backup", "list", "100").out()).contains("vzdump-lxc-100");
+  }
+
+  @Test
   void aScheduledCommandIsListedAndCanBeCancelled() {
     typing("yes\n\n", SHUT_DOWN);
     String id = scheduled().getFirst().id();

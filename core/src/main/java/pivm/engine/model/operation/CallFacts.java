@@ -14,7 +14,8 @@ import pivm.proxmox.GuestType;
 /**
  * What the rails, the executor, the journal and the reports know about an {@link Operation.Call}.
  * Whatever a call leaves out is taken cautiously: only an administrator may send it, a person must
- * approve it, it isn't repeated after a lost answer, and it explains no difference.
+ * approve it, a snapshot precedes it, it isn't repeated after a lost answer, an undo says that it
+ * can't take it back, and it explains no difference.
  */
 public final class CallFacts {
   /** Patterns for {@link #changes(String...)}. */
@@ -30,7 +31,7 @@ public final class CallFacts {
     HARMLESS,
     /** It may be repeated after a lost answer, even if other changes were made in between. */
     REPEATABLE,
-    /** It leaves the guest's fields as they are, so an undo has nothing to take back. */
+    /** It leaves the guest's fields as they are, so it needs no snapshot, and no undo. */
     NOTHING_TO_UNDO,
     /** It leaves the guest's data alone, so a person may send it despite a rollback's hold. */
     KEEPS_DATA,

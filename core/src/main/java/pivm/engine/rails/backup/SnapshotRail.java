@@ -4,9 +4,11 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import pivm.engine.model.inventory.GuestDisk;
+import pivm.engine.model.operation.CallFacts;
 import pivm.engine.model.operation.FileSystemGrowth;
 import pivm.engine.model.operation.GuestFileOperation;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.PowerEffect;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.operation.WorkDescription.Trait;
 import pivm.proxmox.config.GuestConfig;
@@ -21,15 +23,21 @@ public final class SnapshotRail {
   /** True if the operation changes something that a snapshot or backup could restore. */
   public static boolean changes(Operation operation) {
     return switch (operation) {
-      case Operation.Configure _,
-          Operation.SetDiskOptions _,
-          Operation.Resize _,
-          Operation.MoveDisk _,
-          Operation.DeleteVolume _,
-          Operation.ConvertToTemplate _ ->
-          true;
+      // These make, replace or move the guest as a whole, or change what no snapshot holds.
+      case Operation.Create _,
+          Operation.Clone _,
+          Operation.Destroy _,
+          Operation.Rollback _,
+          Operation.Migrate _,
+          Operation.HandOver _,
+          Operation.SetPool _,
+          Operation.SetHa _,
+          Operation.RemoveHa _,
+          Operation.JoinHaRule _ ->
+          false;
+      case Operation.Call call ->
+          call.power() == PowerEffect.NONE && !call.facts().has(CallFacts.Trait.NOTHING_TO_UNDO);
       case Work work -> work.has(Trait.CHANGES_GUEST);
-      default -> false;
     };
   }
 
@@ -57,14 +65,12 @@ public final class SnapshotRail {
       case Operation.DeleteVolume delete -> keys.add(delete.key());
       case GuestFileOperation.SetRawLines _ -> keys.add(GuestConfig.RAW);
       case FileSystemGrowth growth -> keys.add(growth.disk());
-      case Operation.ConvertToTemplate _ -> disks.forEach(disk -> keys.add(disk.key()));
-      case Work work when work.has(Trait.CHANGES_GUEST) ->
-          disks.forEach(disk -> keys.add(disk.key()));
       case Operation.Configure configure -> {
         keys.addAll(configure.delete());
         keys.addAll(configure.set().keySet());
       }
-      default -> {}
+      default ->
+          disks.stream().filter(_ -> changes(operation)).forEach(disk -> keys.add(disk.key()));
     }
     return keys;
   }
