@@ -408,18 +408,38 @@ class ProposalPageTest {
   }
 
   @Test
+  void aNewGuestGetsTheManifestsDefaultsAsOnTheCommandLine() throws Exception {
+    site.write(MANIFEST, "{\"defaults\": {\"cloud_init\": {\"user\": \"admin\"}}, \"guests\": []}");
+    site.lookAnew();
+    Visitor root = site.root();
+    String form =
+        root.form("/new") + "&what=add&of=420&hostname=ok&memory=512&bridge=vmbr0&template=";
+    assertThat(root.post("/new", form + "local:import/debian-13.qcow2").body())
+        .contains("Changes in the manifests")
+        .doesNotContain("&quot;user&quot;: &quot;debian&quot;");
+  }
+
+  @Test
   void aNewGuestsAddressIsUsedOrRefusedButNeverDropped() throws Exception {
     Visitor root = site.root();
     String form =
         root.form("/new") + "&what=add&of=420&hostname=ok&memory=512&bridge=vmbr0&template=";
     for (var sent :
         Map.of(
-                "vm/101&address=10.7.0.5/24&gateway=10.7.0.1", "ip=10.7.0.5/24,gw=10.7.0.1",
-                "lxc/100&address=10.7.0.5/24", "so leave both empty",
+                "vm/101&address=10.7.0.5/24&gateway=10.7.0.1",
+                "ip=10.7.0.5/24,gw=10.7.0.1",
+                "lxc/100&address=10.7.0.5/24",
+                "ip=10.7.0.5/24",
+                "lxc/100&key=ssh-ed25519+AAAA",
+                "so leave out the key",
+                "local:iso/a.iso&address=10.7.0.5/24",
+                "so leave the address empty",
                 "local:import/a.qcow2&address=fd00::5/64&gateway=fd00::1",
-                    "ip6=fd00::5/64,gw6=fd00::1",
-                "local:vztmpl/a.tar.zst&address=10.7.0.5", "such as 10.7.0.5/24",
-                "local:vztmpl/a.tar.zst&gateway=10.7.0.1", "needs a static IP address")
+                "ip6=fd00::5/64,gw6=fd00::1",
+                "local:vztmpl/a.tar.zst&address=10.7.0.5",
+                "such as 10.7.0.5/24",
+                "local:vztmpl/a.tar.zst&gateway=10.7.0.1",
+                "needs a static IP address")
             .entrySet()) {
       assertThat(root.post("/new", form + sent.getKey()).body()).contains(sent.getValue());
     }

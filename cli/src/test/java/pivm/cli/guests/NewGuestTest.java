@@ -80,6 +80,23 @@ class NewGuestTest {
   }
 
   @Test
+  void oneWrongValueHidesNoOther() {
+    InProcess.Result refused =
+        here()
+            .run(
+                "guest",
+                "add",
+                "web-1",
+                "--image",
+                "debian-13",
+                "cores=-1",
+                "memory=lots",
+                "--yes");
+    assertThat(refused.exit()).isEqualTo(ExitCode.BAD_MANIFEST);
+    assertThat(refused.toString()).contains("cores=-1", "lots", "Nothing was changed.");
+  }
+
+  @Test
   void aKnownImageGoesBeforeAGuestOfItsName() throws IOException {
     SafeFile.write(
         manifest(),

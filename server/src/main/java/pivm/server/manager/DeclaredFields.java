@@ -6,7 +6,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
-import java.util.Set;
 import java.util.regex.Pattern;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredGuest.Power;
@@ -31,16 +30,9 @@ final class DeclaredFields {
   static final List<String> USUAL_OPTIONS = List.of("options.onboot", "options.tags");
 
   /** The additional fields that a new guest needs. */
-  private static final Set<String> NEW =
-      Set.of(
-          "type",
-          "template",
-          "node",
-          "ssh_keys",
-          "cloud_init.enable",
-          "cloud_init.user",
-          "cloud_init.ipconfig0",
-          "cloud_init.sshkeys");
+  private static final Pattern NEW =
+      Pattern.compile(
+          "type|template|node|ssh_keys|cloud_init\\.(ipconfig0|sshkeys)|net0\\.(ip|gw)6?");
 
   /**
    * The fields that can't be edited on the web page, because they run commands on the node or only
@@ -109,7 +101,7 @@ final class DeclaredFields {
   }
 
   static boolean mayNew(String name) {
-    return may(name) || NEW.contains(name);
+    return may(name) || NEW.matcher(name).matches();
   }
 
   private DeclaredFields() {}

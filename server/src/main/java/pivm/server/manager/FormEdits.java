@@ -1,5 +1,6 @@
 package pivm.server.manager;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -13,11 +14,15 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.manifest.Size;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.orders.NewestManifests;
+import pivm.engine.orders.edit.NewGuestEntry;
 import pivm.engine.orders.edit.NewGuestFields;
+import pivm.engine.orders.edit.NewGuestValues;
 import pivm.engine.orders.keep.ImportedGuests;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.report.LineWrapper;
@@ -33,6 +38,7 @@ import pivm.server.service.GuestView.Field;
 record FormEdits(ClusterCache cache, NewestManifests manifests) {
   private static final int LONGEST_TITLE = 100;
   private static final int MOST_NAMES = 3;
+  private static final int LOWEST_VMID = 100;
 
   /** Any other reference would let a user send the manager's files or variables to a guest. */
   private static final Pattern ENCRYPTED_PASSWORD =
@@ -104,19 +110,7 @@ record FormEdits(ClusterCache cache, NewestManifests manifests) {
                   several(request));
       case PLACE ->
           List.of(new ManifestChange.SetFields(one, OtherNodes.placed(overview, request)));
-      case ADD -> {
-        ProposalApi.requireMayCreate(rights, request.vmid());
-        if (overview.view().planned().inventory().guest(request.vmid()) != null) {
-          throw new AccessRefused(
-              false, "VMID " + request.vmid() + " is taken. Nothing was changed.");
-        }
-        var added = new ManifestChange.AddGuest(request.vmid(), known(request.fields(), true));
-        // The gateway comes from other guests.
-        yield List.of(
-            new Visibility(rights).seesAllGuests()
-                ? manifests.read(manager -> manager.ask(NewGuestFields.of(added)))
-                : added);
-      }
+      case ADD -> List.of(added(overview.view().planned(), rights, request));
       case OBJECT, ADD_OBJECT, SET_OBJECT ->
           manifests.changes(List.of(DatacenterApi.edit(rights, request, manifests)));
       case KEEP_OBJECT, IGNORE_OBJECT ->
@@ -135,6 +129,40 @@ record FormEdits(ClusterCache cache, NewestManifests manifests) {
       case IGNORE -> List.of(new ManifestChange.Ignore(one, differing(overview, request.vmid())));
       case IMPORT -> List.of(new ManifestChange.AsItRuns(undeclared(overview, rights)));
     };
+  }
+
+  private ManifestChange added(PlanningResult known, AccessRights rights, EntryEditRequest request)
+      throws InterruptedException {
+    int vmid = request.vmid();
+    ProposalApi.requireMayCreate(rights, vmid);
+    List<String> fields = known(request.fields(), true);
+    List<String> problems = new ArrayList<>(NewGuestValues.problems(fields));
+    if (vmid < LOWEST_VMID) {
+      problems.addFirst("The VMID must be a number from 100 to 999999999.");
+    } else if (known.inventory().guest(vmid) != null || known.desired().guest(vmid) != null) {
+      problems.addFirst("VMID " + vmid + " is taken.");
+    }
+    // A manifest would also take no size, or the name of an existing volume.
+    if (problems.isEmpty()
+        && fields.stream()
+            .anyMatch(one ->
+                one.startsWith("storage=") && !Size.isSize(one.substring(one.indexOf(':') + 1)))) {
+      problems.add("Write the disk's size as a number of GiB.");
+    }
+    if (!problems.isEmpty()) {
+      throw new AccessRefused(false, String.join("\n", problems));
+    }
+    var viewer = new Visibility(rights);
+    return manifests.read(manager -> {
+      NewGuestEntry entry =
+          manager.ask(new NewGuestEntry.Of(known.inventory(), fields, null, true, true), viewer);
+      if (entry.image().declaration() != null) {
+        throw new AccessRefused(false, "No storage has this image yet. Declare it first.");
+      }
+      var added = new ManifestChange.AddGuest(vmid, entry.fields());
+      // The gateway comes from other guests.
+      return viewer.seesAllGuests() ? manager.ask(NewGuestFields.of(added)) : added;
+    });
   }
 
   /** A preview would contact the registry of an unreviewed image, so a form can't introduce one. */

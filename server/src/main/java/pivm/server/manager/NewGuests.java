@@ -4,13 +4,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import pivm.engine.answers.InventoryQuery;
+import pivm.engine.answers.StoredFiles;
+import pivm.engine.answers.cluster.ImageQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.image.NamedImage;
@@ -36,7 +34,6 @@ import pivm.server.service.NewGuestView.Place;
 final class NewGuests {
   private static final Duration FRESH = Duration.ofMinutes(2);
   private static final String TEMPLATE = "vztmpl";
-  private static final Set<String> SOURCES = Set.of(TEMPLATE, "iso", "import");
 
   private static final Comparator<Place> MOST_FREE_FIRST =
       Comparator.comparingLong(Place::free).reversed().thenComparing(Place::name);
@@ -44,7 +41,7 @@ final class NewGuests {
   private final ClusterCache cache;
 
   private record CachedInventory(
-      Inventory inventory, int vmid, List<NewGuestView.Declared> declared) {}
+      Inventory inventory, StoredFiles stored, int vmid, List<NewGuestView.Declared> declared) {}
 
   NewGuests(ClusterCache cache) {
     this.cache = cache;
@@ -55,22 +52,17 @@ final class NewGuests {
     CachedInventory cachedInventory = cached(known);
     var templates = new TreeSet<String>();
     var images = new TreeSet<String>();
-    for (Storage storage : cachedInventory.inventory().storages().values()) {
-      if (rights.has("/storage/" + storage.id(), "Datastore.Audit")) {
-        storage.volumes().values().stream()
-            .flatMap(volumes -> volumes.values().stream())
-            .filter(volume -> SOURCES.contains(volume.content()))
-            .forEach(volume ->
-                (volume.content().equals(TEMPLATE) ? templates : images).add(volume.id()));
-      }
-    }
+    cachedInventory.stored().files().stream()
+        .map(StoredFiles.Item::volume)
+        .filter(volume -> seesStorage(rights, volume.id()))
+        .forEach(
+            volume -> (volume.content().equals(TEMPLATE) ? templates : images).add(volume.id()));
     return new NewGuestView(
         cachedInventory.vmid(),
         List.copyOf(templates),
         List.copyOf(images),
         cachedInventory.declared().stream()
-            .filter(
-                one -> rights.has("/storage/" + one.sample().split(":", 2)[0], "Datastore.Audit"))
+            .filter(one -> seesStorage(rights, one.sample()))
             .toList(),
         known.guests().values().stream()
             .filter(guest ->
@@ -85,30 +77,23 @@ final class NewGuests {
         bridges(cachedInventory.inventory()));
   }
 
+  private static boolean seesStorage(AccessRights rights, String storageOrVolume) {
+    return rights.has("/storage/" + storageOrVolume.split(":", 2)[0], "Datastore.Audit");
+  }
+
   private CachedInventory cached(Inventory known) {
     return cache.get("new guests", FRESH, manager -> seen(manager, known));
   }
 
   private static CachedInventory seen(Manager manager, Inventory known)
       throws InterruptedException {
-    SortedMap<String, SortedSet<String>> volumes = new TreeMap<>();
-    var nodes = new TreeSet<String>();
-    var shared = new TreeSet<String>();
-    for (Node node : known.nodes().values()) {
-      if (node.online()) {
-        nodes.add(node.name());
-        for (Storage storage : known.storages().values()) {
-          if (storage.onNode(node.name())
-              && storage.content().stream().anyMatch(SOURCES::contains)
-              && (!storage.shared() || shared.add(storage.id()))) {
-            volumes.computeIfAbsent(node.name(), _ -> new TreeSet<>()).add(storage.id());
-          }
-        }
-      }
-    }
-    var needs = new PlanningNeeds(new TreeSet<>(), new TreeSet<>(), volumes, nodes);
+    var nodes = new TreeSet<>(known.nodes().keySet().stream().filter(known::online).toList());
+    var needs =
+        new PlanningNeeds(
+            new TreeSet<>(), new TreeSet<>(), PlanningNeeds.room(nodes).volumes(), nodes);
     return new CachedInventory(
         manager.ask(new InventoryQuery.Details(known, needs)),
+        manager.ask(new ImageQuery.Stored(known)),
         manager.ask(new FreeVmid.Suggested(known)),
         declared(manager.declared().ifValid(ResourceKinds.IMAGES)));
   }
@@ -129,7 +114,7 @@ final class NewGuests {
     return seen.storages().values().stream()
         .filter(Storage::enabled)
         .filter(one -> one.content().contains("rootdir") || one.content().contains("images"))
-        .filter(one -> rights.has("/storage/" + one.id(), "Datastore.Audit"))
+        .filter(one -> seesStorage(rights, one.id()))
         .map(one -> new Place(one.id(), StorageSpace.mostFree(one).orElse(0)))
         .sorted(MOST_FREE_FIRST)
         .toList();

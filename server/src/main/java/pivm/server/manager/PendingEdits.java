@@ -53,9 +53,6 @@ public record PendingEdits(
       if (asked == null) {
         return proposal(visitor, request.detail(), rights);
       }
-      if (asked.kind() == EntryEditRequest.Kind.ADD) {
-        refuse(String.join("\n", NewGuestCheck.problems(asked, overview.view().planned(), rights)));
-      }
       if (!proposals.followed()) {
         return inFolder(visitor, asked, overview, rights);
       }

@@ -26,7 +26,6 @@ import pivm.server.service.DraftView;
 import pivm.server.service.EditEnding;
 import pivm.server.service.EditView;
 import pivm.server.service.EntryEditRequest;
-import pivm.server.service.EntryEditRequest.Kind;
 import pivm.server.service.GuestLine;
 import pivm.server.service.Hardware;
 import pivm.server.service.LoggedInUser;
@@ -178,13 +177,6 @@ public final class ProposalApi implements ProposalService {
     AccessRights rights = visitors.rights(visitor);
     GuestOverview overview = index.guests();
     var previews = new DraftViews(overview.view(), rights);
-    List<String> wrong =
-        request.kind() == Kind.ADD
-            ? NewGuestCheck.problems(request, overview.view().planned(), rights)
-            : List.of();
-    if (!wrong.isEmpty()) {
-      return DraftView.refused(wrong);
-    }
     try {
       Proposals.Draft draft = drafted(overview, visitor, rights, request);
       return previews.of(draft.lines(), draft.planned(), null);
@@ -194,7 +186,7 @@ public final class ProposalApi implements ProposalService {
       if (failure.unknown()) {
         throw failure;
       }
-      return DraftView.refused(List.of(failure.sentence()));
+      return DraftView.refused(failure.sentence().lines().toList());
     }
   }
 

@@ -9,8 +9,10 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.kind.FirewallLikeness;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.guest.create.TemplateNames;
 import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -34,12 +36,18 @@ final class NewGuestCompletion {
   private static final String TAGS = "options.tags";
 
   private final ClusterSession cluster;
+  private final Visibility viewer;
   private final NewGuestEntry.Of request;
   private final NewGuestDefaults defaults;
   private final List<String> fields;
   private GuestType type = GuestType.LXC;
 
-  NewGuestCompletion(ClusterSession cluster, NewGuestEntry.Of request, NewGuestDefaults defaults) {
+  NewGuestCompletion(
+      ClusterSession cluster,
+      Visibility viewer,
+      NewGuestEntry.Of request,
+      NewGuestDefaults defaults) {
+    this.viewer = viewer;
     this.cluster = cluster;
     this.request = request;
     this.defaults = defaults;
@@ -66,7 +74,7 @@ final class NewGuestCompletion {
     type = "vm".equals(value("type")) ? GuestType.QEMU : GuestType.LXC;
     FoundImage image =
         template == null && usual == null
-            ? cluster.image(Objects.requireNonNullElse(word, "debian-13"), type, node())
+            ? stored(Objects.requireNonNullElse(word, "debian-13"))
             : image(Objects.requireNonNullElse(template, usual), own != null);
     ObservedGuest source =
         NewGuestDefaults.isClone(image.volume()) ? source(Integer.parseInt(image.volume())) : null;
@@ -96,7 +104,19 @@ final class NewGuestCompletion {
     }
     // A part can only be set in an entry that is complete without it.
     fields.sort(Comparator.comparing(CurrentValues::isPartial));
+    refuseSeveralWrongValues();
     return new NewGuestEntry(type, image, source, fields);
+  }
+
+  /** The manifest's editor names a wrong value with its place, but may stop at the first. */
+  private void refuseSeveralWrongValues() {
+    List<String> problems = NewGuestValues.problems(fields);
+    if (problems.size() > 1 && !FreeAddresses.areAskedFor(fields)) {
+      throw new PivmException(
+          ExitCode.BAD_MANIFEST,
+          Stream.concat(problems.stream(), Stream.of("Nothing was changed.")).toList(),
+          null);
+    }
   }
 
   /**
@@ -121,7 +141,7 @@ final class NewGuestCompletion {
                     && source.template()));
     if (asked && !declared) {
       try {
-        return cluster.image(word, type, node());
+        return stored(word);
       } catch (PivmException noSuchImage) {
         // Another change of the same request may bring it.
         if (meaning instanceof TemplateNames.Unknown && request.alone()) {
@@ -133,8 +153,16 @@ final class NewGuestCompletion {
     return Objects.requireNonNullElse(FoundImage.named(word, meaning), new FoundImage(word, null));
   }
 
+  private FoundImage stored(String word) {
+    viewer.requireEverything();
+    return cluster.image(word, type, node());
+  }
+
   /** Finds the guest to clone, whose values fill up the fields that only name a part. */
   private @Nullable ObservedGuest source(int vmid) {
+    if (!viewer.seesGuest(vmid)) {
+      throw new PivmException(ExitCode.FAILED, NamedGuest.missing(vmid));
+    }
     ObservedGuest listed =
         request.alone() && cluster.declared().guests().guest(vmid) == null
             ? NamedGuest.in(request.seen(), vmid, cluster.connection().place())

@@ -37,7 +37,8 @@ import pivm.proxmox.GuestType;
 public record NewGuestEntry(
     GuestType type, FoundImage image, @Nullable ObservedGuest source, List<String> fields) {
   /**
-   * Completes the fields that were asked for.
+   * Completes the fields that were asked for. A viewer who doesn't see everything must name a
+   * volume, a declared image, or a guest that they see.
    *
    * @param asked may name the image as {@code image=debian-13}, which is also the default
    * @param model the declared guest whose fields are copied
@@ -53,10 +54,12 @@ public record NewGuestEntry(
       implements Query<NewGuestEntry> {
     @Override
     public NewGuestEntry answer(ClusterSession cluster, Visibility viewer) {
-      viewer.requireEverything();
+      if (model != null) {
+        viewer.requireEverything();
+      }
       try {
         return new NewGuestCompletion(
-                cluster, this, GuestManifests.of(cluster.workspace()).defaults())
+                cluster, viewer, this, GuestManifests.of(cluster.workspace()).defaults())
             .entry();
       } catch (IOException unreadable) {
         throw new UncheckedIOException("the guest manifest can't be read", unreadable);
