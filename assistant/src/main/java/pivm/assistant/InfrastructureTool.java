@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.answers.AccessQueries;
@@ -67,27 +68,49 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
           SystemRows.FOLDERS,
           "Folder");
 
+  /** What it shows besides the datacenter's collections. Its schema is derived from this. */
+  enum Kind {
+    BACKUPS,
+    REACH,
+    WHO_CAN,
+    HARDWARE,
+    IMAGE,
+    NETWORK,
+    CONTAINER_UPDATES,
+    HOST_UPDATES;
+
+    static List<String> words() {
+      return Stream.of(values()).map(one -> one.name().toLowerCase(Locale.ROOT)).toList();
+    }
+  }
+
+  private List<String> lines(Kind kind, String id, List<Json.Obj> data)
+      throws InterruptedException {
+    return switch (kind) {
+      case BACKUPS ->
+          id.startsWith(RebuildText.ID)
+              ? recorded(new RebuildText(context, reader).details(id), data)
+              : id.isEmpty()
+                  ? new BackupsText(context, reader).all(data)
+                  : new BackupsText(context, reader).each(context.manager().guest(id));
+      case REACH -> recorded(new QuestionTools(context, reader).reach(id), data);
+      case WHO_CAN -> recorded(new QuestionTools(context, reader).whoCan(id), data);
+      case HARDWARE -> recorded(new HardwareText(context).devices(id, reader.rights()), data);
+      case IMAGE -> images(id, data);
+      case NETWORK -> networks(id, data);
+      case CONTAINER_UPDATES -> containers(id, data);
+      case HOST_UPDATES -> hosts(id, data);
+    };
+  }
+
   ToolAnswer answer(String kind, String id, String cursor) throws InterruptedException {
     List<Json.Obj> data = new ArrayList<>();
     int slash = kind.equals("storage") ? id.indexOf('/') : -1;
     String name = id.substring(slash + 1);
     List<String> lines =
-        switch (kind) {
-          case "reach" -> recorded(new QuestionTools(context, reader).reach(id), data);
-          case "who_can" -> recorded(new QuestionTools(context, reader).whoCan(id), data);
-          case "image" -> images(id, data);
-          case "network" -> networks(id, data);
-          case "container_updates" -> containers(id, data);
-          case "backups" ->
-              id.startsWith(RebuildText.ID)
-                  ? recorded(new RebuildText(context, reader).details(id), data)
-                  : id.isEmpty()
-                      ? new BackupsText(context, reader).all(data)
-                      : new BackupsText(context, reader).each(context.manager().guest(id));
-          case "hardware" -> recorded(new HardwareText(context).devices(id, reader.rights()), data);
-          case "host_updates" -> hosts(id, data);
-          default -> objects(Objects.requireNonNull(ClusterCollections.ofEntry(kind)), name, data);
-        };
+        Kind.words().contains(kind)
+            ? lines(Kind.valueOf(kind.toUpperCase(Locale.ROOT)), id, data)
+            : objects(Objects.requireNonNull(ClusterCollections.ofEntry(kind)), name, data);
     lines.addAll(context.schedules().timers(List.of(kind)));
     if (kind.equals("storage")) {
       lines.addAll(new StorageText(context).lines(name, id.substring(0, Math.max(0, slash))));

@@ -18,6 +18,18 @@ final class KindSchema {
 
   private KindSchema() {}
 
+  /** Gives {@code show_infrastructure} its own kinds; other tools are returned as they are. */
+  static Json.Obj completed(Json.Obj tool) {
+    if (!"show_infrastructure".equals(tool.text("name"))) {
+      return tool;
+    }
+    Json.Obj schema = tool.get("inputSchema").asObject();
+    Json.Obj fields = schema.get("properties").asObject();
+    Json.Obj kind =
+        fields.get("kind").asObject().with("enum", Json.texts(InfrastructureTool.Kind.words()));
+    return tool.with("inputSchema", schema.with("properties", fields.with("kind", kind)));
+  }
+
   /** Returns a tool with every kind that it accepts. */
   static Json.Obj accepted(Json.Obj tool) {
     return with(tool, entries(ClusterCollections.ALL));

@@ -34,7 +34,10 @@ public final class ToolCatalog {
   public ToolCatalog(boolean structured) {
     this.structured = structured;
     this.declared =
-        read("tools.json").get("tools").objects().stream().map(TaskSchema::completed).toList();
+        read("tools.json").get("tools").objects().stream()
+            .map(TaskSchema::completed)
+            .map(KindSchema::completed)
+            .toList();
     List<Json.Obj> plain = declared.stream().map(KindSchema::offered).toList();
     this.tools = structured ? withSchemas(plain) : plain;
   }

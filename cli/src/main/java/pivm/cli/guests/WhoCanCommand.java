@@ -6,8 +6,6 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.AccessQueries;
-import pivm.engine.answers.InventoryQuery;
-import pivm.engine.orders.Manager;
 import pivm.engine.report.AccessAnswer;
 import pivm.engine.report.PrintableText;
 
@@ -34,16 +32,13 @@ public final class WhoCanCommand implements Command {
           .usage(
               "Say what to ask, such as: pivm who-can delete db-1, or pivm who-can --user anna@pve");
     }
-    try (Manager manager = call.manager()) {
-      AccessAnswer answer =
-          manager.ask(new AccessQueries.WhoCan(manager.ask(InventoryQuery.OUTLINE), words, user));
-      if (call.output().json()) {
-        call.output().json(answer.json());
-      } else {
-        print(answer, call.output());
-      }
-      return answer.unknown().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
+    AccessAnswer answer = call.ask(seen -> new AccessQueries.WhoCan(seen, words, user));
+    if (call.output().json()) {
+      call.output().json(answer.json());
+    } else {
+      print(answer, call.output());
     }
+    return answer.unknown().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }
 
   private static void print(AccessAnswer answer, CommandOutput output) {

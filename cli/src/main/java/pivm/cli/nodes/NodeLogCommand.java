@@ -1,15 +1,12 @@
 package pivm.cli.nodes;
 
-import java.util.List;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.cluster.NodeQuery;
 import pivm.engine.observe.trouble.NodeLog;
-import pivm.engine.orders.Manager;
 import pivm.engine.report.PrintableText;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.ReadValues;
@@ -47,26 +44,19 @@ final class NodeLogCommand implements Command {
             given.text("--until", ""),
             given.has("--previous-boot"),
             given.number("--limit", USUAL, 1, MOST));
-    try (Manager manager = call.manager()) {
-      NodeLog.Excerpt log =
-          manager.ask(new NodeQuery.Log(manager.ask(InventoryQuery.OUTLINE), query, null));
-      log.lines().forEach(line -> ReadValues.report("log", line));
-      if (call.output().json()) {
-        call.output()
-            .json(
-                Json.object()
-                    .put("log", texts(log.lines()))
-                    .put("notes", texts(log.notes()))
-                    .build());
-      } else {
-        log.lines().forEach(line -> call.output().text(PrintableText.line(line) + "\n"));
-        call.printProgress(String.join(" ", log.notes()));
-      }
+    NodeLog.Excerpt log = call.ask(seen -> new NodeQuery.Log(seen, query, null));
+    log.lines().forEach(line -> ReadValues.report("log", line));
+    if (call.output().json()) {
+      call.output()
+          .json(
+              Json.object()
+                  .put("log", Json.texts(log.lines()))
+                  .put("notes", Json.texts(log.notes()))
+                  .build());
+    } else {
+      log.lines().forEach(line -> call.output().text(PrintableText.line(line) + "\n"));
+      call.printProgress(String.join(" ", log.notes()));
     }
     return ExitCode.DONE;
-  }
-
-  private static Json texts(List<String> lines) {
-    return Json.array(lines.stream().<Json>map(Json::of).toList());
   }
 }

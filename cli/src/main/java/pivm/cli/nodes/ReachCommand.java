@@ -8,12 +8,10 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.ReachQuery;
 import pivm.engine.model.reach.Reach;
 import pivm.engine.model.reach.ReachAnswer;
 import pivm.engine.model.reach.ReachQuestion;
-import pivm.engine.orders.Manager;
 import pivm.engine.report.ReachJson;
 import pivm.engine.report.ReachText;
 
@@ -43,24 +41,20 @@ public final class ReachCommand implements Command {
   public ExitCode run(CommandCall call) throws InterruptedException {
     ReachQuestion question = question(call.parsed());
     Reach expected = expected(call.parsed());
-    try (Manager manager = call.manager()) {
-      ReachAnswer answer =
-          manager.ask(new ReachQuery(manager.ask(InventoryQuery.OUTLINE), question));
-      if (call.output().json()) {
-        call.output().json(ReachJson.of(answer));
-      } else {
-        ReachText.lines(answer)
-            .forEach(line ->
-                call.output()
-                    .line(call.output().style().unicode() ? line : line.replace("→", "->")));
-      }
-      if (question.to() == null && !call.parsed().has("--expect")) {
-        return answer.hasUnknown() ? ExitCode.PARTLY_DONE : ExitCode.DONE;
-      }
-      return answer.found().contains(expected == Reach.OPEN ? Reach.CLOSED : Reach.OPEN)
-          ? ExitCode.DIFFERENCES
-          : answer.found().contains(Reach.UNKNOWN) ? ExitCode.PARTLY_DONE : ExitCode.DONE;
+    ReachAnswer answer = call.ask(seen -> new ReachQuery(seen, question));
+    if (call.output().json()) {
+      call.output().json(ReachJson.of(answer));
+    } else {
+      ReachText.lines(answer)
+          .forEach(line ->
+              call.output().line(call.output().style().unicode() ? line : line.replace("→", "->")));
     }
+    if (question.to() == null && !call.parsed().has("--expect")) {
+      return answer.hasUnknown() ? ExitCode.PARTLY_DONE : ExitCode.DONE;
+    }
+    return answer.found().contains(expected == Reach.OPEN ? Reach.CLOSED : Reach.OPEN)
+        ? ExitCode.DIFFERENCES
+        : answer.found().contains(Reach.UNKNOWN) ? ExitCode.PARTLY_DONE : ExitCode.DONE;
   }
 
   private static ReachQuestion question(ParsedArguments parsed) {

@@ -6,11 +6,8 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.cluster.TaskReport;
-import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeTask;
-import pivm.engine.orders.Manager;
 import pivm.engine.report.PrintableText;
 import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
@@ -31,32 +28,30 @@ final class TaskShowCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
-    try (Manager manager = call.manager()) {
-      Inventory seen = manager.ask(InventoryQuery.OUTLINE);
-      TaskReport found =
-          manager.ask(new TaskReport.One(seen, call.parsed().parameters().getFirst()));
-      call.printUnread(found.unread());
-      NodeTask task = found.tasks().getFirst().task();
-      List<String> log = found.tasks().getFirst().log();
-      log.forEach(line -> ReadValues.report("log", line));
-      CommandOutput output = call.output();
-      if (output.json()) {
-        output.json(json(task).with("log", Json.array(log.stream().<Json>map(Json::of).toList())));
-        return ExitCode.DONE;
-      }
-      log.forEach(line -> output.text(PrintableText.line(line) + "\n"));
 
-      output.line(
-          "\n"
-              + PrintableText.line(
-                  "%s on %s, %s, by %s: %s"
-                      .formatted(
-                          task.title(seen),
-                          task.upid().node(),
-                          output.dates().moment(task.start()),
-                          task.upid().user(),
-                          found.tasks().getFirst().result())));
+    TaskReport found =
+        call.ask(seen -> new TaskReport.One(seen, call.parsed().parameters().getFirst()));
+    call.printUnread(found.unread());
+    NodeTask task = found.tasks().getFirst().task();
+    List<String> log = found.tasks().getFirst().log();
+    log.forEach(line -> ReadValues.report("log", line));
+    CommandOutput output = call.output();
+    if (output.json()) {
+      output.json(json(task).with("log", Json.texts(log)));
+      return ExitCode.DONE;
     }
+    log.forEach(line -> output.text(PrintableText.line(line) + "\n"));
+
+    output.line(
+        "\n"
+            + PrintableText.line(
+                "%s on %s, %s, by %s: %s"
+                    .formatted(
+                        found.tasks().getFirst().title(),
+                        task.upid().node(),
+                        output.dates().moment(task.start()),
+                        task.upid().user(),
+                        found.tasks().getFirst().result())));
     return ExitCode.DONE;
   }
 

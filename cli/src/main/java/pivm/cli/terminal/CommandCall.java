@@ -7,13 +7,17 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.InventoryQuery;
+import pivm.engine.answers.Query;
 import pivm.engine.connect.NewerKeys;
 import pivm.engine.manifests.GuestManifests;
 import pivm.engine.manifests.SavedLogin;
 import pivm.engine.manifests.Workspace;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.settings.Settings;
@@ -264,6 +268,13 @@ public final class CommandCall {
    */
   public Manager manager() {
     return Manager.open(connected(), caller());
+  }
+
+  /** Connects for a single question, which starts from the list of nodes, guests and storages. */
+  public <R> R ask(Function<Inventory, Query<R>> question) throws InterruptedException {
+    try (Manager manager = manager()) {
+      return manager.ask(question.apply(manager.ask(InventoryQuery.OUTLINE)));
+    }
   }
 
   /** Returns PIVM's version, which the build writes into the jar. */

@@ -2,23 +2,21 @@ package pivm.cli.assistant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import pivm.assistant.ToolCatalog;
 import pivm.cli.CommandCatalogue;
 import pivm.cli.terminal.CommandEntry;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.action.Action;
 import pivm.engine.orders.assistant.Capabilities;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
 
 /** Each command is offered to assistants and on the page, or withheld with a reason. */
 class CapabilitiesTest {
-  private static final Path TOOLS =
-      Path.of("../assistant/src/main/resources/pivm/assistant/tools.json");
 
   @Test
   void eachCommandHasOneLineInCommandsTxt() {
@@ -34,8 +32,8 @@ class CapabilitiesTest {
   }
 
   @Test
-  void theToolsAndTasksThatAreNamedExist() throws IOException {
-    String tools = Files.readString(TOOLS);
+  void theToolsAndTasksThatAreNamedExist() {
+    String tools = JsonText.write(Json.array(new ToolCatalog(false).tools()));
     for (Capabilities.Offer offer : Capabilities.offers()) {
       if (offer.hasTool()) {
         List<String> names =

@@ -10,29 +10,25 @@ public final class TasksPage {
   private TasksPage() {}
 
   public static Html of(TaskReport view, boolean onlyFailed) {
-    return Html.of(
-        "<header class=\"lead\"><h1>{}</h1><p><a href=\"{}\">{}</a></p></header><section class=\"panel padded\">{}{}</section>",
+    return TablePage.of(
         onlyFailed ? "Failed tasks" : "Proxmox’s latest tasks",
-        TaskLog.PATH + (onlyFailed ? "" : "?failed=1"),
-        onlyFailed ? "Show all" : "Show only failed tasks",
-        view.tasks().isEmpty()
-            ? new Html("<p>None was found.</p>")
-            : Html.of(
-                "<table class=\"tasks\"><thead><tr><th>Task</th><th>Started</th><th>Result</th></tr></thead><tbody>{}</tbody></table>",
-                Html.all(view.tasks().stream().map(TasksPage::row).toList())),
-        notes(SameReasons.unread(view.unread())));
+        Html.of(
+            "<a href=\"{}\">{}</a>",
+            TaskLog.PATH + (onlyFailed ? "" : "?failed=1"),
+            onlyFailed ? "Show all" : "Show only failed tasks"),
+        List.of("Task", "Node", "Started", "Result"),
+        view.tasks().stream().map(TasksPage::row).toList(),
+        SameReasons.unread(view.unread()));
   }
 
-  private static Html row(TaskReport.Task task) {
-    return Html.of(
-        "<tr><td><a href=\"{}\">{}</a> <span class=\"soft\">on {}</span></td><td>{}</td><td>{}</td></tr>",
-        TaskLog.address(task.task().id()),
-        task.title(),
+  private static List<?> row(TaskReport.Task task) {
+    return List.of(
+        Html.of("<a href=\"{}\">{}</a>", TaskLog.address(task.task().id()), task.title()),
         task.task().upid().node(),
         MomentText.of(task.task().start()),
         task.task().hasFailed()
             ? Html.of("{} <strong>{}</strong>", Icons.icon("no", "loss"), task.result())
-            : Html.of("{}", task.result()));
+            : task.result());
   }
 
   public static Html log(TaskLog view) {
@@ -50,7 +46,7 @@ public final class TasksPage {
         task.task().upid().node(),
         MomentText.of(task.task().start()),
         task.task().upid().user(),
-        notes(
+        TablePage.notes(
             view.skipped() == 0
                 ? List.of()
                 : List.of(
@@ -59,10 +55,5 @@ public final class TasksPage {
                         + " lines: pivm task show "
                         + task.task().id())),
         String.join("\n", task.log()));
-  }
-
-  private static Html notes(List<String> notes) {
-    return Html.all(
-        notes.stream().map(one -> Html.of("<p class=\"small soft\">{}</p>", one)).toList());
   }
 }
