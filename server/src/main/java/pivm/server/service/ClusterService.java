@@ -9,8 +9,9 @@ import pivm.proxmox.json.Json;
  * The operations of the web page on one cluster. Each call needs the user's own Proxmox ticket and
  * has that user's permissions.
  *
- * <p>Related operations are grouped in separate interfaces, each returned by a method without
- * parameters. Calls to those interfaces are forwarded to the manager, just like calls to this one.
+ * <p>Questions about the cluster all go through {@link #answer}. Other operations are grouped in
+ * separate interfaces, each returned by a method without parameters. Calls to those interfaces are
+ * forwarded to the manager, just like calls to this one.
  */
 public interface ClusterService {
 
