@@ -15,6 +15,10 @@ public final class PivmException extends RuntimeException {
     this(exit, List.of(lines), null);
   }
 
+  public PivmException(ExitCode exit, @Nullable Throwable cause, String... lines) {
+    this(exit, List.of(lines), cause);
+  }
+
   /**
    * @param lines one or more sentences, each printed on its own line
    */

@@ -120,7 +120,7 @@ public final class ProxmoxErrors {
           case CHANGED, TRANSIENT -> Remedy.RETRY;
           case ROOT_ONLY, NOT_LIVE, OWN_MISTAKE, EXISTS, MISSING, OTHER -> Remedy.PERSON;
         };
-    return new ProxmoxException.TaskFailed(null, upid, words, remedy);
+    return new ProxmoxException.TaskFailed(upid, words, remedy);
   }
 
   private static Map<String, String> stripped(Map<String, String> errors) {

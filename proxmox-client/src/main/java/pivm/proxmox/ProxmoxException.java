@@ -235,9 +235,8 @@ public abstract sealed class ProxmoxException extends RuntimeException {
   public static final class TaskFailed extends ProxmoxException {
     private final @Nullable Upid upid;
 
-    public TaskFailed(
-        @Nullable ApiCall call, @Nullable Upid upid, String exitStatus, Remedy remedy) {
-      super(call, exitStatus, remedy, null);
+    public TaskFailed(@Nullable Upid upid, String exitStatus, Remedy remedy) {
+      super(null, exitStatus, remedy, null);
       this.upid = upid;
     }
 

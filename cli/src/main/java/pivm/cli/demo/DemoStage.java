@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -81,10 +80,9 @@ final class DemoStage {
   private static PivmException noRoot(Path folder, String reason, @Nullable IOException cause) {
     return new PivmException(
         ExitCode.FAILED,
-        List.of(
-            "The demo can't use " + folder + ": " + reason + ".",
-            "To use another folder: JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=$HOME pivm demo"),
-        cause);
+        cause,
+        "The demo can't use " + folder + ": " + reason + ".",
+        "To use another folder: JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=$HOME pivm demo");
   }
 
   Workspace workspace() {

@@ -164,10 +164,9 @@ public final class SimCommand implements Command {
     } catch (IOException taken) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "Can't listen on " + listen + ": " + taken.getMessage() + ".",
-              "--listen 127.0.0.1:0 picks a free port."),
-          taken);
+          taken,
+          "Can't listen on " + listen + ": " + taken.getMessage() + ".",
+          "--listen 127.0.0.1:0 picks a free port.");
     }
   }
 

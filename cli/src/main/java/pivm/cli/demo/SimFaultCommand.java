@@ -157,7 +157,8 @@ public final class SimFaultCommand implements Command {
   private static PivmException silent(String sentence, @Nullable Throwable why) {
     return new PivmException(
         ExitCode.UNREACHABLE,
-        List.of(sentence, "Set the address, token and fingerprint that pivm sim printed."),
-        why);
+        why,
+        sentence,
+        "Set the address, token and fingerprint that pivm sim printed.");
   }
 }

@@ -229,7 +229,7 @@ public final class Jobs {
       return JobSchedules.inForce(settings, tree, committed);
     } catch (IllegalArgumentException wrong) {
       throw new PivmException(
-          ExitCode.BAD_MANIFEST, List.of(wrong.getMessage() + ".", "Nothing was changed."), wrong);
+          ExitCode.BAD_MANIFEST, wrong, wrong.getMessage() + ".", "Nothing was changed.");
     }
   }
 }

@@ -166,10 +166,9 @@ public final class LoginCommand implements Command {
     } catch (IOException | ProxmoxException failed) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              failed.getMessage() + ".",
-              "Run the same command again to finish, or pivm logout to remove what was created."),
-          failed);
+          failed,
+          failed.getMessage() + ".",
+          "Run the same command again to finish, or pivm logout to remove what was created.");
     }
   }
 

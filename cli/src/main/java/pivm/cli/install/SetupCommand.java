@@ -136,7 +136,7 @@ public final class SetupCommand implements Command {
       start(machine, parts.timers());
       timers(call, machine, installer, parts, new UpdateRestarts(manifests, jobs));
     } catch (Store.Busy busy) {
-      throw new PivmException(ExitCode.FAILED, List.of(String.valueOf(busy.getMessage())), busy);
+      throw new PivmException(ExitCode.FAILED, busy, String.valueOf(busy.getMessage()));
     }
     call.printProgress("\nNext: pivm doctor");
     return ExitCode.DONE;
@@ -280,10 +280,9 @@ public final class SetupCommand implements Command {
     } catch (IOException failed) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              failed.getMessage() + ".",
-              "The completed steps were recorded. Run the same command to continue, or run pivm uninstall to undo those steps."),
-          failed);
+          failed,
+          failed.getMessage() + ".",
+          "The completed steps were recorded. Run the same command to continue, or run pivm uninstall to undo those steps.");
     }
   }
 

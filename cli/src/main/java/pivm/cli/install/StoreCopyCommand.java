@@ -93,8 +93,7 @@ public final class StoreCopyCommand implements Command {
       copies.forEach(one -> locks.add(one.lock()));
       return copies.stream().map(StoreCopy::run).toList();
     } catch (Store.Busy busy) {
-      throw new PivmException(
-          ExitCode.FAILED, List.of("Nothing was copied: " + busy.getMessage()), busy);
+      throw new PivmException(ExitCode.FAILED, busy, "Nothing was copied: " + busy.getMessage());
     } finally {
       locks.forEach(Store.Held::close);
     }

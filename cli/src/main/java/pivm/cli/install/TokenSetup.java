@@ -86,10 +86,9 @@ final class TokenSetup {
     } catch (IOException failed) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              failed.getMessage() + ".",
-              "Run the same command to continue; add --new-token if a token already exists."),
-          failed);
+          failed,
+          failed.getMessage() + ".",
+          "Run the same command to continue; add --new-token if a token already exists.");
     } finally {
       print(tokens.stream().filter(token -> token.secret() != null).toList());
     }

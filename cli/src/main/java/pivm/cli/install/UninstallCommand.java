@@ -115,7 +115,7 @@ public final class UninstallCommand implements Command {
                 gone -> printRemoval(call, gone)));
       }
     } catch (Store.Busy busy) {
-      throw new PivmException(ExitCode.FAILED, List.of(String.valueOf(busy.getMessage())), busy);
+      throw new PivmException(ExitCode.FAILED, busy, String.valueOf(busy.getMessage()));
     }
     boolean failed = stayed.stream().anyMatch(PartRemover.Removal::failed);
     if (folders.contains(state) && !failed) {

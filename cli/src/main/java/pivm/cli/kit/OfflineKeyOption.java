@@ -47,9 +47,7 @@ public final class OfflineKeyOption {
         return OfflineKey.parse(text(stream));
       } catch (IOException failed) {
         throw new PivmException(
-            ExitCode.FAILED,
-            List.of(file + " can't be read: " + SafeFile.why(failed) + "."),
-            failed);
+            ExitCode.FAILED, failed, file + " can't be read: " + SafeFile.why(failed) + ".");
       }
     }
     String given =

@@ -224,9 +224,7 @@ public final class SecretEncryptCommand implements Command {
       return secret.seal(recipients);
     } catch (IllegalArgumentException wrong) {
       throw new PivmException(
-          ExitCode.BAD_MANIFEST,
-          List.of(SecretRecipients.FILE + ": " + wrong.getMessage() + "."),
-          wrong);
+          ExitCode.BAD_MANIFEST, wrong, SecretRecipients.FILE + ": " + wrong.getMessage() + ".");
     }
   }
 
@@ -252,7 +250,7 @@ public final class SecretEncryptCommand implements Command {
     try {
       return new SecretSource(call.shell().environment(), call.shell().directory()).read(reference);
     } catch (SecretUnavailable none) {
-      throw new PivmException(ExitCode.FAILED, List.of(none.getMessage() + "."), none);
+      throw new PivmException(ExitCode.FAILED, none, none.getMessage() + ".");
     }
   }
 }

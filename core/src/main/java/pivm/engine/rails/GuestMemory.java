@@ -22,7 +22,7 @@ public final class GuestMemory {
     if (config == null) {
       return reported(guest);
     }
-    Long configured = parse(config.value("memory"));
+    Long configured = ConfiguredMemory.bytes(config.value("memory"));
     return configured == null ? null : (Long) Math.max(configured, guest.maxMemory());
   }
 
@@ -34,7 +34,7 @@ public final class GuestMemory {
    */
   public static @Nullable Long next(ObservedGuest guest) {
     GuestConfig config = guest.config();
-    return config == null ? reported(guest) : parse(config.next("memory"));
+    return config == null ? reported(guest) : ConfiguredMemory.bytes(config.next("memory"));
   }
 
   /** If the configuration was not read, returns the memory shown in the cluster's resource list. */
@@ -43,23 +43,13 @@ public final class GuestMemory {
   }
 
   /**
-   * Parses the value of {@code memory}, in MiB.
-   *
-   * @param text null for the default
-   * @return the memory in bytes; null if the value is invalid
-   */
-  public static @Nullable Long parse(@Nullable String text) {
-    return ConfiguredMemory.bytes(text);
-  }
-
-  /**
-   * Parses the value that a step sets, like {@link #parse}; null if the step doesn't set the
-   * memory.
+   * Parses the value that a step sets, like {@link ConfiguredMemory#bytes}; null if the step
+   * doesn't set the memory.
    */
   static @Nullable Long set(@Nullable Setting setting) {
     return switch (setting) {
       case null -> null;
-      case Setting.Value(String text) -> parse(text);
+      case Setting.Value(String text) -> ConfiguredMemory.bytes(text);
       case Setting.Unset _ -> ConfiguredMemory.DEFAULT;
       case Setting.Secret _ -> null;
     };

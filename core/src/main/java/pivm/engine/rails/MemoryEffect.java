@@ -1,6 +1,7 @@
 package pivm.engine.rails;
 
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ConfiguredMemory;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
@@ -142,7 +143,7 @@ public record MemoryEffect(String node, @Nullable Long bytes, long total, @Nulla
    */
   static @Nullable Long configured(Operation.Configure configure) {
     return configure.delete().contains("memory")
-        ? GuestMemory.parse(null)
+        ? ConfiguredMemory.bytes(null)
         : GuestMemory.set(configure.set().get("memory"));
   }
 

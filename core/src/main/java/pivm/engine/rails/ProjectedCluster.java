@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.access.AccessState;
+import pivm.engine.model.inventory.ConfiguredMemory;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Setting;
@@ -368,7 +369,7 @@ public final class ProjectedCluster {
         // Only the step that starts it knows the memory in its backup.
         return null;
       }
-      return memory == null ? GuestMemory.parse(null) : GuestMemory.set(memory);
+      return memory == null ? ConfiguredMemory.bytes(null) : GuestMemory.set(memory);
     }
     return source == null ? null : source.next();
   }

@@ -3,8 +3,6 @@ package pivm.engine.report;
 import java.util.List;
 import pivm.engine.model.firewall.Addresses;
 import pivm.engine.model.firewall.Services;
-import pivm.engine.model.inventory.Address;
-import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.reach.ConnectionChange;
 import pivm.engine.model.reach.Party;
 import pivm.engine.model.reach.ReachAnswer;
@@ -40,21 +38,8 @@ public final class ReachJson {
     ConnectionChange.End members = end.members();
     return Json.object()
         .put("name", end.words())
-        .put(
-            "guests",
-            Json.array(
-                members.hosts().stream()
-                    .map(Subject::address)
-                    .filter(Address::isGuest)
-                    .map(one -> Json.of(one.vmid()))
-                    .toList()))
-        .put(
-            "nodes",
-            Json.texts(
-                members.hosts().stream()
-                    .filter(one -> !one.address().isGuest())
-                    .map(Subject::name)
-                    .toList()))
+        .put("guests", Json.array(members.vmids().stream().map(Json::of).toList()))
+        .put("nodes", Json.texts(members.nodes()))
         .put(
             "addresses",
             Json.texts(

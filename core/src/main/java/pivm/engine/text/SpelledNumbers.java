@@ -3,6 +3,7 @@ package pivm.engine.text;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** Formats numbers for messages. */
 public final class SpelledNumbers {
@@ -91,5 +92,11 @@ public final class SpelledNumbers {
     return all.size() < 2
         ? String.join("", all)
         : String.join(", ", all.subList(0, all.size() - 1)) + " and " + all.getLast();
+  }
+
+  /** Names the first few, and counts the rest: {@code a, b and 3 more}. */
+  public static String first(int most, Collection<?> all) {
+    String named = all.stream().limit(most).map(String::valueOf).collect(Collectors.joining(", "));
+    return all.size() <= most ? named : named + " and " + (all.size() - most) + " more";
   }
 }

@@ -387,13 +387,12 @@ public record ClusterConnection(
     } catch (IllegalArgumentException malformed) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              "The API token can't be used: " + malformed.getMessage() + ".",
-              "It comes from " + settings.source(key).label() + "."),
-          malformed);
+          malformed,
+          "The API token can't be used: " + malformed.getMessage() + ".",
+          "It comes from " + settings.source(key).label() + ".");
     } catch (SecretUnavailable unavailable) {
       throw new PivmException(
-          ExitCode.WRONG_USAGE, List.of(String.valueOf(unavailable.getMessage())), unavailable);
+          ExitCode.WRONG_USAGE, unavailable, String.valueOf(unavailable.getMessage()));
     }
   }
 

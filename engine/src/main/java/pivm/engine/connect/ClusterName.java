@@ -47,9 +47,7 @@ public final class ClusterName {
         before -> {
           var names = new java.util.TreeMap<>(before.asObject().members());
           names.put(endpoint, Json.of(name));
-          Json.Builder after = Json.object();
-          names.forEach(after::put);
-          return after.build();
+          return new Json.Obj(names);
         });
   }
 

@@ -103,8 +103,8 @@ public final class SshNodes implements NodeShell {
     } catch (IllegalArgumentException wrong) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of("The ssh settings can't be used: " + wrong.getMessage() + "."),
-          wrong);
+          wrong,
+          "The ssh settings can't be used: " + wrong.getMessage() + ".");
     }
   }
 
@@ -248,7 +248,7 @@ public final class SshNodes implements NodeShell {
   public static PivmException failure(IOException cause) {
     return new PivmException(
         cause instanceof Refused ? ExitCode.NOT_PERMITTED : ExitCode.UNREACHABLE,
-        List.of("Nothing was changed: " + cause.getMessage() + "."),
-        cause);
+        cause,
+        "Nothing was changed: " + cause.getMessage() + ".");
   }
 }

@@ -74,10 +74,9 @@ public final class GuestManifests {
     } catch (IllegalArgumentException noManifest) {
       throw new PivmException(
           ExitCode.BAD_MANIFEST,
-          List.of(
-              workspace.relative(file) + ": " + noManifest.getMessage() + ".",
-              "Nothing was changed. Check again with: pivm validate"),
-          noManifest);
+          noManifest,
+          workspace.relative(file) + ": " + noManifest.getMessage() + ".",
+          "Nothing was changed. Check again with: pivm validate");
     }
   }
 

@@ -3,7 +3,6 @@ package pivm.engine.manifests;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -62,10 +61,9 @@ public final class ManifestEditLock {
         if (tries == TRIES) {
           throw new PivmException(
               ExitCode.FAILED,
-              List.of(
-                  "Another user or program keeps changing " + changed.file() + ".",
-                  "Nothing was written; try again once the file has been saved."),
-              changed);
+              changed,
+              "Another user or program keeps changing " + changed.file() + ".",
+              "Nothing was written; try again once the file has been saved.");
         }
       }
     }

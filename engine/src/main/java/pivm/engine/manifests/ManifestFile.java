@@ -237,13 +237,12 @@ public final class ManifestFile<T> {
     } catch (IOException unreadable) {
       throw new PivmException(
           ExitCode.BAD_MANIFEST,
-          List.of(
-              "The manifest "
-                  + workspace.relative(file)
-                  + " can't be read: "
-                  + SafeFile.why(unreadable)
-                  + ". Nothing was changed."),
-          unreadable);
+          unreadable,
+          "The manifest "
+              + workspace.relative(file)
+              + " can't be read: "
+              + SafeFile.why(unreadable)
+              + ". Nothing was changed.");
     }
   }
 }

@@ -80,8 +80,8 @@ final class SettingsFile {
     } catch (IOException unreadable) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(file + " can't be read: " + SafeFile.why(unreadable) + "."),
-          unreadable);
+          unreadable,
+          file + " can't be read: " + SafeFile.why(unreadable) + ".");
     }
   }
 

@@ -33,9 +33,7 @@ public final class Stores {
       return url == null ? null : DatabaseAddress.parse(url);
     } catch (IllegalArgumentException wrong) {
       throw new PivmException(
-          ExitCode.WRONG_USAGE,
-          List.of("store.url is invalid; " + wrong.getMessage() + "."),
-          wrong);
+          ExitCode.WRONG_USAGE, wrong, "store.url is invalid; " + wrong.getMessage() + ".");
     }
   }
 
@@ -85,7 +83,7 @@ public final class Stores {
       return new SecretSource(workspace.environment(), workspace.directory()).read(reference);
     } catch (SecretUnavailable missing) {
       throw new PivmException(
-          ExitCode.WRONG_USAGE, List.of(key.path() + ": " + missing.getMessage()), missing);
+          ExitCode.WRONG_USAGE, missing, key.path() + ": " + missing.getMessage());
     }
   }
 

@@ -9,6 +9,7 @@ import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.Proxmox;
 
 /**
@@ -51,13 +52,9 @@ final class AddressReading {
     unread.forEach(
         one -> subjects.computeIfAbsent(one.reason(), _ -> new ArrayList<>()).add(one.subject()));
     return subjects.entrySet().stream()
-        .map(entry -> new UnreadPart("addresses of " + some(entry.getValue()), entry.getKey()))
+        .map(entry ->
+            new UnreadPart(
+                "addresses of " + SpelledNumbers.first(SHOWN, entry.getValue()), entry.getKey()))
         .toList();
-  }
-
-  private static String some(List<String> subjects) {
-    int more = subjects.size() - SHOWN;
-    return String.join(", ", subjects.subList(0, Math.min(SHOWN, subjects.size())))
-        + (more > 0 ? " and " + more + " more" : "");
   }
 }

@@ -18,6 +18,7 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.GuestSelector;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.NetworkQuery;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.InterfaceEntry;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.config.Subnet;
@@ -121,10 +122,7 @@ public record GuestFinder(Proxmox proxmox, Observer observer) {
     List<String> ids =
         guests.stream().filter(which).map(one -> String.valueOf(one.vmid())).toList();
     if (!ids.isEmpty()) {
-      int more = ids.size() - SHOWN;
-      String some = String.join(", ", ids.subList(0, Math.min(SHOWN, ids.size())));
-      unread.add(
-          new UnreadPart("guests " + some + (more > 0 ? " and " + more + " more" : ""), reason));
+      unread.add(new UnreadPart("guests " + SpelledNumbers.first(SHOWN, ids), reason));
     }
   }
 

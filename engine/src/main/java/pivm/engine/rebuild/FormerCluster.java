@@ -21,6 +21,7 @@ import pivm.engine.kinds.datacenter.access.AccessNames;
 import pivm.engine.kinds.datacenter.ha.HaRows;
 import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.kinds.guest.restore.RebuildPlanner;
+import pivm.engine.model.inventory.ConfiguredMemory;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -31,7 +32,6 @@ import pivm.engine.model.operation.RebuildOperation;
 import pivm.engine.plan.record.LostGuest;
 import pivm.engine.procedures.kit.Kit;
 import pivm.engine.rails.FormerMemory;
-import pivm.engine.rails.GuestMemory;
 import pivm.engine.report.NameList;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
@@ -154,7 +154,7 @@ final class FormerCluster {
       for (Kit.KeptGuest one : kept.values()) {
         ObservedGuest back = seen.guest(one.vmid());
         if (one.running() && back != null && back.node().equals(node)) {
-          Long bytes = GuestMemory.parse(kit.config(one).get("memory"));
+          Long bytes = ConfiguredMemory.bytes(kit.config(one).get("memory"));
           Long total = kit.memory(one.node());
           if (bytes != null && total != null) {
             guests.put(one.vmid(), bytes);

@@ -58,7 +58,7 @@ public record RebuildStart(ClusterManager manager, @Nullable Kit kit) {
     try {
       return new FileStore(downloads(manager)).lock("rebuild");
     } catch (Store.Busy busy) {
-      throw new PivmException(ExitCode.FAILED, List.of(String.valueOf(busy.getMessage())), busy);
+      throw new PivmException(ExitCode.FAILED, busy, String.valueOf(busy.getMessage()));
     }
   }
 

@@ -93,8 +93,7 @@ final class CallRunner {
           null, end.message().replace("; pivm resume checks the result", ""), true, refusal);
     }
     if (end.status() == StepStatus.REFUSED || end.status() == StepStatus.SKIPPED) {
-      throw new ProxmoxException.TaskFailed(
-          null, null, end.message(), ProxmoxException.Remedy.PERSON);
+      throw new ProxmoxException.TaskFailed(null, end.message(), ProxmoxException.Remedy.PERSON);
     }
     if (end.status() == StepStatus.FAILED
         && refusal != null

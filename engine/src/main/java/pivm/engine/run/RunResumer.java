@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.OwedStart;
@@ -212,7 +211,7 @@ public final class RunResumer {
   }
 
   private static Step step(JournalRecord.Intent intent) {
-    return new Step(intent.step(), new TreeSet<>(), intent.operation(), intent.node());
+    return new Step(intent.step(), List.of(), intent.operation(), intent.node());
   }
 
   /** Settles a single step. */

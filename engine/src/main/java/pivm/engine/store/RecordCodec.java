@@ -21,7 +21,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.GuestType;
@@ -169,6 +171,15 @@ public record RecordCodec(
     Json.Builder form = shared.toBuilder();
     members(value, form::put);
     return form.build();
+  }
+
+  /** Returns the change of a document that reads its content, edits that, and writes it again. */
+  public <T> UnaryOperator<Json> editing(Function<Json, T> read, Consumer<? super T> edit) {
+    return before -> {
+      T content = read.apply(before);
+      edit.accept(content);
+      return json(content);
+    };
   }
 
   private void members(Record value, BiConsumer<String, Json> each) {

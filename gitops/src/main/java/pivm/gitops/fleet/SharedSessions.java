@@ -67,13 +67,7 @@ public record SharedSessions(Workspace settings, String place, TimeSource time) 
 
   private void change(Consumer<List<Entry>> change) {
     Stores.installation(settings)
-        .change(
-            document(),
-            before -> {
-              List<Entry> all = open(before);
-              change.accept(all);
-              return RecordCodec.COMMON.json(all);
-            });
+        .change(document(), RecordCodec.COMMON.editing(this::open, change));
   }
 
   private List<Entry> open(Json document) {

@@ -47,11 +47,9 @@ final class WakeUps {
     try {
       store.change(
           DOCUMENT,
-          before -> {
-            Map<String, Long> counts = RecordCodec.COMMON.map(Long.class, before);
-            clusters.forEach(name -> counts.merge(name, 1L, Long::sum));
-            return RecordCodec.COMMON.json(counts);
-          });
+          RecordCodec.COMMON.editing(
+              before -> RecordCodec.COMMON.map(Long.class, before),
+              counts -> clusters.forEach(name -> counts.merge(name, 1L, Long::sum))));
     } catch (StoreUnavailable away) {
       unsent.addAll(clusters);
       throw away;

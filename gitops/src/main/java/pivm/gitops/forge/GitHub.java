@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.gitops.git.GitException;
+import pivm.proxmox.config.PercentEscapes;
 import pivm.proxmox.json.Json;
 
 /** A repository on GitHub or GitHub Enterprise. */
@@ -83,7 +84,7 @@ final class GitHub extends PullForge {
   private List<Json.Obj> rules(String branch) throws GitException, InterruptedException {
     try {
       return api.list(
-          repository + "/rules/branches/" + PathText.part(branch) + "?" + page(),
+          repository + "/rules/branches/" + PercentEscapes.url(branch) + "?" + page(),
           "the forge didn't return the rules for " + branch);
     } catch (GitException refused) {
       throw refused.reason().contains("Upgrade to GitHub")
@@ -132,7 +133,7 @@ final class GitHub extends PullForge {
   @Override
   public boolean mayWrite(String login) throws GitException, InterruptedException {
     ForgeApi.Response response =
-        api.get(repository + "/collaborators/" + PathText.part(login) + "/permission");
+        api.get(repository + "/collaborators/" + PercentEscapes.url(login) + "/permission");
     return response.done()
         && List.of("admin", "write")
             .contains(response.body().asObject().text("permission", "none"));

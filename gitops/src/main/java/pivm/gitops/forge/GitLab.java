@@ -6,6 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.gitops.git.GitException;
 import pivm.gitops.git.RepositoryAddress;
+import pivm.proxmox.config.PercentEscapes;
 import pivm.proxmox.json.Json;
 
 /** A project on GitLab. */
@@ -20,7 +21,7 @@ final class GitLab implements Forge {
 
   GitLab(String web, String name, String token) {
     this.api = new ForgeApi(api(web), Map.of("PRIVATE-TOKEN", token));
-    this.project = "/projects/" + PathText.part(name);
+    this.project = "/projects/" + PercentEscapes.url(name);
     this.pages = web + "/" + name;
   }
 
@@ -77,7 +78,7 @@ final class GitLab implements Forge {
     }
     Json.Obj rules =
         api.object(
-            project + "/repository/branches/" + PathText.part(branch),
+            project + "/repository/branches/" + PercentEscapes.url(branch),
             "the forge didn't return " + branch);
     if (rules.flag("can_push")) {
       return login() + " can push to " + branch;
@@ -94,7 +95,7 @@ final class GitLab implements Forge {
   public boolean mayWrite(String login) throws GitException, InterruptedException {
     return api
         .list(
-            project + "/members/all?query=" + PathText.part(login) + "&" + PAGE,
+            project + "/members/all?query=" + PercentEscapes.url(login) + "&" + PAGE,
             "the forge didn't return the list of users with write access")
         .stream()
         .filter(member -> member.text("username", "").equals(login))
@@ -136,7 +137,7 @@ final class GitLab implements Forge {
         .list(
             project
                 + "/merge_requests?state=opened&target_branch="
-                + PathText.part(into)
+                + PercentEscapes.url(into)
                 + "&"
                 + PAGE,
             "the forge didn't return the merge requests")

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.gitops.git.GitException;
+import pivm.proxmox.config.PercentEscapes;
 import pivm.proxmox.json.Json;
 
 /** A repository on Gitea or Forgejo, which have the same API. */
@@ -38,7 +39,8 @@ final class Gitea extends PullForge {
     }
     Json.Obj rules =
         api.object(
-            repository + "/branches/" + PathText.part(branch), "the forge didn't return " + branch);
+            repository + "/branches/" + PercentEscapes.url(branch),
+            "the forge didn't return " + branch);
     if (rules.flag("user_can_push")) {
       return login() + " can push to " + branch;
     }
@@ -51,7 +53,7 @@ final class Gitea extends PullForge {
   @Override
   public boolean mayWrite(String login) throws GitException, InterruptedException {
     ForgeApi.Response response =
-        api.get(repository + "/collaborators/" + PathText.part(login) + "/permission");
+        api.get(repository + "/collaborators/" + PercentEscapes.url(login) + "/permission");
     if (response.status() != 403) {
       return response.done()
           && List.of("owner", "admin", "write")

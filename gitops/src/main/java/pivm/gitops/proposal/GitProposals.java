@@ -97,8 +97,9 @@ public final class GitProposals implements Proposals, ManifestRepository.Branch 
             case REFUSED -> ExitCode.NOT_PERMITTED;
             case MISSING, UNUSABLE, FAILED -> ExitCode.FAILED;
           },
-          List.of(name + ": " + refused.reason() + ".", advice),
-          refused);
+          refused,
+          name + ": " + refused.reason() + ".",
+          advice);
     }
   }
 

@@ -33,7 +33,6 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.ComparedObject;
 import pivm.engine.model.plan.Comparison;
 import pivm.engine.model.plan.FieldChange;
@@ -663,13 +662,11 @@ public final class CollectionPlanner implements KindPlanner {
             : inventory.firstOnlineNode();
     // The objects of a family may share a file, and so that file's digest.
     return new Step(
-        row.word() + "/" + difference.id() + "/" + difference.action().word(),
-        review.after(),
-        operation,
-        node,
-        ChangeEffect.NONE,
-        0,
-        new TreeSet<>(List.of(row.family().word())));
+            row.word() + "/" + difference.id() + "/" + difference.action().word(),
+            review.after(),
+            operation,
+            node)
+        .withLanes(List.of(row.family().word()));
   }
 
   /** The last of a family's collections that has changes shows them. */

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
 
@@ -90,14 +89,8 @@ public abstract class StagedCommit implements FamilyCommit {
             reader);
     all.replaceAll(step -> selected.test(step) ? after(step, id).inTransaction(id) : step);
     all.add(
-        new Step(
-                id,
-                after,
-                commit,
-                members.getFirst().node(),
-                ChangeEffect.NONE,
-                0,
-                members.getFirst().lanes())
+        new Step(id, after, commit, members.getFirst().node())
+            .withLanes(members.getFirst().lanes())
             .inTransaction(id));
     return commit;
   }

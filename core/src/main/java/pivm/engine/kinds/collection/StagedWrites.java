@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.Place;
@@ -50,7 +49,7 @@ public record StagedWrites(Family family, List<CommitOperation.Write> writes) {
     return writes.stream()
         .map(CommitOperation.Write::operation)
         .filter(one -> !one.kind().equals(row.kind()))
-        .map(one -> new Step(one.subject(), new TreeSet<>(), one, ""))
+        .map(one -> new Step(one.subject(), List.of(), one, ""))
         .toList();
   }
 

@@ -82,20 +82,13 @@ final class ActionSteps {
     // Raw lines that were read in addition aren't part of what a run compares.
     ObservedGuest listed = Objects.requireNonNullElse(inventory.guest(vmid), guest);
     var basis = new TreeMap<Integer, PlanBasis>(Map.of(vmid, GuestBasis.of(vmid, listed)));
-    return Planner.assemble(
-        List.of(change),
-        chain.steps(),
-        List.of(),
-        inventory.unknown(),
-        basis,
-        List.of(action.toString()));
+    return Planner.ofOne(change, chain.steps(), inventory, basis, action.toString());
   }
 
   /** Returns a plan without steps. */
   Plan without(@Nullable Obstacle obstacle) {
     List<Obstacle> obstacles = obstacle == null ? List.of() : List.of(obstacle);
-    return Planner.assemble(
-        List.of(), List.of(), obstacles, inventory.unknown(), new TreeMap<>(), List.of());
+    return Planner.refused(obstacles, inventory.unknown());
   }
 
   void add(String name, Operation operation, ChangeEffect effect) {

@@ -48,10 +48,7 @@ public record RunOptionSteps(RunOptions runOptions, DesiredState declared, Inven
     List<Step> steps = new ArrayList<>(plan.steps());
     steps.add(
         new Step(
-            vmid + "/file-system-" + disk,
-            new TreeSet<>(),
-            new FileSystemGrowth(vmid, disk),
-            vm.node()));
+            vmid + "/file-system-" + disk, List.of(), new FileSystemGrowth(vmid, disk), vm.node()));
     List<FieldChange> fields = new ArrayList<>(List.of(enlarged(disk)));
     List<Change> changes = new ArrayList<>(plan.changes());
     changes.stream().filter(one -> concerns(one, vmid)).forEach(one -> fields.addAll(one.fields()));
@@ -153,7 +150,7 @@ public record RunOptionSteps(RunOptions runOptions, DesiredState declared, Inven
 
   private static Step following(Step step, String name, Operation operation) {
     String node = step.operation() instanceof Operation.Migrate move ? move.target() : step.node();
-    return new Step(step.vmid() + "/" + name, new TreeSet<>(List.of(step.id())), operation, node);
+    return new Step(step.vmid() + "/" + name, List.of(step.id()), operation, node);
   }
 
   private static boolean concerns(Change change, int vmid) {

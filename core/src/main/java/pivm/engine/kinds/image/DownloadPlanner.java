@@ -14,7 +14,6 @@ import pivm.engine.model.manifest.ImageSource;
 import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.space.DownloadedData;
@@ -71,13 +70,11 @@ final class DownloadPlanner {
   private Step step(ImageOperation operation, String word) {
     var lanes = new TreeSet<>(Set.of("image " + volume(), "image from " + origin().address()));
     return new Step(
-        "images/" + place.node() + "/" + volume() + "/" + word,
-        new TreeSet<>(),
-        operation,
-        place.node(),
-        ChangeEffect.NONE,
-        0,
-        lanes);
+            "images/" + place.node() + "/" + volume() + "/" + word,
+            List.of(),
+            operation,
+            place.node())
+        .withLanes(lanes);
   }
 
   private ImageOperation.Fetch operation() {

@@ -25,7 +25,6 @@ import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.ComparedObject;
 import pivm.engine.model.plan.Comparison;
 import pivm.engine.model.plan.FieldSelection;
@@ -425,13 +424,11 @@ final class ImageDraft {
             : fetches.getOrDefault(key(place, obsoleteFile.entry()), Set.of());
     steps.add(
         new Step(
-            "images/" + place.node() + "/" + obsoleteFile.volume() + "/delete",
-            new TreeSet<>(after),
-            new ImageOperation.Delete(place.storage(), obsoleteFile.volume(), true),
-            place.node(),
-            ChangeEffect.NONE,
-            0,
-            new TreeSet<>(Set.of("image " + obsoleteFile.volume()))));
+                "images/" + place.node() + "/" + obsoleteFile.volume() + "/delete",
+                after,
+                new ImageOperation.Delete(place.storage(), obsoleteFile.volume(), true),
+                place.node())
+            .withLanes(Set.of("image " + obsoleteFile.volume())));
     changes.add(
         new Change(
             ImageOperation.KIND,

@@ -66,7 +66,7 @@ final class ImageUses {
   Set<String> origins(String storage) {
     var origins = new TreeSet<String>();
     for (DesiredGuest guest : desired.guests()) {
-      String origin = origin(guest);
+      String origin = guest.origin().file();
       if (origin != null && origin.startsWith(storage + ":")) {
         origins.add(origin);
       }
@@ -74,19 +74,8 @@ final class ImageUses {
     return origins;
   }
 
-  /** The image or template from which a guest is created; null if there isn't one. */
-  private static @Nullable String origin(DesiredGuest guest) {
-    return switch (guest.origin()) {
-      case Origin.ContainerTemplate(String template) -> template;
-      case Origin.Iso(String iso) -> iso;
-      case Origin.DiskImage(String image) -> image;
-      case Origin.Clone _, Origin.Named _, Origin.Image _, Origin.Existing _, Origin.Blank _ ->
-          null;
-    };
-  }
-
   private static boolean names(DesiredGuest guest, String volume) {
-    String origin = origin(guest);
+    String origin = guest.origin().file();
     if (origin != null && (origin.equals(volume) || origin.startsWith(volume + "/"))) {
       return true;
     }

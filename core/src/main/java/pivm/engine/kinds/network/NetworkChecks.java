@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.config.Subnet;
 
 /** Checks that a new network configuration leaves the node reachable and its guests connected. */
@@ -230,7 +231,7 @@ final class NetworkChecks {
         problems.add(
             bridge.name()
                 + " would be removed, but "
-                + listed(users)
+                + SpelledNumbers.first(5, users)
                 + (users.size() == 1 ? " has" : " have")
                 + " a card on it; move "
                 + (users.size() == 1 ? "it" : "them")
@@ -239,7 +240,7 @@ final class NetworkChecks {
         problems.add(
             bridge.name()
                 + " would be removed, and PIVM can't see the network devices of "
-                + listed(facts.unseen())
+                + SpelledNumbers.first(5, facts.unseen())
                 + "; grant VM.Audit on /vms");
       } else if (then != null) {
         stillConnected(bridge, then, users);
@@ -254,20 +255,17 @@ final class NetworkChecks {
       problems.add(
           bridge.name()
               + " would no longer be VLAN-aware, but "
-              + listed(tagged)
+              + SpelledNumbers.first(5, tagged)
               + " use VLAN tags on it; keep it VLAN-aware");
     }
     if (!users.isEmpty() && !bridge.members().isEmpty() && then.members().isEmpty()) {
-      notes.add(bridge.name() + " loses its last port: " + listed(users) + " will be cut off");
+      notes.add(
+          bridge.name()
+              + " loses its last port: "
+              + SpelledNumbers.first(5, users)
+              + " will be cut off");
       cutOff.addAll(users);
     }
-  }
-
-  private static String listed(List<String> names) {
-    int most = 5;
-    return names.size() <= most
-        ? String.join(", ", names)
-        : String.join(", ", names.subList(0, most)) + " and " + (names.size() - most) + " more";
   }
 
   private void corosync() {

@@ -120,22 +120,16 @@ public final class NetworkPlanner implements KindPlanner {
     var locks = new TreeSet<>(List.of("network of " + node));
     List<Step> steps =
         List.of(
+            new Step(stage, List.of(), new NetworkOperation.Restage(node, basis), node)
+                .withEffect(ChangeEffect.LIVE)
+                .withLanes(locks),
             new Step(
-                stage,
-                new TreeSet<>(),
-                new NetworkOperation.Restage(node, basis),
-                node,
-                ChangeEffect.LIVE,
-                0,
-                locks),
-            new Step(
-                KIND + "/" + node + "/apply",
-                new TreeSet<>(List.of(stage)),
-                new NetworkOperation.Apply(node, options.seconds(), options.keep()),
-                node,
-                ChangeEffect.LIVE,
-                0,
-                locks));
+                    KIND + "/" + node + "/apply",
+                    List.of(stage),
+                    new NetworkOperation.Apply(node, options.seconds(), options.keep()),
+                    node)
+                .withEffect(ChangeEffect.LIVE)
+                .withLanes(locks));
     List<String> notes = new ArrayList<>();
     notes.add("all interfaces go back to their state before the last confirmed change");
     notes.add(options.revertNote());
@@ -152,13 +146,12 @@ public final class NetworkPlanner implements KindPlanner {
                 notes,
                 network.preflightNotes())
             .withFacts(network.preflightFacts()));
-    return Planner.assemble(
+    return Planner.withoutBasis(
         changes,
         steps,
         plan.obstacles(),
         List.of(),
-        new TreeMap<>(),
-        List.of("network rollback " + node + " " + basis + " " + earlier.fingerprint()));
+        "network rollback " + node + " " + basis + " " + earlier.fingerprint());
   }
 
   @Override
@@ -364,14 +357,9 @@ public final class NetworkPlanner implements KindPlanner {
     }
 
     private Step step(String id, NetworkOperation operation, SortedSet<String> before) {
-      return new Step(
-              KIND + "/" + id,
-              before,
-              operation,
-              operation.node(),
-              ChangeEffect.LIVE,
-              0,
-              new TreeSet<>(List.of("network of " + operation.node())))
+      return new Step(KIND + "/" + id, before, operation, operation.node())
+          .withEffect(ChangeEffect.LIVE)
+          .withLanes(List.of("network of " + operation.node()))
           .inStage(FIRST);
     }
   }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import pivm.engine.model.manifest.schema.NearestName;
+import pivm.engine.text.SpelledNumbers;
 
 /**
  * Protocols with their destination ports, as numbers: the protocol times 65,536, plus the port. An
@@ -219,9 +220,7 @@ public final class Services {
         services.shifted((long) -protocol * PORTS).ranges().stream()
             .map(one -> one.first() + (one.first().equals(one.last()) ? "" : "-" + one.last()))
             .toList();
-    return " "
-        + String.join(", ", ranges.subList(0, Math.min(ranges.size(), most)))
-        + (ranges.size() > most ? " and " + (ranges.size() - most) + " more" : "");
+    return " " + SpelledNumbers.first(most, ranges);
   }
 
   private static String name(int protocol) {

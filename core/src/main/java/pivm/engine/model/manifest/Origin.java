@@ -55,6 +55,16 @@ public sealed interface Origin {
     return this instanceof Clone || this instanceof Existing || this instanceof Named;
   }
 
+  /** Returns the template or image on a storage that the guest is created from; null if none. */
+  default @Nullable String file() {
+    return switch (this) {
+      case ContainerTemplate(String volume) -> volume;
+      case Iso(String volume) -> volume;
+      case DiskImage(String volume) -> volume;
+      case Clone _, Named _, Image _, Existing _, Blank _ -> null;
+    };
+  }
+
   /** Returns the origin for a valid {@code STORAGE:CONTENT/FILE}. */
   static Origin ofVolume(String volume) {
     return volume.contains(":vztmpl/")

@@ -139,45 +139,20 @@ public interface KindPlanner {
     }
 
     Fragment withSteps(List<Step> others) {
-      return new Fragment(
-          changes,
-          others,
-          obstacles,
-          foreign,
-          unknown,
-          basis,
-          declared,
-          incoming,
-          comparison,
-          provisions);
+      return with(others, comparison, provisions);
     }
 
     public Fragment with(Comparison found) {
-      return new Fragment(
-          changes,
-          steps,
-          obstacles,
-          foreign,
-          unknown,
-          basis,
-          declared,
-          incoming,
-          found,
-          provisions);
+      return with(steps, found, provisions);
     }
 
     public Fragment providing(List<Provision> others) {
+      return with(steps, comparison, others);
+    }
+
+    private Fragment with(List<Step> all, Comparison found, List<Provision> given) {
       return new Fragment(
-          changes,
-          steps,
-          obstacles,
-          foreign,
-          unknown,
-          basis,
-          declared,
-          incoming,
-          comparison,
-          others);
+          changes, all, obstacles, foreign, unknown, basis, declared, incoming, found, given);
     }
 
     public Fragment {

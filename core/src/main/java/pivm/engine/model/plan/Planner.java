@@ -228,9 +228,35 @@ public final class Planner {
         basis);
   }
 
+  /** Variant for steps that don't rely on the configuration of any guest. */
+  public static Plan withoutBasis(
+      List<Change> changes,
+      List<Step> steps,
+      List<Obstacle> obstacles,
+      List<UnreadPart> unknown,
+      String... asked) {
+    return assemble(changes, steps, obstacles, unknown, new TreeMap<>(), List.of(asked));
+  }
+
+  /** Variant for one change without obstacles. */
+  public static Plan ofOne(
+      Change change,
+      List<Step> steps,
+      Inventory inventory,
+      Map<Integer, PlanBasis> basis,
+      String... asked) {
+    return assemble(
+        List.of(change),
+        steps,
+        List.of(),
+        inventory.unknown(),
+        new TreeMap<>(basis),
+        List.of(asked));
+  }
+
   /** Returns the plan for a request that can't be carried out. */
   public static Plan refused(List<Obstacle> obstacles, List<UnreadPart> unknown) {
-    return assemble(List.of(), List.of(), obstacles, unknown, new TreeMap<>(), List.of());
+    return withoutBasis(List.of(), List.of(), obstacles, unknown);
   }
 
   /** Returns a plan with the given changes and steps, and a new id. */

@@ -1,8 +1,6 @@
 package pivm.engine.model.plan;
 
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.Operation;
 
@@ -22,16 +20,12 @@ public final class RestartSteps {
     return List.of(
         step.with(new Operation.Shutdown(reboot.type(), vmid, reboot.timeoutSeconds())),
         new Step(
-            start(vmid),
-            new TreeSet<>(List.of(step.id())),
-            new Operation.Start(reboot.type(), vmid),
-            step.node(),
-            ChangeEffect.NONE,
-            0,
-            step.lanes(),
-            step.stage(),
-            Set.of(),
-            Provision.Reliance.NONE));
+                start(vmid),
+                List.of(step.id()),
+                new Operation.Start(reboot.type(), vmid),
+                step.node())
+            .withLanes(step.lanes())
+            .inStage(step.stage()));
   }
 
   /** Returns the id of the step that starts the container again. */
@@ -63,7 +57,7 @@ public final class RestartSteps {
   /** Returns the step that starts a call's guest if it is off in vain. No plan contains it. */
   public static Step startAgain(Step call) {
     var start = new Operation.Start(((Operation.Call) call.operation()).type(), call.vmid());
-    return new Step(startAgainId(call.vmid()), new TreeSet<>(), start, call.node());
+    return new Step(startAgainId(call.vmid()), List.of(), start, call.node());
   }
 
   public static boolean startsAgain(Step step) {

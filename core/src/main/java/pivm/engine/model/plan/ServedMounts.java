@@ -55,14 +55,9 @@ final class ServedMounts {
           Step part =
               all.getOrDefault(
                   id,
-                  new Step(
-                      id,
-                      new TreeSet<>(first),
-                      change,
-                      commit.node(),
-                      commit.effect(),
-                      0,
-                      commit.lanes()));
+                  new Step(id, first, change, commit.node())
+                      .withEffect(commit.effect())
+                      .withLanes(commit.lanes()));
           String turn =
               id.equals(commit.id()) ? null : previous.put(id.substring(commit.id().length()), id);
           all.put(

@@ -74,8 +74,8 @@ public record Step(
   }
 
   /** Variant for a step that affects no running guest, and needs neither memory nor a lane. */
-  public Step(String id, SortedSet<String> after, Operation operation, String node) {
-    this(id, after, operation, node, ChangeEffect.NONE, 0, new TreeSet<>());
+  public Step(String id, Collection<String> after, Operation operation, String node) {
+    this(id, new TreeSet<>(after), operation, node, ChangeEffect.NONE, 0, new TreeSet<>());
   }
 
   /** Returns a copy that also waits for the given steps to end, whether or not they succeed. */
@@ -181,7 +181,7 @@ public record Step(
     var more = new TreeSet<>(lanes);
     more.removeIf(lane -> lane.startsWith(TRANSACTION));
     more.add(TRANSACTION + name);
-    return new Step(id, after, operation, node, effect, memory, more, stage, despite, reliance);
+    return withLanes(more);
   }
 
   /** Returns null if the step is in no transaction. */
@@ -191,6 +191,15 @@ public record Step(
 
   public Step withEffect(ChangeEffect other) {
     return new Step(id, after, operation, node, other, memory, lanes, stage, despite, reliance);
+  }
+
+  public Step withMemory(long bytes) {
+    return new Step(id, after, operation, node, effect, bytes, lanes, stage, despite, reliance);
+  }
+
+  public Step withLanes(Collection<String> others) {
+    var sorted = new TreeSet<>(others);
+    return new Step(id, after, operation, node, effect, memory, sorted, stage, despite, reliance);
   }
 
   /**

@@ -3,6 +3,7 @@ package pivm.engine.model.reach;
 import java.util.List;
 import pivm.engine.model.firewall.Addresses;
 import pivm.engine.model.firewall.NumberSet;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 
 /**
@@ -35,6 +36,18 @@ public record ConnectionChange(
   public record End(List<Subject> hosts, String card, NumberSet outside) {
     public boolean hasInternet() {
       return Addresses.isInternet(outside);
+    }
+
+    public List<Integer> vmids() {
+      return hosts.stream()
+          .map(Subject::address)
+          .filter(Address::isGuest)
+          .map(Address::vmid)
+          .toList();
+    }
+
+    public List<String> nodes() {
+      return hosts.stream().filter(one -> !one.address().isGuest()).map(Subject::name).toList();
     }
   }
 }

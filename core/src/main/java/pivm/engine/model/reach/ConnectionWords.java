@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import pivm.engine.model.firewall.Addresses;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.text.SpelledNumbers;
 
 /** Names the ends of connections in a few words. */
 public final class ConnectionWords {
@@ -74,11 +75,6 @@ public final class ConnectionWords {
 
   /** Names the first few, and counts the rest. */
   public static String some(Collection<String> names) {
-    return names.size() <= MOST_NAMES + 1
-        ? String.join(", ", names)
-        : String.join(", ", names.stream().limit(MOST_NAMES).toList())
-            + " and "
-            + (names.size() - MOST_NAMES)
-            + " more";
+    return SpelledNumbers.first(names.size() > MOST_NAMES + 1 ? MOST_NAMES : names.size(), names);
   }
 }

@@ -41,10 +41,9 @@ public record ReachQuestion(
     } catch (IllegalArgumentException invalid) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              "Invalid port: " + invalid.getMessage(),
-              "Examples: 443, 53/udp, 8000-8080, ssh, ping"),
-          invalid);
+          invalid,
+          "Invalid port: " + invalid.getMessage(),
+          "Examples: 443, 53/udp, 8000-8080, ssh, ping");
     }
   }
 

@@ -17,6 +17,7 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.text.SpelledNumbers;
 
 /** The names that a plan takes away, by removing or renaming their objects. */
 public final class LostNames {
@@ -98,9 +99,6 @@ public final class LostNames {
         : (change.action() == ChangeAction.DESTROY
                 ? "it is still named in "
                 : "its old name is still in ")
-            + String.join(", ", places.subList(0, Math.min(MOST_PLACES, places.size())))
-            + (places.size() > MOST_PLACES
-                ? " and " + (places.size() - MOST_PLACES) + " more"
-                : "");
+            + SpelledNumbers.first(MOST_PLACES, places);
   }
 }

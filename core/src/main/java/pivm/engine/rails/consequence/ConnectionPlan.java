@@ -96,27 +96,11 @@ record ConnectionPlan(
 
   private static Json.Obj json(End end) {
     return Json.object()
-        .put(
-            "guests",
-            Json.array(
-                end.hosts().stream()
-                    .filter(one -> one.address().isGuest())
-                    .map(one -> Json.of(one.address().vmid()))
-                    .toList()))
-        .put(
-            "nodes",
-            Json.array(
-                end.hosts().stream()
-                    .filter(one -> !one.address().isGuest())
-                    .map(one -> Json.of(one.name()))
-                    .toList()))
+        .put("guests", Json.array(end.vmids().stream().map(Json::of).toList()))
+        .put("nodes", Json.texts(end.nodes()))
         .put("internet", end.hasInternet())
         .put(
-            "addresses",
-            Json.array(
-                end.hasInternet()
-                    ? List.of()
-                    : Addresses.texts(end.outside()).stream().map(Json::of).toList()))
+            "addresses", Json.texts(end.hasInternet() ? List.of() : Addresses.texts(end.outside())))
         .putIfPresent("card", end.card().isEmpty() ? null : end.card())
         .build();
   }

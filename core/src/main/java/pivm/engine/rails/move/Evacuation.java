@@ -3,6 +3,7 @@ package pivm.engine.rails.move;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -103,23 +104,27 @@ public record Evacuation(String node, List<GuestMove> fates) {
 
   /** Returns PIVM's own snapshots that the moves remove, also from guests that HA takes along. */
   public List<Operation.DeleteSnapshot> removedSnapshots(Inventory inventory) {
-    var checker = new MoveChecker(inventory);
     var removed = new LinkedHashSet<Operation.DeleteSnapshot>();
+    checkMoves(
+        inventory,
+        (guest, check) -> {
+          for (String name : check.ownSnapshots()) {
+            removed.add(new Operation.DeleteSnapshot(guest.type(), guest.vmid(), name, false));
+          }
+        });
+    return List.copyOf(removed);
+  }
+
+  /** Checks each guest that moves, including those that HA takes along. */
+  public void checkMoves(Inventory inventory, BiConsumer<ObservedGuest, MoveCheck> each) {
+    var checker = new MoveChecker(inventory);
     for (GuestMove move : fates) {
       if (move.moves()) {
         Stream.concat(Stream.of(move.guest()), checker.together(move.guest()).stream())
             .filter(guest -> !guest.node().equals(move.target()))
-            .forEach(guest ->
-                checker
-                    .check(guest, move.target())
-                    .ownSnapshots()
-                    .forEach(name ->
-                        removed.add(
-                            new Operation.DeleteSnapshot(
-                                guest.type(), guest.vmid(), name, false))));
+            .forEach(guest -> each.accept(guest, checker.check(guest, move.target())));
       }
     }
-    return List.copyOf(removed);
   }
 
   /**

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -12,7 +11,6 @@ import pivm.engine.model.plan.LostSnapshot;
 import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.rails.backup.SnapshotAbility;
-import pivm.engine.rails.move.Evacuation.GuestMove;
 
 /**
  * Finds the snapshots from before an update that are in the way of a move. Unlike PIVM's other
@@ -23,17 +21,10 @@ import pivm.engine.rails.move.Evacuation.GuestMove;
 public record KeptSnapshots(Inventory inventory, Duration probation, Instant now) {
   /** Returns those that the moves delete, including the moves of guests that HA takes along. */
   public List<LostSnapshot> lostBy(Evacuation guests) {
-    var checker = new MoveChecker(inventory);
     List<LostSnapshot> lost = new ArrayList<>();
-    for (GuestMove move : guests.fates()) {
-      if (move.moves()) {
-        Stream.concat(Stream.of(move.guest()), checker.together(move.guest()).stream())
-            .filter(guest -> !guest.node().equals(move.target()))
-            .forEach(guest ->
-                inTheWay(guest, checker.check(guest, move.target()))
-                    .forEach(one -> lost.add(lost(guest, one))));
-      }
-    }
+    guests.checkMoves(
+        inventory,
+        (guest, check) -> inTheWay(guest, check).forEach(one -> lost.add(lost(guest, one))));
     return lost.stream().distinct().toList();
   }
 

@@ -41,6 +41,7 @@ import pivm.engine.rails.rule.BlastRadiusRail;
 import pivm.engine.rails.rule.DestructiveActions;
 import pivm.engine.rails.rule.DestructiveRail;
 import pivm.engine.rails.rule.RootSteps;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.config.GuestConfig;
 
 /** The questions about a plan, with their answers. */
@@ -170,9 +171,7 @@ final class PlanQuestions {
     Subject about =
         asked.size() == 1 && all.getFirst().step().operation() instanceof Work work
             ? work.asSubject()
-            : Subject.plain(
-                asked.firstKey()
-                    + (asked.size() == 1 ? "" : " and " + (asked.size() - 1) + " more"));
+            : Subject.plain(SpelledNumbers.first(1, asked.keySet()));
     ask(
         question(
             about,

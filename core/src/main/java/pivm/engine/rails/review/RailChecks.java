@@ -163,12 +163,7 @@ public final class RailChecks {
   }
 
   private static String some(Set<String> names) {
-    return names.size() <= MOST
-        ? SpelledNumbers.list(names)
-        : String.join(", ", names.stream().limit(MOST).toList())
-            + " and "
-            + (names.size() - MOST)
-            + " more";
+    return names.size() <= MOST ? SpelledNumbers.list(names) : SpelledNumbers.first(MOST, names);
   }
 
   /** Adds a result for each rail that the plan has passed. */

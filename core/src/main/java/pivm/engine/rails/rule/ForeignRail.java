@@ -11,6 +11,7 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
+import pivm.engine.text.SpelledNumbers;
 
 /** Reports guests that aren't in any manifest. PIVM never changes these guests. */
 public final class ForeignRail implements RailRule {
@@ -40,9 +41,7 @@ public final class ForeignRail implements RailRule {
   }
 
   private static String some(List<Subject> foreign) {
-    int shown = Math.min(foreign.size(), 5);
-    String names = String.join(", ", foreign.stream().limit(shown).map(Subject::text).toList());
-    return foreign.size() == shown ? names : names + " and " + (foreign.size() - shown) + " more";
+    return SpelledNumbers.first(5, foreign.stream().map(Subject::text).toList());
   }
 
   @Override

@@ -2,7 +2,6 @@ package pivm.engine.rails.rule;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.operation.Operation;
@@ -26,13 +25,11 @@ final class MovedPartners {
             ? ChangeEffect.NONE
             : partner.type() == GuestType.LXC ? ChangeEffect.RESTART : ChangeEffect.LIVE;
     return new Step(
-        cause.id(),
-        cause.after(),
-        new Operation.Migrate(partner.type(), partner.vmid(), target, running),
-        partner.node(),
-        effect,
-        0,
-        new TreeSet<>());
+            cause.id(),
+            cause.after(),
+            new Operation.Migrate(partner.type(), partner.vmid(), target, running),
+            partner.node())
+        .withEffect(effect);
   }
 
   /** Returns the restarts of other guests that a step causes, and what those restarts remove. */

@@ -2,7 +2,6 @@ package pivm.engine.rails.rule;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +16,7 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.Verdict;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.WordList;
 
 /**
  * Rail 5: guests created by AI assistants have a name and a tag that identify them. Human users can
@@ -132,18 +132,7 @@ public final class NamingRail implements RailRule {
   }
 
   private static SortedSet<String> tags(@Nullable Setting setting) {
-    return setting instanceof Setting.Value(String text) ? tags(text) : new TreeSet<>();
-  }
-
-  /** Tags can be separated by semicolons, commas or spaces, and are stored in lower case. */
-  private static SortedSet<String> tags(String text) {
-    var tags = new TreeSet<String>();
-    for (String tag : text.toLowerCase(Locale.ROOT).split("[;,\\s]+")) {
-      if (!tag.isEmpty()) {
-        tags.add(tag);
-      }
-    }
-    return tags;
+    return setting instanceof Setting.Value(String text) ? WordList.tags(text) : new TreeSet<>();
   }
 
   private static Verdict blocked(Step step, String message) {

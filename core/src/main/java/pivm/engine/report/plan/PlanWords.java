@@ -18,6 +18,7 @@ import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.report.PrintableText;
+import pivm.engine.text.SpelledNumbers;
 
 /** Common phrases for all text formats. */
 final class PlanWords {
@@ -247,9 +248,7 @@ final class PlanWords {
   }
 
   private static String names(Stream<String> subjects) {
-    List<String> names = subjects.distinct().toList();
-    String first = String.join(", ", names.subList(0, Math.min(names.size(), SHOWN)));
-    return names.size() <= SHOWN ? first : first + " and " + (names.size() - SHOWN) + " more";
+    return SpelledNumbers.first(SHOWN, subjects.distinct().toList());
   }
 
   private PlanWords() {}

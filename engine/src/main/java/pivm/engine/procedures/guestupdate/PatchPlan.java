@@ -207,14 +207,14 @@ final class PatchPlan {
     ChangeEffect effect = starts ? ChangeEffect.NONE : ChangeEffect.LIVE;
     add(
         new Step(
-            vmid + "/upgrade",
-            turn(guest),
-            PatchOperation.upgrade(
-                guest.type(), vmid, running == null ? "" : running.manager(), starts, terms),
-            guest.node(),
-            effect,
-            starts ? guest.maxMemory() : 0,
-            PatchLanes.of(guest, inventory, manifest.parallelPerStorage())));
+                vmid + "/upgrade",
+                turn(guest),
+                PatchOperation.upgrade(
+                    guest.type(), vmid, running == null ? "" : running.manager(), starts, terms),
+                guest.node())
+            .withEffect(effect)
+            .withMemory(starts ? guest.maxMemory() : 0)
+            .withLanes(PatchLanes.of(guest, inventory, manifest.parallelPerStorage())));
     if (!starts && manifest.reboot()) {
       restart(guest, terms, new TreeSet<>(List.of(vmid + "/upgrade")));
     }
@@ -297,13 +297,11 @@ final class PatchPlan {
   private void restart(ObservedGuest guest, PatchOperation.Terms terms, SortedSet<String> after) {
     Step step =
         new Step(
-            guest.vmid() + "/reboot-if-required",
-            after,
-            PatchOperation.restart(guest.type(), guest.vmid(), terms),
-            guest.node(),
-            ChangeEffect.RESTART,
-            0,
-            new TreeSet<>());
+                guest.vmid() + "/reboot-if-required",
+                after,
+                PatchOperation.restart(guest.type(), guest.vmid(), terms),
+                guest.node())
+            .withEffect(ChangeEffect.RESTART);
     add(waitsForNodes(guest) ? step.inStage(ContainerPatching.LAST_RESTARTS) : step);
   }
 

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -104,13 +103,12 @@ final class HostPlan {
                       : "opens at " + window.opens())));
     }
     nodes.forEach(plan::node);
-    return Planner.assemble(
+    return Planner.withoutBasis(
         plan.changes,
         plan.steps,
         plan.obstacles,
         observation.inventory().unknown(),
-        new TreeMap<>(),
-        List.of("update hosts " + nodes + " " + manifest));
+        "update hosts " + nodes + " " + manifest);
   }
 
   private void node(String node) {
@@ -390,7 +388,7 @@ final class HostPlan {
       after.add(before);
     }
     String id = "node/" + node + "/" + word;
-    steps.add(new Step(id, after, operation, node, effect, 0, new TreeSet<>()));
+    steps.add(new Step(id, after, operation, node).withEffect(effect));
     before = id;
     return id;
   }

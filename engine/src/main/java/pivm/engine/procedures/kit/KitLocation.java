@@ -103,7 +103,6 @@ public record KitLocation(KitDestination destination, String file, @Nullable Str
   }
 
   private static PivmException unreadable(String name, IOException why) {
-    return new PivmException(
-        ExitCode.FAILED, List.of(name + " can't be read: " + SafeFile.why(why)), why);
+    return new PivmException(ExitCode.FAILED, why, name + " can't be read: " + SafeFile.why(why));
   }
 }

@@ -249,15 +249,12 @@ public final class DrainSteps {
             move.restarts());
     planned.put(guest.vmid(), operation.stepId());
     ChangeEffect effect = operation.interrupts() ? ChangeEffect.RESTART : ChangeEffect.LIVE;
-    return add(
-        new Step(
-            operation.stepId(), new TreeSet<>(after), operation, node, effect, 0, new TreeSet<>()),
-        despite);
+    return add(new Step(operation.stepId(), after, operation, node).withEffect(effect), despite);
   }
 
   private String add(Stage stage, Set<String> after, Set<String> despite) {
     var operation = new DrainOperation.OfNode(node, purpose, stage);
-    return add(new Step(operation.stepId(), new TreeSet<>(after), operation, node), despite);
+    return add(new Step(operation.stepId(), after, operation, node), despite);
   }
 
   private String add(Step step, Set<String> despite) {

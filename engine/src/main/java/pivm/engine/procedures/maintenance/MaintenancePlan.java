@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -272,13 +271,12 @@ final class MaintenancePlan {
     }
     var step =
         new Step(
-            MaintenanceOperation.stepId(node, operation instanceof MaintenanceOperation.BringBack),
-            new TreeSet<>(),
-            operation,
-            node,
-            effect,
-            0,
-            new TreeSet<>());
+                MaintenanceOperation.stepId(
+                    node, operation instanceof MaintenanceOperation.BringBack),
+                List.of(),
+                operation,
+                node)
+            .withEffect(effect);
     var drain = new DrainSteps(node, DrainOperation.Purpose.MAINTENANCE, inventory, declared);
     List<Step> steps = new ArrayList<>(List.of(step));
     steps.addAll(
@@ -291,12 +289,7 @@ final class MaintenancePlan {
   }
 
   private Plan assemble(List<Change> changes, List<Step> steps) {
-    return Planner.assemble(
-        changes,
-        steps,
-        obstacles,
-        inventory.unknown(),
-        new TreeMap<>(),
-        List.of("maintenance " + node));
+    return Planner.withoutBasis(
+        changes, steps, obstacles, inventory.unknown(), "maintenance " + node);
   }
 }

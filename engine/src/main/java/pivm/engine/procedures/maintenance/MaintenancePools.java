@@ -75,10 +75,9 @@ record MaintenancePools(Proxmox proxmox) {
     } catch (JsonText.Malformed | IllegalArgumentException edited) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "The comment of the pool " + pool + " was edited, and PIVM can no longer read it.",
-              "Repair it, or delete the pool and move the node's guests back yourself."),
-          edited);
+          edited,
+          "The comment of the pool " + pool + " was edited, and PIVM can no longer read it.",
+          "Repair it, or delete the pool and move the node's guests back yourself.");
     }
   }
 

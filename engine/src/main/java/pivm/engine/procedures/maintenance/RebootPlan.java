@@ -194,8 +194,7 @@ final class RebootPlan {
   }
 
   private void add(String word, MaintenanceOperation operation, ChangeEffect effect) {
-    steps.add(
-        new Step("node/" + node + "/" + word, last(), operation, node, effect, 0, new TreeSet<>()));
+    steps.add(new Step("node/" + node + "/" + word, last(), operation, node).withEffect(effect));
   }
 
   private void obstacle(String reason) {
@@ -203,7 +202,6 @@ final class RebootPlan {
   }
 
   private Plan assemble(List<Change> changes, List<UnreadPart> unknown) {
-    return Planner.assemble(
-        changes, steps, obstacles, unknown, new TreeMap<>(), List.of("reboot " + node));
+    return Planner.withoutBasis(changes, steps, obstacles, unknown, "reboot " + node);
   }
 }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
@@ -300,8 +299,7 @@ final class PowerPlan {
    */
   Plan start(ShutdownRecord record, boolean forget) {
     if (record.isEmpty()) {
-      return Planner.assemble(
-          List.of(), steps, obstacles, inventory.unknown(), new TreeMap<>(), List.of());
+      return Planner.withoutBasis(List.of(), steps, obstacles, inventory.unknown());
     }
     List<ObservedGuest> guests = forget ? List.of() : recorded(record, inventory);
     if (record.ceph() && !guests.isEmpty()) {
@@ -392,7 +390,9 @@ final class PowerPlan {
   private void add(
       String id, PowerOperation operation, List<String> after, int stage, SortedSet<String> lanes) {
     steps.add(
-        new Step(id, new TreeSet<>(after), operation, entryNode, ChangeEffect.LIVE, 0, lanes)
+        new Step(id, after, operation, entryNode)
+            .withEffect(ChangeEffect.LIVE)
+            .withLanes(lanes)
             .inStage(stage));
   }
 
@@ -412,12 +412,7 @@ final class PowerPlan {
     for (String note : momentary) {
       change = change.withMomentary(note);
     }
-    return Planner.assemble(
-        List.of(change),
-        steps,
-        obstacles,
-        inventory.unknown(),
-        new TreeMap<>(),
-        List.of(subject().text()));
+    return Planner.withoutBasis(
+        List.of(change), steps, obstacles, inventory.unknown(), subject().text());
   }
 }

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.StartupSetting;
 import pivm.engine.model.manifest.StartOrder;
+import pivm.engine.text.SpelledNumbers;
 
 /**
  * Divides a cluster's guests into groups that start one after the other. Free of side effects.
@@ -97,13 +98,6 @@ record PowerWaves(List<List<ObservedGuest>> waves) {
   }
 
   static String names(List<ObservedGuest> guests) {
-    String shown =
-        guests.stream()
-            .limit(NAMES_SHOWN)
-            .map(ObservedGuest::subject)
-            .collect(Collectors.joining(", "));
-    return guests.size() > NAMES_SHOWN
-        ? shown + " and " + (guests.size() - NAMES_SHOWN) + " more"
-        : shown;
+    return SpelledNumbers.first(NAMES_SHOWN, guests.stream().map(ObservedGuest::subject).toList());
   }
 }

@@ -28,7 +28,6 @@ import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
@@ -110,7 +109,7 @@ public final class RehearsalPlanner {
       obstacles.addAll(left.values());
       left.clear();
     }
-    return Planner.assemble(changes, steps, obstacles, seen.unknown(), new TreeMap<>(), List.of());
+    return Planner.withoutBasis(changes, steps, obstacles, seen.unknown());
   }
 
   /** Returns why each guest was skipped, by VMID, except for guests that the user named. */
@@ -148,7 +147,7 @@ public final class RehearsalPlanner {
         continue;
       }
       var removal = new RehearsalOperation.RemoveCopy(guest.type(), guest.vmid());
-      steps.add(new Step("leftover/" + guest.vmid(), new TreeSet<>(), removal, guest.node()));
+      steps.add(new Step("leftover/" + guest.vmid(), List.of(), removal, guest.node()));
       changes.add(
           new Change(
               RehearsalOperation.KIND,
@@ -350,14 +349,8 @@ public final class RehearsalPlanner {
     after.retainAll(
         steps.stream().filter(step -> step.node().equals(one.node())).map(Step::id).toList());
     steps.add(
-        new Step(
-            step(group.guests().getFirst().vmid()),
-            after,
-            rehearsal,
-            one.node(),
-            ChangeEffect.NONE,
-            0,
-            lanes(one)));
+        new Step(step(group.guests().getFirst().vmid()), after, rehearsal, one.node())
+            .withLanes(lanes(one)));
     List<FieldChange> fields = new ArrayList<>();
     if (group.trial() != null) {
       fields.add(field("trying", SpelledNumbers.list(group.trial().parts())));

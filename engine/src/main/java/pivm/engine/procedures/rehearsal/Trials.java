@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.restore.GuestCopy;
+import pivm.engine.model.inventory.ConfiguredMemory;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -19,7 +20,6 @@ import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
-import pivm.engine.rails.GuestMemory;
 import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
@@ -119,7 +119,7 @@ public record Trials(SortedMap<Integer, RehearsalOperation.Trial> byGuest, List<
   /** Returns the memory that a copy needs before or after its trial, whichever is greater. */
   static long memory(GuestCopy copy, RehearsalOperation.@Nullable Trial trial) {
     String wanted = trial == null ? null : trial.set().get("memory");
-    Long bytes = wanted == null ? null : GuestMemory.parse(wanted);
+    Long bytes = wanted == null ? null : ConfiguredMemory.bytes(wanted);
     return Math.max(copy.memory(), bytes == null ? 0 : bytes);
   }
 

@@ -166,14 +166,8 @@ public final class VolumePlanner {
             && found.storage().usableOn(guest.node());
     String node = guest != null && atGuest ? guest.node() : found.node();
     steps.add(
-        new Step(
-            "volume/" + name,
-            new TreeSet<>(),
-            deletion,
-            node,
-            ChangeEffect.NONE,
-            0,
-            new TreeSet<>(Set.of("delete:" + name.storage()))));
+        new Step("volume/" + name, List.of(), deletion, node)
+            .withLanes(Set.of("delete:" + name.storage())));
     changes.add(
         new Change(
             VolumeDeletion.KIND,

@@ -1,7 +1,6 @@
 package pivm.engine.run.follow;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -35,7 +34,7 @@ public final class ExitDelay implements AutoCloseable {
       Runtime.getRuntime().addShutdownHook(hook);
     } catch (IllegalStateException shuttingDown) {
       throw new PivmException(
-          ExitCode.PARTLY_DONE, List.of("Stopped as asked. To finish: pivm resume"), shuttingDown);
+          ExitCode.PARTLY_DONE, shuttingDown, "Stopped as asked. To finish: pivm resume");
     }
   }
 

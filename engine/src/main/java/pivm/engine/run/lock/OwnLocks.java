@@ -42,13 +42,7 @@ final class OwnLocks {
   private void change(Consumer<Map<String, Boolean>> change) {
     try {
       if (store != null) {
-        store.change(
-            DOCUMENT,
-            before -> {
-              Map<String, Boolean> marks = marks(before);
-              change.accept(marks);
-              return RecordCodec.COMMON.json(marks);
-            });
+        store.change(DOCUMENT, RecordCodec.COMMON.editing(OwnLocks::marks, change));
       }
     } catch (UncheckedIOException unwritable) {
       // If this record is missing, the next run waits for the lock to expire, as it would for

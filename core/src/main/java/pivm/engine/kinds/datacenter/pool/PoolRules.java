@@ -15,6 +15,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.reference.GuestLinks;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.PoolList;
 import pivm.proxmox.json.Json;
@@ -59,10 +60,7 @@ final class PoolRules implements CollectionRules {
       }
     }
     if (!inside.isEmpty()) {
-      review.block(
-          "it contains "
-              + inside.getFirst()
-              + (inside.size() == 1 ? "" : " and " + (inside.size() - 1) + " more"));
+      review.block("it contains " + SpelledNumbers.first(1, inside));
     }
     if (!facts.steps(one -> GuestLinks.usedBy(one, PoolRows.POOLS.word()).contains(id)).isEmpty()) {
       review.block("this plan puts a guest into it; take the pool out of that guest's entry");

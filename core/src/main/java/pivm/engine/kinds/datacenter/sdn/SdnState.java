@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
@@ -62,8 +63,7 @@ public record SdnState(ObjectReader reader) {
   /** Explains why another user's {@link #pending()} changes prevent PIVM's. */
   public static String foreign(List<String> pending) {
     return "somebody has edited "
-        + pending.getFirst()
-        + (pending.size() > 1 ? " and " + (pending.size() - 1) + " more" : "")
+        + SpelledNumbers.first(1, pending)
         + " without applying it; apply that in Proxmox (Datacenter > SDN), or discard it with:"
         + " pvesh create /cluster/sdn/rollback";
   }

@@ -13,7 +13,6 @@ import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.SystemChange;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Step;
 
 /**
@@ -75,14 +74,8 @@ public final class SystemCommit implements FamilyCommit {
                           .getOrDefault(write.id(), new TreeMap<>())))
               .toList();
       all.add(
-          new Step(
-                  id(node),
-                  first,
-                  new SystemChange(node, writes),
-                  node,
-                  ChangeEffect.NONE,
-                  0,
-                  members.getFirst().lanes())
+          new Step(id(node), first, new SystemChange(node, writes), node)
+              .withLanes(members.getFirst().lanes())
               .inTransaction(id(node)));
       first.clear();
       first.add(id(node));

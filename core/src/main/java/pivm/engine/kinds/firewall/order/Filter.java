@@ -19,6 +19,7 @@ import pivm.engine.model.reach.ClusterNetwork;
 import pivm.engine.model.reach.Endpoint;
 import pivm.engine.model.reach.PacketSet;
 import pivm.engine.model.reach.Packets;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.config.Subnet;
 
 /** A place where packets get a verdict: one direction of a node, or of a guest's card. */
@@ -116,8 +117,6 @@ record Filter(
         + (direction == FirewallRule.Type.OUT ? " to " : " from ")
         + (peers.covers(Addresses.V4)
             ? "anywhere"
-            : ranges.size() > 4
-                ? String.join(", ", ranges.subList(0, 3)) + " and " + (ranges.size() - 3) + " more"
-                : String.join(", ", ranges));
+            : SpelledNumbers.first(ranges.size() > 4 ? 3 : 4, ranges));
   }
 }

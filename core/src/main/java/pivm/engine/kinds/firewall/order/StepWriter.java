@@ -114,13 +114,12 @@ final class StepWriter {
     String id = id(batch.owner);
     ids.put(batch, id);
     return new Step(
-        id,
-        batch.after.stream().map(ids::get).collect(Collectors.toCollection(TreeSet::new)),
-        work,
-        target.node(),
-        target.fresh() ? ChangeEffect.NONE : ChangeEffect.LIVE,
-        0,
-        new TreeSet<>(work.vmid() == 0 ? Set.of() : Set.of(GUEST_LANE)));
+            id,
+            batch.after.stream().map(ids::get).collect(Collectors.toCollection(TreeSet::new)),
+            work,
+            target.node())
+        .withEffect(target.fresh() ? ChangeEffect.NONE : ChangeEffect.LIVE)
+        .withLanes(work.vmid() == 0 ? Set.of() : Set.of(GUEST_LANE));
   }
 
   /** The firewall of nftables can't read the time that a trial minute stores. */

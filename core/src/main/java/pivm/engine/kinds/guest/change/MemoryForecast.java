@@ -3,9 +3,9 @@ package pivm.engine.kinds.guest.change;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.KeyDifference;
+import pivm.engine.model.inventory.ConfiguredMemory;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.rails.GuestMemory;
 import pivm.proxmox.config.GuestConfig;
 
 /** Predicts how changes affect the memory allocated to a guest, in bytes. */
@@ -46,7 +46,7 @@ final class MemoryForecast {
   }
 
   private static long bytes(@Nullable String memory) {
-    Long bytes = GuestMemory.parse(memory);
+    Long bytes = ConfiguredMemory.bytes(memory);
     return bytes == null ? 0 : bytes;
   }
 }

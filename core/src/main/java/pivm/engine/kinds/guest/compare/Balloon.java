@@ -4,11 +4,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import pivm.engine.model.inventory.ConfiguredMemory;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.rails.GuestMemory;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -31,8 +31,8 @@ public final class Balloon {
     if (balloon == null || !(set.get("memory") instanceof Setting.Value(String text))) {
       return;
     }
-    Long least = GuestMemory.parse(balloon);
-    Long memory = GuestMemory.parse(text);
+    Long least = ConfiguredMemory.bytes(balloon);
+    Long memory = ConfiguredMemory.bytes(text);
     if (least != null && memory != null && least > memory) {
       delete.remove(KEY);
       chain.add(

@@ -24,6 +24,7 @@ import pivm.engine.kinds.guest.compare.NewGuestSettings;
 import pivm.engine.kinds.guest.compare.RawLineComparison;
 import pivm.engine.kinds.guest.compare.StepChain;
 import pivm.engine.model.boot.Logins;
+import pivm.engine.model.inventory.ConfiguredMemory;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -49,7 +50,6 @@ import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Step;
-import pivm.engine.rails.GuestMemory;
 import pivm.engine.rails.move.NodePlacement;
 import pivm.engine.rails.prediction.PredictedGuest;
 import pivm.proxmox.GuestType;
@@ -546,7 +546,7 @@ public final class CreationPlanner {
 
   private static long memory(Map<String, Setting> settings) {
     Long bytes =
-        GuestMemory.parse(
+        ConfiguredMemory.bytes(
             settings.get("memory") instanceof Setting.Value(String text) ? text : null);
     return bytes == null ? 0 : bytes;
   }

@@ -5,7 +5,6 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.move.NodePlacement;
@@ -26,14 +25,7 @@ public final class OtherNode {
       Inventory inventory,
       RailPolicy policy,
       Map<String, Long> promised) {
-    String volume =
-        switch (guest.origin()) {
-          case Origin.ContainerTemplate(String file) -> file;
-          case Origin.Iso(String file) -> file;
-          case Origin.DiskImage(String file) -> file;
-          case Origin.Clone _, Origin.Named _, Origin.Image _, Origin.Existing _, Origin.Blank _ ->
-              null;
-        };
+
     var others = new TreeMap<>(inventory.nodes());
     others.keySet().removeIf(name -> name.equals(guest.node()));
     NodeChoice choice =
@@ -43,7 +35,7 @@ public final class OtherNode {
                 policy,
                 new NodePlacement.Allocations(promised, Map.of()),
                 new NodeLimits(inventory))
-            .best(create.parameters(), volume, memory);
+            .best(create.parameters(), guest.origin().file(), memory);
     return choice.problem() == null ? choice.node() : null;
   }
 

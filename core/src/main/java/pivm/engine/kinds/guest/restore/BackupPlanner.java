@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestBasis;
 import pivm.engine.kinds.guest.compare.StepChain;
@@ -67,12 +66,7 @@ public record BackupPlanner(@Nullable String storage, @Nullable String note, Rai
             "asked",
             List.of(new FieldChange("backup", null, "to " + operation.storage())),
             notes);
-    return Planner.assemble(
-        List.of(change),
-        chain.steps(),
-        List.of(),
-        inventory.unknown(),
-        new TreeMap<>(Map.of(vmid, GuestBasis.of(vmid, guest))),
-        List.of());
+    return Planner.ofOne(
+        change, chain.steps(), inventory, Map.of(vmid, GuestBasis.of(vmid, guest)));
   }
 }

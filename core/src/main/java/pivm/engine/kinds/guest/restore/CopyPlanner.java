@@ -140,13 +140,12 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
                 shared,
                 found,
                 byRoot ? inventory.withRights(AccessRights.all()) : inventory));
-    return Planner.assemble(
-        List.of(change),
+    return Planner.ofOne(
+        change,
         chain.steps(),
-        List.of(),
-        inventory.unknown(),
-        new TreeMap<>(Map.of(copy, GuestBasis.of(copy, inventory.guest(copy)))),
-        List.of(backup));
+        inventory,
+        Map.of(copy, GuestBasis.of(copy, inventory.guest(copy))),
+        backup);
   }
 
   private String name(GuestConfig saved) {

@@ -4,12 +4,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
-import pivm.engine.model.plan.Provision;
 import pivm.engine.model.plan.Step;
 
 /** A VM that doesn't boot ignores a request to shut down, so it only goes back with a power-off. */
@@ -24,31 +21,25 @@ public final class ForcedRestart {
       if (step.operation() instanceof Operation.Reboot reboot && hung.contains(step.vmid())) {
         var stop =
             new Step(
-                step.vmid() + "/stop",
-                step.after(),
-                new Operation.Stop(reboot.type(), step.vmid()),
-                step.node(),
-                step.effect(),
-                step.memory(),
-                step.lanes(),
-                step.stage(),
-                Set.of(),
-                Provision.Reliance.NONE);
+                    step.vmid() + "/stop",
+                    step.after(),
+                    new Operation.Stop(reboot.type(), step.vmid()),
+                    step.node())
+                .withEffect(step.effect())
+                .withMemory(step.memory())
+                .withLanes(step.lanes())
+                .inStage(step.stage());
         // The start keeps the restart's id, for the steps that wait for it.
         steps.addAll(
             List.of(
                 stop,
                 new Step(
-                    step.id(),
-                    new TreeSet<>(List.of(stop.id())),
-                    new Operation.Start(reboot.type(), step.vmid()),
-                    step.node(),
-                    ChangeEffect.NONE,
-                    0,
-                    step.lanes(),
-                    step.stage(),
-                    Set.of(),
-                    Provision.Reliance.NONE)));
+                        step.id(),
+                        List.of(stop.id()),
+                        new Operation.Start(reboot.type(), step.vmid()),
+                        step.node())
+                    .withLanes(step.lanes())
+                    .inStage(step.stage())));
         forced.add(step.vmid());
       } else {
         steps.add(step);

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.DiskParameter;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.ConfiguredMemory;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -18,7 +19,6 @@ import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.outage.StartCheck;
-import pivm.engine.rails.GuestMemory;
 import pivm.engine.rails.restore.IntendedRestore;
 import pivm.engine.rails.space.RestoredData;
 import pivm.engine.text.SpelledNumbers;
@@ -199,7 +199,7 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
 
   /** Returns the amount of memory that the copy needs while it is running, in bytes. */
   public long memory() {
-    return Objects.requireNonNullElse(GuestMemory.parse(saved.value("memory")), 0L);
+    return Objects.requireNonNullElse(ConfiguredMemory.bytes(saved.value("memory")), 0L);
   }
 
   /** Returns the reason why this copy can't be created on a node; null if it can. */

@@ -3,7 +3,6 @@ package pivm.engine.kinds.guest.restore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeSet;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.model.inventory.HaManager;
@@ -13,7 +12,6 @@ import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.plan.Change;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
@@ -72,14 +70,7 @@ public final class HaRestart {
   }
 
   private static Step step(String name, Operation.Call call, String node, long memory) {
-    return new Step(
-        call.vmid() + "/" + name,
-        new TreeSet<>(),
-        call,
-        node,
-        ChangeEffect.NONE,
-        memory,
-        new TreeSet<>());
+    return new Step(call.vmid() + "/" + name, List.of(), call, node).withMemory(memory);
   }
 
   private static Change starting(Change change, boolean failed) {

@@ -236,12 +236,10 @@ public record RebuildPlanner(
     var change =
         new Change(
             ObjectKind.GUESTS, subject, chain.node(), action, "asked", List.of(field), List.of());
-    return Planner.assemble(
+    return Planner.withoutBasis(
         chain.isEmpty() ? List.of() : List.of(change),
         chain.steps(),
         List.of(),
-        inventory.unknown(),
-        new TreeMap<>(),
-        List.of());
+        inventory.unknown());
   }
 }

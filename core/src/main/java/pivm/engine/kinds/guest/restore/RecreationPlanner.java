@@ -36,7 +36,6 @@ import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.GuestFileOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Advice;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.MarkedNote;
@@ -253,13 +252,12 @@ public final class RecreationPlanner {
                     : List.<String>of())
             .flatMap(List::stream)
             .toList();
-    return Planner.assemble(
-        List.of(change.of(entry, creation.changes(), old, dataDisks, notes)),
+    return Planner.ofOne(
+        change.of(entry, creation.changes(), old, dataDisks, notes),
         carryover.added(vmid, steps),
-        List.of(),
-        inventory.unknown(),
+        inventory,
         basis,
-        List.of("recreate " + vmid));
+        "recreate " + vmid);
   }
 
   /** If no node has room for one more guest, it takes its own place again. */
@@ -383,15 +381,7 @@ public final class RecreationPlanner {
 
   private Step add(
       int guest, String name, Operation operation, String node, long memory, List<String> after) {
-    var step =
-        new Step(
-            guest + "/" + name,
-            new TreeSet<>(after),
-            operation,
-            node,
-            ChangeEffect.NONE,
-            memory,
-            new TreeSet<>());
+    var step = new Step(guest + "/" + name, after, operation, node).withMemory(memory);
     steps.add(step);
     return step;
   }

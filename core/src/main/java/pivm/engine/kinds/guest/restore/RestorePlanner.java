@@ -441,13 +441,7 @@ public record RestorePlanner(
                 .toList());
     var basis = new TreeMap<Integer, PlanBasis>(Map.of(vmid, GuestBasis.of(vmid, old)));
     basis.putAll(kept.basis());
-    return Planner.assemble(
-        List.of(change),
-        carryover.added(vmid, chain.steps()),
-        List.of(),
-        inventory.unknown(),
-        basis,
-        List.of(backup));
+    return Planner.ofOne(change, carryover.added(vmid, chain.steps()), inventory, basis, backup);
   }
 
   /** A guest that is gone, or that an interrupted restore has shut down, counts as running. */

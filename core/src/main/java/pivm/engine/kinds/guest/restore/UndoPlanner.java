@@ -143,14 +143,7 @@ public final class UndoPlanner {
               .asked());
     }
     if (!obstacles.isEmpty() || plans.isEmpty()) {
-      plans.add(
-          Planner.assemble(
-              List.of(),
-              List.of(),
-              obstacles,
-              inventory.unknown(),
-              new TreeMap<>(),
-              List.of("undo")));
+      plans.add(Planner.withoutBasis(List.of(), List.of(), obstacles, inventory.unknown(), "undo"));
     }
     Plan plan = plans.size() == 1 ? plans.getFirst() : Planner.together(plans);
     for (ObservedGuest guest : offUnderHa) {

@@ -125,8 +125,7 @@ final class Snippets {
     var delete = new TreeSet<>(set.isEmpty() ? List.of("cicustom") : List.<String>of());
     TaskEnd end = context.run(new Operation.Configure(GuestType.QEMU, vmid, set, delete), node);
     if (!end.ok()) {
-      throw new ProxmoxException.TaskFailed(
-          null, null, end.exitStatus(), ProxmoxException.Remedy.PERSON);
+      throw new ProxmoxException.TaskFailed(null, end.exitStatus(), ProxmoxException.Remedy.PERSON);
     }
   }
 }

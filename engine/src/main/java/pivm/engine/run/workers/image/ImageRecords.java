@@ -57,12 +57,6 @@ public final class ImageRecords {
   }
 
   private void change(Consumer<List<ImageRecord>> change) {
-    store.change(
-        DOCUMENT,
-        before -> {
-          var records = new ArrayList<>(read(before));
-          change.accept(records);
-          return CODEC.json(records);
-        });
+    store.change(DOCUMENT, CODEC.editing(before -> new ArrayList<>(read(before)), change));
   }
 }

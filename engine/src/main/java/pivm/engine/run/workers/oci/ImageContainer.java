@@ -155,6 +155,6 @@ record ImageContainer(int vmid, String node, WorkContext context) {
   }
 
   static ProxmoxException failure(String message) {
-    return new ProxmoxException.TaskFailed(null, null, message, ProxmoxException.Remedy.PERSON);
+    return new ProxmoxException.TaskFailed(null, message, ProxmoxException.Remedy.PERSON);
   }
 }
