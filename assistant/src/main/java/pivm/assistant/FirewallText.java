@@ -19,11 +19,7 @@ record FirewallText(ToolContext context) {
     try {
       file =
           FirewallFile.lines(
-              context
-                  .manager()
-                  .ask(FirewallAdoption.OF_CLUSTER)
-                  .read(FirewallScope.guest(vmid))
-                  .config());
+              context.manager().ask(FirewallAdoption.of(FirewallScope.guest(vmid))).config());
     } catch (PivmException unread) {
       return List.of(
           "firewall unknown: " + UntrustedText.sentence(unread.lines().getFirst(), context.seen()));

@@ -133,16 +133,21 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
       throw Order.refused(
           "Only a person can edit promises. For a node or vnet, set id to node:NAME or vnet:NAME.");
     }
-    var firewall = context.manager().ask(FirewallAdoption.OF_CLUSTER);
+
     List<Edit> edits = new ArrayList<>();
-    for (FirewallAdoption.RuleList list : firewall.lists(edit.id())) {
+    for (FirewallAdoption.RuleList list :
+        context.manager().ask(FirewallAdoption.lists(edit.id()))) {
       List<String> fields =
-          firewall.completed(
-              list.owner(),
-              edit.set().stream()
-                  .map(field ->
-                      list.field(Objects.requireNonNullElse(FirewallEditor.ofGuest(field), field)))
-                  .toList());
+          context
+              .manager()
+              .ask(
+                  FirewallAdoption.completing(
+                      list.owner(),
+                      edit.set().stream()
+                          .map(field ->
+                              list.field(
+                                  Objects.requireNonNullElse(FirewallEditor.ofGuest(field), field)))
+                          .toList()));
       Edit one =
           list.owner().vmid() == 0
               ? new Edit(Edit.Verb.CHANGE, edit.kind(), list.owner().word(), fields)
@@ -175,8 +180,7 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
                                 .filter(field -> FirewallEditor.ofGuest(field) == null),
                             context
                                 .manager()
-                                .ask(FirewallAdoption.OF_CLUSTER)
-                                .completed(FirewallScope.guest(vmid), own)
+                                .ask(FirewallAdoption.completing(FirewallScope.guest(vmid), own))
                                 .stream()
                                 .map(DeclaredFirewall::path))
                         .toList()))

@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.answers.kind.Adoption;
-import pivm.engine.answers.kind.FirewallAdoption;
 import pivm.engine.answers.kind.FirewallContract;
 import pivm.engine.kinds.firewall.FirewallImport;
 import pivm.engine.manifests.SafeFile;
@@ -30,7 +29,7 @@ final class FirewallFiles {
   }
 
   static Adoption read(CommandCall call, Manager manager, Inventory inventory) throws IOException {
-    var edits = manager.ask(FirewallAdoption.OF_CLUSTER);
+
     var fields = new LinkedHashMap<FirewallScope, List<String>>();
     List<String> leftOut = new ArrayList<>();
     for (String word :
@@ -45,7 +44,7 @@ final class FirewallFiles {
           new FirewallImport(
                   owner,
                   MaintainedSet.written(config, owner, config),
-                  edits.declared().of(owner),
+                  manager.declared().firewall().of(owner),
                   true)
               .own(leftOut::add));
     }

@@ -55,9 +55,7 @@ public final class GuestRestoreCommand implements Command {
     RestoreOptions options = options(call);
     try (Manager manager = followed.acting(call)) {
       Request.Restore restore =
-          manager
-              .ask(RemovedGuests.OF_CLUSTER)
-              .restore(call.parsed().parameters().getFirst(), options);
+          manager.ask(RemovedGuests.restoring(call.parsed().parameters().getFirst(), options));
       int vmid = restore.vmid();
       var flow = new ApplyFlow(call, manager, restore);
       if (call.parsed().has("--dry-run")) {

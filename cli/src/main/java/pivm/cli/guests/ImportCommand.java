@@ -151,9 +151,8 @@ public final class ImportCommand implements Command {
     Inventory inventory =
         git != null
             ? manager.ask(new InventoryQuery(wanted))
-            : manager
-                .ask(FirewallAdoption.OF_CLUSTER)
-                .observe(terraform == null ? wanted : wanted.andOthers());
+            : manager.ask(
+                FirewallAdoption.observing(terraform == null ? wanted : wanted.andOthers()));
     VisibilityNote.warn(call, inventory, manager);
     SortedSet<Integer> named = terraform == null ? words : terraform.guests(inventory);
     boolean byName = !named.isEmpty() || !objects.guestWords().isEmpty();

@@ -32,7 +32,7 @@ final class ClusterAcceptCommand implements Command {
       String fingerprint = manager.ask(ConnectionQuery.FINGERPRINT);
       call.stopIfDryRun("accept the cluster whose certificate authority is " + fingerprint);
       var manifests = manager.ask(AcceptCluster.Manifests.QUERY);
-      if (!manifests.fits()) {
+      if (!manager.ask(AcceptCluster.FITS)) {
         call.printProgress(
             "The certificate authority of "
                 + manager.ask(new ConnectionQuery()).place()
@@ -47,7 +47,8 @@ final class ClusterAcceptCommand implements Command {
       }
       boolean named = manifests.recorded().equals(manifests.wanted());
       boolean names = !named && hasOwnFolder(call);
-      boolean recorded = manager.carryOut(new AcceptCluster(!manifests.fits(), names));
+      boolean recorded =
+          manager.carryOut(new AcceptCluster(!manager.ask(AcceptCluster.FITS), names));
       if (call.format() == CommandCall.Format.JSON) {
         call.output()
             .json(

@@ -56,8 +56,7 @@ public record FirewallEditCommand(String verb, FollowedCluster followed) impleme
     var flow = new EditFlow(call, followed);
     var fields = new LinkedHashMap<FirewallScope, List<String>>();
     try (Manager manager = flow.manager()) {
-      var edits = manager.ask(FirewallAdoption.OF_CLUSTER);
-      var lists = edits.lists(words.getFirst());
+      var lists = manager.ask(FirewallAdoption.lists(words.getFirst()));
       int vmid = lists.size() == 1 ? lists.getFirst().owner().vmid() : 0;
       if (vmid != 0 && manager.declared().guests().guest(vmid) == null) {
         if (!new UndeclaredGuest(call, followed, vmid).importFor(List.of()).isEmpty()) {
@@ -65,7 +64,7 @@ public record FirewallEditCommand(String verb, FollowedCluster followed) impleme
         }
         manager.declared().forget();
       }
-      DesiredFirewall declared = edits.declared();
+      DesiredFirewall declared = manager.declared().firewall();
       for (FirewallAdoption.RuleList list : lists) {
         if (list.owner().vmid() != 0
             && manager.declared().guests().guest(list.owner().vmid()) == null) {
@@ -76,7 +75,10 @@ public record FirewallEditCommand(String verb, FollowedCluster followed) impleme
                   + ". Import it first: pivm import "
                   + list.owner().id());
         }
-        List<String> own = edits.completed(list.owner(), typed.stream().map(list::field).toList());
+        List<String> own =
+            manager.ask(
+                FirewallAdoption.completing(
+                    list.owner(), typed.stream().map(list::field).toList()));
         if (verb.equals("add") && !own.contains("enable=")) {
           noteSwitches(call, list.owner(), declared.of(list.owner()));
         }

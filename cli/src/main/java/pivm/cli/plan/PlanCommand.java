@@ -99,7 +99,7 @@ public final class PlanCommand implements Command {
       Request.Reconcile request = KeepFlow.chosen(call, SelectedResources.toPlan(call, manager));
       guests = request.guests();
       prepared = manager.plan(request);
-      isNew = !manager.ask(AcceptCluster.Manifests.QUERY).fits();
+      isNew = !manager.ask(AcceptCluster.FITS);
       planned = prepared.planned();
       if (call.parsed().parameters().isEmpty()) {
         UnseenTimers.noteOnce(call, manager);

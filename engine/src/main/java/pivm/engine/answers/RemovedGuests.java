@@ -39,7 +39,11 @@ public record RemovedGuests(ClusterSession manager) {
    * @param word a VMID, name or other search term
    * @throws PivmException unless it selects one guest
    */
-  public Request.Restore restore(String word, RestoreOptions options) {
+  public static Query.Brief<Request.Restore> restoring(String word, RestoreOptions options) {
+    return (cluster, _) -> new RemovedGuests(cluster).restore(word, options);
+  }
+
+  private Request.Restore restore(String word, RestoreOptions options) {
     try {
       return new Request.Restore(manager.guest(word), options);
     } catch (PivmException unknown) {
@@ -162,7 +166,4 @@ public record RemovedGuests(ClusterSession manager) {
         Stream.concat(Stream.of(reason + ". Nothing was changed."), advice).toList(),
         null);
   }
-
-  public static final Query.Brief<RemovedGuests> OF_CLUSTER =
-      (cluster, _) -> new RemovedGuests(cluster);
 }

@@ -21,6 +21,7 @@ import pivm.engine.manifests.ManifestFile;
 import pivm.engine.manifests.PromiseFiles;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredFirewall;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.PromiseResult;
@@ -138,6 +139,11 @@ public final class DeclaredResources {
    */
   public DesiredState guests() {
     return of(ResourceKinds.GUESTS);
+  }
+
+  /** Returns the shared firewalls, together with those in the guests' entries. */
+  public DesiredFirewall firewall() {
+    return of(ResourceKinds.FIREWALL).with(guests());
   }
 
   /**

@@ -11,19 +11,21 @@ import pivm.engine.plan.identity.IdentityCheck;
  * @param names true to write the cluster's fingerprint into the folder
  */
 public record AcceptCluster(boolean foreign, boolean names) implements Instruction<Boolean> {
+  /** False if the manifests wait for a rebuild, or for a person to accept this cluster. */
+  public static final Query<Boolean> FITS =
+      (cluster, _) -> cluster.identityCheck().problem().isEmpty();
+
   /**
    * Which clusters the manifests are for.
    *
-   * @param fits false if they wait for a rebuild, or for a person to accept this cluster
    * @param recorded the fingerprints that they name
    * @param wanted those that they should name
    */
-  public record Manifests(boolean fits, List<String> recorded, List<String> wanted) {
+  public record Manifests(List<String> recorded, List<String> wanted) {
     public static final Query<Manifests> QUERY =
         (cluster, _) -> {
           IdentityCheck identity = cluster.identityCheck();
-          return new Manifests(
-              identity.problem().isEmpty(), identity.recorded(), identity.toRecord());
+          return new Manifests(identity.recorded(), identity.toRecord());
         };
   }
 

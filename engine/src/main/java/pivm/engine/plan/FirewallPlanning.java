@@ -42,8 +42,7 @@ record FirewallPlanning(
     if (!shared && !request.resources().contains(ResourceKinds.GUESTS)) {
       return following();
     }
-    DesiredFirewall all =
-        shared ? declared.of(ResourceKinds.FIREWALL).with(declared.guests()) : inForce();
+    DesiredFirewall all = shared ? declared.firewall() : inForce();
     return all.owners().isEmpty()
         ? Pipeline.Addition.NONE
         : draft ->
@@ -90,9 +89,7 @@ record FirewallPlanning(
       Inventory inventory =
           new FirewallSource(context.proxmox(), context.observer(), context.shell())
               .withConfigs(draft.inventory(), undo.owners());
-      FirewallUndo.Result result =
-          undo.plan(
-              declared.of(ResourceKinds.FIREWALL).with(declared.guests()), inventory, draft.plan());
+      FirewallUndo.Result result = undo.plan(declared.firewall(), inventory, draft.plan());
       found.accept(result);
       return add(result.request(), new Pipeline.Draft(draft.plan(), inventory));
     };

@@ -292,7 +292,7 @@ record FormEdits(ClusterCache cache, NewestManifests manifests) {
     }
     List<String> fields =
         manifests.read(
-            manager -> manager.ask(FirewallAdoption.OF_CLUSTER).completed(owner, request.fields()));
+            manager -> manager.ask(FirewallAdoption.completing(owner, request.fields())));
     var rules = new ManifestChange.SetFirewalls(Map.of(owner, fields));
     return declared
         ? List.of(rules)

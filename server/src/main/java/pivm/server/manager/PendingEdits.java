@@ -156,7 +156,7 @@ public record PendingEdits(
           ManifestCopy.of(
               manager.workspace(),
               edit.changes(),
-              manager.ask(FirewallAdoption.OF_CLUSTER)::observe)) {
+              wanted -> manager.ask(FirewallAdoption.observing(wanted)))) {
         Request.Reconcile request = draft.request(named(edit.request()), NetworkOptions.DEFAULT);
 
         try (Manager drafted = manager.with(draft.workspace())) {

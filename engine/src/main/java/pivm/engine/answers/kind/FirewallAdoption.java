@@ -73,7 +73,11 @@ public record FirewallAdoption(ClusterSession manager) {
   /**
    * @throws PivmException if the word names nothing
    */
-  public List<RuleList> lists(String word) {
+  public static Query.Brief<List<RuleList>> lists(String word) {
+    return (cluster, _) -> lists(word, cluster);
+  }
+
+  static List<RuleList> lists(String word, ClusterSession manager) {
     if (word.matches("group:[\\w-]+")) {
       return List.of(
           new RuleList(
@@ -95,10 +99,6 @@ public record FirewallAdoption(ClusterSession manager) {
     }
   }
 
-  public DesiredFirewall declared() {
-    return manager.declared().of(ResourceKinds.FIREWALL).with(manager.declared().guests());
-  }
-
   private FirewallSource source() {
     return new FirewallSource(
         manager.connection().proxmox(), manager.connection().observer(), NodeShell.none());
@@ -115,7 +115,7 @@ public record FirewallAdoption(ClusterSession manager) {
   public List<FirewallImport> readAll(
       Inventory seen, Collection<Integer> guests, Consumer<String> unread) {
     Inventory inventory = source().withAllConfigs(seen, guests);
-    DesiredFirewall declared = declared();
+    DesiredFirewall declared = manager.declared().firewall();
     List<FirewallImport> all = new ArrayList<>();
     Stream.concat(
             FirewallFacts.sharedOwners(inventory).stream(),
@@ -134,8 +134,12 @@ public record FirewallAdoption(ClusterSession manager) {
   /**
    * @throws PivmException if the owner doesn't exist, or can't be read
    */
+  public static Query.Brief<FirewallImport> of(FirewallScope owner) {
+    return (cluster, _) -> new FirewallAdoption(cluster).read(owner);
+  }
+
   public FirewallImport read(FirewallScope owner) {
-    return FirewallImport.of(owner, observed(owner), declared().of(owner));
+    return FirewallImport.of(owner, observed(owner), manager.declared().firewall().of(owner));
   }
 
   private Inventory observed(FirewallScope owner) {
@@ -165,9 +169,13 @@ public record FirewallAdoption(ClusterSession manager) {
    *
    * @throws PivmException if a field is malformed, or a line to remove isn't there
    */
-  public List<String> completed(FirewallScope owner, List<String> fields) {
+  public static Query.Brief<List<String>> completing(FirewallScope owner, List<String> fields) {
+    return (cluster, _) -> new FirewallAdoption(cluster).completed(owner, fields);
+  }
+
+  private List<String> completed(FirewallScope owner, List<String> fields) {
     List<String> all = new ArrayList<>();
-    DeclaredFirewall declared = declared().of(owner);
+    DeclaredFirewall declared = manager.declared().firewall().of(owner);
     if (owner.level() == FirewallScope.Level.NODE && declared.isEmpty()) {
       requireNode(owner.id());
     }
@@ -283,7 +291,8 @@ public record FirewallAdoption(ClusterSession manager) {
   }
 
   private Map<String, FirewallConfig.Group> groups(List<String> needed) {
-    var groups = new HashMap<>(declared().of(FirewallScope.CLUSTER).config().groups());
+    var groups =
+        new HashMap<>(manager.declared().firewall().of(FirewallScope.CLUSTER).config().groups());
     try {
       if (!groups.keySet().containsAll(needed)) {
         read(FirewallScope.CLUSTER).config().groups().forEach(groups::putIfAbsent);
@@ -341,6 +350,8 @@ public record FirewallAdoption(ClusterSession manager) {
     return edit.part() + ".remove=" + edit.value();
   }
 
-  public static final Query.Brief<FirewallAdoption> OF_CLUSTER =
-      (cluster, _) -> new FirewallAdoption(cluster);
+  /** See {@link #observe}. */
+  public static Query.Brief<Inventory> observing(ObservationRequest request) {
+    return (cluster, _) -> new FirewallAdoption(cluster).observe(request);
+  }
 }

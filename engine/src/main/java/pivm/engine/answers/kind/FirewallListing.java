@@ -44,7 +44,7 @@ public record FirewallListing(
             .readAll(seen, seen.guests().keySet(), found.unread::add)
             .forEach(one -> found.add(one, _ -> true));
       } else if (owner != null) {
-        for (FirewallAdoption.RuleList list : edits.lists(owner)) {
+        for (FirewallAdoption.RuleList list : FirewallAdoption.lists(owner, cluster)) {
           found.add(
               edits.read(list.owner()),
               part -> !FirewallParts.isNamed(list.part()) || part.equals(list.part()));
