@@ -32,6 +32,7 @@ import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.schema.FieldNames;
 import pivm.engine.orders.Manager;
 import pivm.engine.orders.ManifestHome;
+import pivm.engine.plan.edit.ManifestEdits;
 import pivm.engine.plan.stored.Edit;
 
 /**
@@ -135,7 +136,7 @@ public final class GuestAddCommand implements Command {
     changes.addAll(changes(call, flow.home(), call.workspace(), fields, vmids));
     AllManifests before =
         !add && fields.stream().anyMatch(field -> field.startsWith("ha.rules="))
-            ? EditFlow.manifests(call.workspace())
+            ? ManifestEdits.manifests(call.workspace())
             : null;
     return flow.naming(
             new Edit(add ? Edit.Verb.CREATE : Edit.Verb.CHANGE, Edit.GUEST, "", fields).on(vmids))
@@ -170,7 +171,7 @@ public final class GuestAddCommand implements Command {
     if (!add && fields.contains("backup_job=")) {
       call.printProgress(BackupJobMembers.STILL_LISTED);
     }
-    AllManifests after = before == null ? null : EditFlow.manifests(call.workspace());
+    AllManifests after = before == null ? null : ManifestEdits.manifests(call.workspace());
     if (before != null && after != null) {
       compare(call, before, after, vmids);
     }

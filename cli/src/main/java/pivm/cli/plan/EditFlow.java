@@ -10,17 +10,13 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.DryRunEnded;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
-import pivm.engine.PivmException;
-import pivm.engine.connect.NewerKeys;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manifests.AllManifests;
-import pivm.engine.manifests.Workspace;
-import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.orders.EditRun;
 import pivm.engine.orders.Manager;
 import pivm.engine.orders.ManifestHome;
 import pivm.engine.orders.edit.ManifestCopy;
+import pivm.engine.plan.edit.ManifestEdits;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.report.PrintableText;
@@ -125,7 +121,7 @@ public final class EditFlow {
       call.printReason(
           "note: --yes has no effect without " + APPLY + ", so only the manifest was edited.");
     }
-    errors(call.workspace())
+    ManifestEdits.errors(call.workspace())
         .forEach(one -> call.printProgress("correct this before you apply: " + one));
     if (report == null) {
       call.printProgress(
@@ -214,24 +210,6 @@ public final class EditFlow {
                   + ".");
         }
       }
-    }
-  }
-
-  /**
-   * Finds where the manifests contradict each other after an edit. That doesn't refuse the edit,
-   * because some changes take two.
-   */
-  static List<Finding> errors(Workspace workspace) {
-    AllManifests all = manifests(workspace);
-    return all == null ? List.of() : all.findings().stream().filter(Finding::isError).toList();
-  }
-
-  /** Returns null if a manifest can't be read, which must not prevent an edit of another. */
-  public static @Nullable AllManifests manifests(Workspace workspace) {
-    try {
-      return AllManifests.read(workspace, NewerKeys.remembered(workspace));
-    } catch (PivmException unreadable) {
-      return null;
     }
   }
 }

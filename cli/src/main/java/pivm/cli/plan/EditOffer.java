@@ -19,6 +19,7 @@ import pivm.engine.orders.Manager;
 import pivm.engine.orders.ManifestHome;
 import pivm.engine.orders.edit.ManifestCopy;
 import pivm.engine.plan.DryRuns;
+import pivm.engine.plan.edit.ManifestEdits;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
@@ -78,7 +79,7 @@ public record EditOffer(CommandCall call, ManifestHome home, String next) {
       return request == null
               || DryRuns.areRequired(
                   request, call.workspace(), new DeclaredResources(draft.workspace()))
-              || !EditFlow.errors(draft.workspace()).isEmpty()
+              || !ManifestEdits.errors(draft.workspace()).isEmpty()
           ? null
           : request.in(RunOptionFlags.of(call));
     } catch (PivmException | UncheckedIOException unusable) {

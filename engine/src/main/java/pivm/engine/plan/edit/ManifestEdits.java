@@ -107,14 +107,21 @@ public final class ManifestEdits {
     return changes;
   }
 
-  /** Returns none if a manifest can't be read, which must not prevent an edit of another. */
-  static List<Finding> errors(Workspace workspace) {
+  /**
+   * Finds where the manifests contradict each other after an edit. That doesn't refuse the edit,
+   * because some changes take two.
+   */
+  public static List<Finding> errors(Workspace workspace) {
+    AllManifests all = manifests(workspace);
+    return all == null ? List.of() : all.findings().stream().filter(Finding::isError).toList();
+  }
+
+  /** Returns null if a manifest can't be read, which must not prevent an edit of another. */
+  public static @Nullable AllManifests manifests(Workspace workspace) {
     try {
-      return AllManifests.read(workspace, NewerKeys.remembered(workspace)).findings().stream()
-          .filter(Finding::isError)
-          .toList();
+      return AllManifests.read(workspace, NewerKeys.remembered(workspace));
     } catch (PivmException unreadable) {
-      return List.of();
+      return null;
     }
   }
 
