@@ -122,9 +122,7 @@ record FolderFileText(ToolContext context, ManagerCaller caller, UserRights user
           SecretText.maskedFile(text.stripTrailing()), comparedWithNodes(path, text));
     } catch (IOException unreadable) {
       throw new PivmException(
-          ExitCode.FAILED,
-          List.of("It can't be read: " + SafeFile.why(unreadable) + "."),
-          unreadable);
+          ExitCode.FAILED, unreadable, "It can't be read: " + SafeFile.why(unreadable) + ".");
     }
   }
 

@@ -113,9 +113,7 @@ record UntrustedTool(ToolContext context, ManagerCaller caller, UserRights user)
           .title();
     } catch (GitException unreadable) {
       throw new PivmException(
-          ExitCode.FAILED,
-          List.of("The commits can't be read: " + unreadable.reason()),
-          unreadable);
+          ExitCode.FAILED, unreadable, "The commits can't be read: " + unreadable.reason());
     }
   }
 

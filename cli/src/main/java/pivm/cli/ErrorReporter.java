@@ -74,32 +74,29 @@ final class ErrorReporter {
       case UncheckedIOException file when file.getCause() instanceof FileSystemException cause ->
           new PivmException(
               ExitCode.FAILED,
-              List.of(
-                  file.getMessage() + " (" + cause.getFile() + ": " + SafeFile.why(cause) + ").",
-                  "Records are stored in setup.STATE_DIR (or PIVM_SETUP_STATE_DIR): use a"
-                      + " writable folder with free space."),
-              file);
+              file,
+              file.getMessage() + " (" + cause.getFile() + ": " + SafeFile.why(cause) + ").",
+              "Records are stored in setup.STATE_DIR (or PIVM_SETUP_STATE_DIR): use a"
+                  + " writable folder with free space.");
       case UncheckedIOException file ->
-          new PivmException(ExitCode.FAILED, List.of(file.getMessage() + "."), file);
+          new PivmException(ExitCode.FAILED, file, file.getMessage() + ".");
       case IOException failed ->
           new PivmException(
               ExitCode.FAILED,
-              List.of(
-                  "Reading or writing failed: " + SafeFile.why(failed) + ".",
-                  "To see where, run this command with --debug."),
-              failed);
+              failed,
+              "Reading or writing failed: " + SafeFile.why(failed) + ".",
+              "To see where, run this command with --debug.");
       default ->
           new PivmException(
               ExitCode.FAILED,
-              List.of(
-                  "This is a bug in PIVM: " + thrown,
-                  "Please report it, and include the output of this command run with --debug."),
-              thrown);
+              thrown,
+              "This is a bug in PIVM: " + thrown,
+              "Please report it, and include the output of this command run with --debug.");
     };
   }
 
   private static PivmException ofFile(FileSystemException file) {
     return new PivmException(
-        ExitCode.FAILED, List.of(file.getFile() + ": " + SafeFile.why(file) + "."), file);
+        ExitCode.FAILED, file, file.getFile() + ": " + SafeFile.why(file) + ".");
   }
 }

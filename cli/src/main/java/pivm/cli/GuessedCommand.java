@@ -330,13 +330,9 @@ final class GuessedCommand {
     }
     return new PivmException(
         ExitCode.WRONG_USAGE,
-        List.of(
-            "There is no command "
-                + (group == null ? first : first + " " + second)
-                + (near == null ? "." : "; did you mean " + near + "?"),
-            group == null
-                ? "All commands: pivm help all"
-                : "Its commands: pivm " + group + " --help"),
-        null);
+        "There is no command "
+            + (group == null ? first : first + " " + second)
+            + (near == null ? "." : "; did you mean " + near + "?"),
+        group == null ? "All commands: pivm help all" : "Its commands: pivm " + group + " --help");
   }
 }

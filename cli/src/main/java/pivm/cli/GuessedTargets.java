@@ -136,7 +136,6 @@ record GuessedTargets(CommandEnvironment shell, ParsedArguments parsed, CommandO
   }
 
   private static PivmException refusal(String reason, String next) {
-    return new PivmException(
-        ExitCode.WRONG_USAGE, List.of(reason + ". Nothing was changed.", next), null);
+    return new PivmException(ExitCode.WRONG_USAGE, reason + ". Nothing was changed.", next);
   }
 }

@@ -329,10 +329,9 @@ public final class AssistantConnectCommand implements Command {
     } catch (JsonText.Malformed commented) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              file + " is not plain JSON, so it was not changed.",
-              "To see the settings that the client needs, add --dry-run"),
-          commented);
+          commented,
+          file + " is not plain JSON, so it was not changed.",
+          "To see the settings that the client needs, add --dry-run");
     }
   }
 

@@ -1,6 +1,5 @@
 package pivm.cli.gitops;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
@@ -38,12 +37,9 @@ final class ClusterSelection {
     if (source != null) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "This cluster follows git (%s, branch %s), but its agent isn't on this machine. Run this command where the agent runs."
-                  .formatted(source.repository(), source.branch()),
-              "If that agent no longer exists: pivm gitops disable "
-                  + GitopsDisableCommand.AGENT_GONE),
-          null);
+          "This cluster follows git (%s, branch %s), but its agent isn't on this machine. Run this command where the agent runs."
+              .formatted(source.repository(), source.branch()),
+          "If that agent no longer exists: pivm gitops disable " + GitopsDisableCommand.AGENT_GONE);
     }
     return clusters;
   }

@@ -111,10 +111,9 @@ public final class GitopsConnectCommand implements Command {
               refused.kind() == GitException.Kind.UNREACHABLE
                   ? ExitCode.UNREACHABLE
                   : ExitCode.NOT_PERMITTED,
-              List.of(
-                  repository.address().name() + ": " + refused.reason() + ".",
-                  "Nothing was changed."),
-              refused);
+              refused,
+              repository.address().name() + ": " + refused.reason() + ".",
+              "Nothing was changed.");
         }
         List<String> lines =
             List.of(

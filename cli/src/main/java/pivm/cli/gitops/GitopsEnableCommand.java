@@ -81,10 +81,8 @@ public final class GitopsEnableCommand implements Command {
     if (call.settings().flag(SettingKeys.DRY_RUN)) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "variables.json restricts this cluster to dry runs (proxmox_dsc.DRY_RUN).",
-              "Remove that first."),
-          null);
+          "variables.json restricts this cluster to dry runs (proxmox_dsc.DRY_RUN).",
+          "Remove that first.");
     }
     checkSetupFolder(call);
     var clusters = new ManagedClusters(call.workspace());
@@ -175,12 +173,10 @@ public final class GitopsEnableCommand implements Command {
         && call.workspace().at(installed, Map.of()).settings().text(SettingKeys.ENDPOINT) != null) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              "This folder has no settings for a cluster. PIVM is installed on this machine, in "
-                  + installed
-                  + ".",
-              "Run the command there: cd " + installed),
-          null);
+          "This folder has no settings for a cluster. PIVM is installed on this machine, in "
+              + installed
+              + ".",
+          "Run the command there: cd " + installed);
     }
   }
 
@@ -192,11 +188,9 @@ public final class GitopsEnableCommand implements Command {
     if (Files.exists(clusters.place(fresh))) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              fresh + " follows git already.",
-              "To change the repository that the cluster follows: pivm gitops enable URL --cluster "
-                  + fresh),
-          null);
+          fresh + " follows git already.",
+          "To change the repository that the cluster follows: pivm gitops enable URL --cluster "
+              + fresh);
     }
     return fresh;
   }
@@ -267,10 +261,9 @@ public final class GitopsEnableCommand implements Command {
               refused.kind() == GitException.Kind.UNREACHABLE
                   ? ExitCode.UNREACHABLE
                   : ExitCode.FAILED,
-              List.of(
-                  address.name() + " can't be followed: " + refused.reason() + ".",
-                  "Nothing was changed."),
-              refused);
+              refused,
+              address.name() + " can't be followed: " + refused.reason() + ".",
+              "Nothing was changed.");
         }
         List<String> lines =
             List.of(

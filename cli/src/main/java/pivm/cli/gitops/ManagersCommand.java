@@ -31,10 +31,8 @@ final class ManagersCommand implements Command {
     if (roster == null) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              "This machine shares its clusters with no other manager, because store.url isn't set.",
-              "To list its clusters: pivm gitops status"),
-          null);
+          "This machine shares its clusters with no other manager, because store.url isn't set.",
+          "To list its clusters: pivm gitops status");
     }
 
     List<String> names =

@@ -58,10 +58,8 @@ final class ServerKeys {
     if (keys.isBlank()) {
       throw new PivmException(
           ExitCode.UNREACHABLE,
-          List.of(
-              address.host() + " doesn't respond on port " + port + ". Nothing was changed.",
-              "Check that the address is correct and that this machine can reach the server over ssh."),
-          null);
+          address.host() + " doesn't respond on port " + port + ". Nothing was changed.",
+          "Check that the address is correct and that this machine can reach the server over ssh.");
     }
     call.printProgress("The git server " + address.host() + " has these host keys:\n");
     run(keys, "ssh-keygen", "-l", "-f", "-")
@@ -84,12 +82,12 @@ final class ServerKeys {
     } catch (IOException absent) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(words[0] + " is not installed.", "On Debian: apt install openssh-client"),
-          absent);
+          absent,
+          words[0] + " is not installed.",
+          "On Debian: apt install openssh-client");
     }
     if (result.exitCode() != 0 && !words[0].equals("ssh-keyscan")) {
-      throw new PivmException(
-          ExitCode.FAILED, List.of(words[0] + " failed: " + result.errors().strip()), null);
+      throw new PivmException(ExitCode.FAILED, words[0] + " failed: " + result.errors().strip());
     }
     return result.output();
   }

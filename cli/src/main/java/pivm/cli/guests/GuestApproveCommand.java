@@ -2,7 +2,6 @@ package pivm.cli.guests;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.SortedSet;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Actors;
@@ -50,9 +49,7 @@ public final class GuestApproveCommand implements Command {
     var prompt = new Prompt(call);
     if (!(Actors.of(call.shell()) instanceof Actor.Human) || !prompt.present()) {
       throw new PivmException(
-          ExitCode.UNCONFIRMED,
-          List.of("Nothing was approved: only a person at a terminal can do that."),
-          null);
+          ExitCode.UNCONFIRMED, "Nothing was approved: only a person at a terminal can do that.");
     }
     try (Manager manager = followed.acting(call)) {
       DesiredState desired = manager.declared().guests();
@@ -80,9 +77,7 @@ public final class GuestApproveCommand implements Command {
         .orElseThrow(() ->
             new PivmException(
                 ExitCode.FAILED,
-                List.of(
-                    "Guest " + vmid + " is not in any manifest, so PIVM doesn't change it anyway."),
-                null));
+                "Guest " + vmid + " is not in any manifest, so PIVM doesn't change it anyway."));
   }
 
   private static void show(CommandCall call, DesiredGuest guest, PlanningResult planned) {

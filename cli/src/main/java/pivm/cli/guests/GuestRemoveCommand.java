@@ -98,10 +98,8 @@ public final class GuestRemoveCommand implements Command {
     if (call.parsed().parameters().getFirst().equalsIgnoreCase(entry.hostname())) {
       throw new PivmException(
           ExitCode.BLOCKED,
-          List.of(
-              match.refusal(guest) + ".",
-              "Nothing was changed. To destroy the present guest, name it by its VMID."),
-          null);
+          match.refusal(guest) + ".",
+          "Nothing was changed. To destroy the present guest, name it by its VMID.");
     }
     call.printReason(
         "warning: this destroys "

@@ -2,7 +2,6 @@ package pivm.cli.guests;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.ApplyFlow;
@@ -94,10 +93,8 @@ public final class GuestSetCommand implements Command {
     if (guest == null) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "Guest " + vmid + " is not in any manifest, so there is no secret to send.",
-              "Import it first: " + GuestAddCommand.adopting(followed.proposals(call), vmid)),
-          null);
+          "Guest " + vmid + " is not in any manifest, so there is no secret to send.",
+          "Import it first: " + GuestAddCommand.adopting(followed.proposals(call), vmid));
     }
     String key = key(call, guest, field);
     if (!(guest.settings().get(key) instanceof Setting.Secret secret)) {
@@ -119,11 +116,9 @@ public final class GuestSetCommand implements Command {
     if (guest.type() == GuestType.LXC) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              guest.subject() + ": " + field + " was set when the container was created.",
-              "Proxmox VE can't change it afterwards, so change it inside the guest: pivm guest console "
-                  + guest.vmid()),
-          null);
+          guest.subject() + ": " + field + " was set when the container was created.",
+          "Proxmox VE can't change it afterwards, so change it inside the guest: pivm guest console "
+              + guest.vmid());
     }
     return key;
   }
@@ -132,18 +127,14 @@ public final class GuestSetCommand implements Command {
       DesiredGuest guest, String field, @Nullable Setting setting) {
     return new PivmException(
         ExitCode.FAILED,
-        List.of(
-            guest.subject()
-                + (setting == null
-                    ? ": its entry has no " + field + "."
-                    : ": "
-                        + field
-                        + " is not a secret, so changes to it are detected automatically."),
-            setting == null
-                ? "Add it as a reference: \"cloud_init\": {\"password\": {\"secret\":"
-                    + " \"env:NAME\"}}"
-                : "To see the differences: pivm plan"),
-        null);
+        guest.subject()
+            + (setting == null
+                ? ": its entry has no " + field + "."
+                : ": " + field + " is not a secret, so changes to it are detected automatically."),
+        setting == null
+            ? "Add it as a reference: \"cloud_init\": {\"password\": {\"secret\":"
+                + " \"env:NAME\"}}"
+            : "To see the differences: pivm plan");
   }
 
   private ExitCode direct(CommandCall call, int vmid) throws IOException, InterruptedException {
@@ -153,19 +144,15 @@ public final class GuestSetCommand implements Command {
     if (declaring != null && git != null) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "Guest " + vmid + " is declared in git, so a direct change would be reverted.",
-              "Leave out " + DIRECT + " to propose the change in git."),
-          null);
+          "Guest " + vmid + " is declared in git, so a direct change would be reverted.",
+          "Leave out " + DIRECT + " to propose the change in git.");
     }
     if (declaring != null) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "Guest " + vmid + " is declared in " + call.shell().relative(declaring) + ".",
-              "The next plan would revert a direct change; to edit the manifest instead, leave out "
-                  + DIRECT),
-          null);
+          "Guest " + vmid + " is declared in " + call.shell().relative(declaring) + ".",
+          "The next plan would revert a direct change; to edit the manifest instead, leave out "
+              + DIRECT);
     }
     try (Manager manager = followed.acting(call)) {
       if (manager.ask(new InventoryQuery.Listed()).stream().anyMatch(one -> one.vmid() == vmid)) {

@@ -1,6 +1,5 @@
 package pivm.cli.guests;
 
-import java.util.List;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
@@ -35,10 +34,8 @@ public final class GuestSetupCommand implements Command {
       if (guest == null || guest.setup() == null) {
         throw new PivmException(
             ExitCode.FAILED,
-            List.of(
-                "Guest " + vmid + " has no setup in its entry. Nothing was changed.",
-                "An example: \"setup\": {\"packages\": [\"nginx\"]}"),
-            null);
+            "Guest " + vmid + " has no setup in its entry. Nothing was changed.",
+            "An example: \"setup\": {\"packages\": [\"nginx\"]}");
       }
       var request = new Request.Act(vmid, new GuestActionPlanner.SetUp(guest.setup()));
       return new ApplyFlow(call, manager, request).apply();

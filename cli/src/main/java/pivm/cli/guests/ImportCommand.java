@@ -86,9 +86,7 @@ public final class ImportCommand implements Command {
       if (terraform != null || call.parsed().has("--minimal")) {
         throw new PivmException(
             ExitCode.WRONG_USAGE,
-            List.of(
-                "This cluster follows git. Run this command in a clone of the repository, then commit and push the changed files."),
-            null);
+            "This cluster follows git. Run this command in a clone of the repository, then commit and push the changed files.");
       }
       try (Manager manager = git.open()) {
         return write(call, manager, null, git);

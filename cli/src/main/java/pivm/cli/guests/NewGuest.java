@@ -303,9 +303,8 @@ final class NewGuest {
     if (manager.ask(new FreeVmid.Taken(seen)).contains(chosen)) {
       throw new PivmException(
           byVmid ? ExitCode.FAILED : ExitCode.WRONG_USAGE,
-          List.of(
-              "VMID " + chosen + " is taken. Nothing was changed.", "For a free one: pivm next-id"),
-          null);
+          "VMID " + chosen + " is taken. Nothing was changed.",
+          "For a free one: pivm next-id");
     }
     return chosen;
   }

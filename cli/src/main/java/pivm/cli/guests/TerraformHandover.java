@@ -70,10 +70,9 @@ final class TerraformHandover {
     } catch (IllegalArgumentException unusable) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              file + " can't be used: " + unusable.getMessage() + ".",
-              "Write the state into a file first: terraform state pull > terraform-copy.json"),
-          unusable);
+          unusable,
+          file + " can't be used: " + unusable.getMessage() + ".",
+          "Write the state into a file first: terraform state pull > terraform-copy.json");
     }
   }
 
@@ -95,10 +94,8 @@ final class TerraformHandover {
     if (found.isEmpty()) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "None of the guests in the state file are on this cluster. Nothing was changed.",
-              "To see which cluster PIVM uses: pivm config proxmox"),
-          null);
+          "None of the guests in the state file are on this cluster. Nothing was changed.",
+          "To see which cluster PIVM uses: pivm config proxmox");
     }
     var vmids = new TreeSet<Integer>();
     found.forEach(guest -> vmids.add(guest.vmid()));

@@ -60,8 +60,8 @@ public final class FmtCommand implements Command {
     } catch (IllegalArgumentException malformed) {
       throw new PivmException(
           ExitCode.BAD_MANIFEST,
-          List.of(call.shell().relative(file) + ": " + malformed.getMessage()),
-          malformed);
+          malformed,
+          call.shell().relative(file) + ": " + malformed.getMessage());
     }
   }
 }

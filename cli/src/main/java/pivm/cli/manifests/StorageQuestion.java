@@ -84,10 +84,8 @@ public final class StorageQuestion {
     if (!possible.contains(named)) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "Storage " + named + " can't hold guest disks on this cluster.",
-              "Storages that can: " + String.join(", ", possible)),
-          null);
+          "Storage " + named + " can't hold guest disks on this cluster.",
+          "Storages that can: " + String.join(", ", possible));
     }
     return named;
   }

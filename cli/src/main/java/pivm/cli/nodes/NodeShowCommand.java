@@ -44,11 +44,9 @@ final class NodeShowCommand implements Command {
       if (seen.node(name) == null) {
         throw new PivmException(
             ExitCode.FAILED,
-            List.of(
-                PrintableText.ended(
-                    "There is no node " + name + NearestName.hint(name, seen.nodes().keySet())),
-                "All: pivm nodes"),
-            null);
+            PrintableText.ended(
+                "There is no node " + name + NearestName.hint(name, seen.nodes().keySet())),
+            "All: pivm nodes");
       }
       VisibilityNote.warn(call, seen, manager);
       report =

@@ -169,11 +169,9 @@ record UpdateCommand(@Nullable Part part) implements Command {
     }
     throw new PivmException(
         ExitCode.WRONG_USAGE,
-        List.of(
-            "No VM is selected for updates. Nothing was changed.",
-            "Specify the VMs (pivm update vms 101), or add \"vms\": [\"*\"] to "
-                + ResourceKinds.CONTAINER_UPDATES.path()),
-        null);
+        "No VM is selected for updates. Nothing was changed.",
+        "Specify the VMs (pivm update vms 101), or add \"vms\": [\"*\"] to "
+            + ResourceKinds.CONTAINER_UPDATES.path());
   }
 
   /** Returns null if nodes are updated. */

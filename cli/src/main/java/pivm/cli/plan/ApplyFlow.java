@@ -423,14 +423,12 @@ public final class ApplyFlow implements ApplyClient {
     if (awaited != null && !awaited.equals(id)) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "The saved plan "
-                  + awaited
-                  + " is out of date: manifests or guests have changed, and the current plan is "
-                  + id
-                  + ". Nothing was changed.",
-              "To plan again: pivm plan"),
-          null);
+          "The saved plan "
+              + awaited
+              + " is out of date: manifests or guests have changed, and the current plan is "
+              + id
+              + ". Nothing was changed.",
+          "To plan again: pivm plan");
     }
   }
 

@@ -85,17 +85,15 @@ public final class ApproveCommand implements Command {
     if (!(Actors.of(call.shell()) instanceof Actor.Human) || !terminal.in() || !terminal.err()) {
       throw new PivmException(
           ExitCode.UNCONFIRMED,
-          List.of(
-              "Plan "
-                  + id
-                  + " was not "
-                  + (declined == null ? "approved" : "declined")
-                  + ": only a person at a terminal can do that.",
-              "Run pivm approve "
-                  + (declined == null ? "" : "--decline ")
-                  + id
-                  + " in your own shell."),
-          null);
+          "Plan "
+              + id
+              + " was not "
+              + (declined == null ? "approved" : "declined")
+              + ": only a person at a terminal can do that.",
+          "Run pivm approve "
+              + (declined == null ? "" : "--decline ")
+              + id
+              + " in your own shell.");
     }
     Workspace manifests = manifests(call, id);
     PlanRecord storedPlan;
@@ -263,20 +261,16 @@ public final class ApproveCommand implements Command {
       if (running != null) {
         throw new PivmException(
             ExitCode.FAILED,
-            List.of(
-                "Nothing was withdrawn: a run is in progress ("
-                    + running
-                    + "), and goes on with the approvals that it has taken.",
-                "To keep it from changing a declared guest: pivm guest hold GUEST"),
-            null);
+            "Nothing was withdrawn: a run is in progress ("
+                + running
+                + "), and goes on with the approvals that it has taken.",
+            "To keep it from changing a declared guest: pivm guest hold GUEST");
       }
       if (found.isEmpty()) {
         throw new PivmException(
             ExitCode.FAILED,
-            List.of(
-                "The decision with id " + id + " no longer exists.",
-                "To list them all: pivm approve"),
-            null);
+            "The decision with id " + id + " no longer exists.",
+            "To list them all: pivm approve");
       }
       manager.carryOut(new Decision.Withdraw(found));
       found.forEach(one -> call.output().line("Withdrawn: " + one.question().question()));
@@ -323,10 +317,8 @@ public final class ApproveCommand implements Command {
         .orElseThrow(() ->
             new PivmException(
                 ExitCode.FAILED,
-                List.of(
-                    "There is no plan " + id + ": plans are kept for 7 days.",
-                    "To see the current differences: pivm plan"),
-                null));
+                "There is no plan " + id + ": plans are kept for 7 days.",
+                "To see the current differences: pivm plan"));
   }
 
   private ExitCode approve(CommandCall call, Manager manager, PreparedPlan prepared)

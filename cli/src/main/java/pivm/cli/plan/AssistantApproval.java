@@ -293,12 +293,9 @@ final class AssistantApproval {
     } catch (IOException failed) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "The plan is approved, but a timer could not be enabled: "
-                  + failed.getMessage()
-                  + ".",
-              "As root: pivm setup && systemctl enable --now " + String.join(" ", timers)),
-          failed);
+          failed,
+          "The plan is approved, but a timer could not be enabled: " + failed.getMessage() + ".",
+          "As root: pivm setup && systemctl enable --now " + String.join(" ", timers));
     }
   }
 

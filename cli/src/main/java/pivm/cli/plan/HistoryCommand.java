@@ -73,10 +73,8 @@ public final class HistoryCommand implements Command {
     if (guest != null && runs.isEmpty() && !paged) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "There is no run " + guest + ", and no run changed a guest with that name.",
-              "To list them all: pivm history"),
-          null);
+          "There is no run " + guest + ", and no run changed a guest with that name.",
+          "To list them all: pivm history");
     }
     if (call.format() != CommandCall.Format.TABLE) {
       call.output().table(table(runs));

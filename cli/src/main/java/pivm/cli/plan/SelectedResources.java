@@ -140,10 +140,8 @@ public final class SelectedResources {
       String vmids = String.join(" ", undeclared.stream().map(String::valueOf).toList());
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "No manifest declares " + vmids + ", so there is nothing to compare.",
-              "To add existing guests to a manifest: pivm import " + vmids),
-          null);
+          "No manifest declares " + vmids + ", so there is nothing to compare.",
+          "To add existing guests to a manifest: pivm import " + vmids);
     }
     return guests;
   }

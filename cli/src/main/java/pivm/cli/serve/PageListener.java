@@ -69,12 +69,10 @@ final class PageListener implements AutoCloseable {
       process.destroy();
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "The page can't be served on "
-                  + address
-                  + (port == null ? "; see above for the reason." : ": " + port + "."),
-              "To use another address: --listen HOST:PORT"),
-          null);
+          "The page can't be served on "
+              + address
+              + (port == null ? "; see above for the reason." : ": " + port + "."),
+          "To use another address: --listen HOST:PORT");
     }
     return new PageListener(process, Integer.parseInt(port));
   }

@@ -77,8 +77,8 @@ final class ShownCertificate {
     } catch (GeneralSecurityException wrong) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of("The certificate can't be used: " + wrong.getMessage() + "."),
-          wrong);
+          wrong,
+          "The certificate can't be used: " + wrong.getMessage() + ".");
     }
   }
 

@@ -76,14 +76,12 @@ public final class Actors {
     if (of(call.shell()) instanceof Actor.Assistant assistant) {
       throw new PivmException(
           ExitCode.UNCONFIRMED,
-          List.of(
-              "Nothing was changed: only a person can "
-                  + action
-                  + ", and this command was run by "
-                  + assistant.client()
-                  + ".",
-              "Ask the user to run it in their own shell: " + call.parsed().line()),
-          null);
+          "Nothing was changed: only a person can "
+              + action
+              + ", and this command was run by "
+              + assistant.client()
+              + ".",
+          "Ask the user to run it in their own shell: " + call.parsed().line());
     }
   }
 

@@ -232,13 +232,11 @@ public final class CommandCall {
     if (implied != null) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              "No connection to Proxmox VE is configured for these manifests.",
-              "Set PIVM_ENDPOINT, PIVM_TOKEN and PIVM_FINGERPRINT. For the cluster that follows git, add "
-                  + Workspace.CLUSTER
-                  + " "
-                  + implied.name()),
-          null);
+          "No connection to Proxmox VE is configured for these manifests.",
+          "Set PIVM_ENDPOINT, PIVM_TOKEN and PIVM_FINGERPRINT. For the cluster that follows git, add "
+              + Workspace.CLUSTER
+              + " "
+              + implied.name());
     }
     return withImpliedCluster();
   }

@@ -216,9 +216,8 @@ public final class ParsedArguments {
   public static PivmException usage(String command, String sentence, @Nullable Throwable cause) {
     return new PivmException(
         ExitCode.WRONG_USAGE,
-        List.of(
-            "pivm " + command + ": " + PrintableText.ended(sentence),
-            "Usage: pivm " + command + " --help"),
-        cause);
+        cause,
+        "pivm " + command + ": " + PrintableText.ended(sentence),
+        "Usage: pivm " + command + " --help");
   }
 }

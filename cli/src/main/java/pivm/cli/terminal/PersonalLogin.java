@@ -120,13 +120,12 @@ public final class PersonalLogin {
     } catch (ProxmoxException.Unauthenticated refused) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
-          List.of(
-              "Proxmox VE rejected the login of " + user + ".",
-              "Check the user ("
-                  + form
-                  + "), the password, and the second factor if there is"
-                  + " one."),
-          refused);
+          refused,
+          "Proxmox VE rejected the login of " + user + ".",
+          "Check the user ("
+              + form
+              + "), the password, and the second factor if there is"
+              + " one.");
     }
     return OwnLogin.ofTicket(nodes, ticket.user().isEmpty() ? user : ticket.user(), ticket.text());
   }
@@ -143,22 +142,18 @@ public final class PersonalLogin {
     if (ticket.requiresProxmoxLoginPage()) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
-          List.of(
-              "The second factor of "
-                  + user
-                  + " is a passkey or security key, which only works in a browser.",
-              "Add TOTP or recovery keys under Datacenter > Permissions > Two Factor, and try again."),
-          null);
+          "The second factor of "
+              + user
+              + " is a passkey or security key, which only works in a browser.",
+          "Add TOTP or recovery keys under Datacenter > Permissions > Two Factor, and try again.");
     }
     String code = prompt.answer("Code from " + user + "'s authenticator app: ");
     if (code == null) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
-          List.of(
-              user
-                  + " uses two-factor authentication, but PIVM can't ask for the code without a terminal.",
-              "Run it in a terminal, or log in as another user: --login USER@REALM"),
-          null);
+          user
+              + " uses two-factor authentication, but PIVM can't ask for the code without a terminal.",
+          "Run it in a terminal, or log in as another user: --login USER@REALM");
     }
     return ticket.with(api, user, code);
   }

@@ -1,6 +1,5 @@
 package pivm.cli.terminal;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -31,7 +30,7 @@ public final class SecretOption {
       return new SecretSource(call.shell().environment(), call.shell().directory()).read(reference);
     } catch (SecretUnavailable unavailable) {
       throw new PivmException(
-          ExitCode.WRONG_USAGE, List.of(String.valueOf(unavailable.getMessage())), unavailable);
+          ExitCode.WRONG_USAGE, unavailable, String.valueOf(unavailable.getMessage()));
     }
   }
 }

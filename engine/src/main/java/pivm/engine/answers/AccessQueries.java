@@ -81,7 +81,7 @@ public record AccessQueries(
           question != null ? question.target() : text.isEmpty() ? "" : AccessQuestion.target(text);
     } catch (IllegalArgumentException wrong) {
       throw new PivmException(
-          ExitCode.WRONG_USAGE, List.of("Can't answer that: " + wrong.getMessage() + "."), wrong);
+          ExitCode.WRONG_USAGE, wrong, "Can't answer that: " + wrong.getMessage() + ".");
     }
     AccessState state =
         AccessReader.read(proxmox, seen, target.isEmpty() || target.startsWith("/storage/"));
@@ -185,6 +185,6 @@ public record AccessQueries(
   }
 
   private static PivmException missing(String problem, String advice) {
-    return new PivmException(ExitCode.FAILED, List.of(problem, advice), null);
+    return new PivmException(ExitCode.FAILED, problem, advice);
   }
 }

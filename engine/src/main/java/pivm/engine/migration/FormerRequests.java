@@ -69,12 +69,11 @@ final class FormerRequests {
     } catch (DateTimeParseException damaged) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "PIVM's list of unfinished work in "
-                  + store.place(name)
-                  + " is damaged. Nothing was changed.",
-              "To give that work up, remove the file."),
-          damaged);
+          damaged,
+          "PIVM's list of unfinished work in "
+              + store.place(name)
+              + " is damaged. Nothing was changed.",
+          "To give that work up, remove the file.");
     }
   }
 

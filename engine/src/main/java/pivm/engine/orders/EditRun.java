@@ -89,9 +89,8 @@ public final class EditRun {
     } catch (IOException unwritable) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "The manifest can't be written: " + SafeFile.why(unwritable) + ". Nothing was done."),
-          unwritable);
+          unwritable,
+          "The manifest can't be written: " + SafeFile.why(unwritable) + ". Nothing was done.");
     }
   }
 

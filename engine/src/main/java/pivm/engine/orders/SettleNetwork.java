@@ -1,6 +1,5 @@
 package pivm.engine.orders;
 
-import java.util.List;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.network.NetworkRollback;
@@ -25,27 +24,24 @@ public record SettleNetwork(String node, boolean keep, boolean dryRun)
     if (!manager.context().shell().reaches(node)) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
-          List.of(
-              "This requires a root shell on " + node + ", which isn't available from here.",
-              "Run it as root on a node of the cluster: pivm network "
-                  + (keep ? "confirm " : "rollback ")
-                  + node),
-          null);
+          "This requires a root shell on " + node + ", which isn't available from here.",
+          "Run it as root on a node of the cluster: pivm network "
+              + (keep ? "confirm " : "rollback ")
+              + node);
     }
     try {
       return settle(manager.networks());
     } catch (NodeRollback.CommandFailedException refused) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "The network of "
-                  + node
-                  + " could not be "
-                  + (keep ? "kept: " : "reverted: ")
-                  + refused.getMessage()
-                  + ".",
-              "Check on the node: cat /etc/network/interfaces"),
-          refused);
+          refused,
+          "The network of "
+              + node
+              + " could not be "
+              + (keep ? "kept: " : "reverted: ")
+              + refused.getMessage()
+              + ".",
+          "Check on the node: cat /etc/network/interfaces");
     }
   }
 
@@ -79,14 +75,12 @@ public record SettleNetwork(String node, boolean keep, boolean dryRun)
     if (problem != null) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "The network of "
-                  + node
-                  + " was not confirmed, because the node can't be reached over a new connection: "
-                  + problem
-                  + ".",
-              "The node reverts the change automatically when the time is up."),
-          null);
+          "The network of "
+              + node
+              + " was not confirmed, because the node can't be reached over a new connection: "
+              + problem
+              + ".",
+          "The node reverts the change automatically when the time is up.");
     }
   }
 

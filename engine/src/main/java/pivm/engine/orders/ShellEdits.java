@@ -142,9 +142,7 @@ public record ShellEdits(Workspace workspace, ManagerCaller caller, List<Store> 
   private static PivmException refused(String what) {
     return new PivmException(
         ExitCode.NOT_PERMITTED,
-        List.of(
-            "The edit wasn't written: only a person can " + what + ".",
-            "Ask the user to run this command, or use the tool plan_change, whose plans a person can approve."),
-        null);
+        "The edit wasn't written: only a person can " + what + ".",
+        "Ask the user to run this command, or use the tool plan_change, whose plans a person can approve.");
   }
 }

@@ -303,10 +303,9 @@ public final class ClusterParts {
     } catch (IllegalArgumentException wrong) {
       throw new PivmException(
           ExitCode.BAD_MANIFEST,
-          List.of(
-              "rails.maintenanceWindow: " + wrong.getMessage() + ".",
-              "Correct this setting in variables.json."),
-          wrong);
+          wrong,
+          "rails.maintenanceWindow: " + wrong.getMessage() + ".",
+          "Correct this setting in variables.json.");
     }
   }
 

@@ -152,9 +152,7 @@ public class ClusterSession implements AutoCloseable {
     if (found.size() > 1) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              word + " matches " + found.size() + " guests, but this command only accepts one."),
-          null);
+          word + " matches " + found.size() + " guests, but this command only accepts one.");
     }
     return found.first();
   }

@@ -34,11 +34,9 @@ final class CommitCommands {
     if (!added.isEmpty()) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
-          List.of(
-              "Commit %s would run this as root: %s. Nothing was done."
-                  .formatted(workspace.option(Workspace.APPLIED_COMMIT), String.join("; ", added)),
-              "To allow that command, add the same setting to the manifest in " + own + "."),
-          null);
+          "Commit %s would run this as root: %s. Nothing was done."
+              .formatted(workspace.option(Workspace.APPLIED_COMMIT), String.join("; ", added)),
+          "To allow that command, add the same setting to the manifest in " + own + ".");
     }
   }
 

@@ -62,10 +62,9 @@ record GuestArguments(
     } catch (IllegalArgumentException unclear) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              unclear.getMessage() + ". Nothing was changed.",
-              "To list all guests: pivm guest list"),
-          unclear);
+          unclear,
+          unclear.getMessage() + ". Nothing was changed.",
+          "To list all guests: pivm guest list");
     }
   }
 

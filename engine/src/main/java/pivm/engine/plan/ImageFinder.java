@@ -86,18 +86,16 @@ public final class ImageFinder {
       String near = NearestName.find(word, words(volumes, type, node));
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "There is no image "
-                  + word
-                  + " for a "
-                  + (type == GuestType.LXC ? "container" : "VM")
-                  + " on any storage, and none can be downloaded"
-                  + (near == null ? "." : "; did you mean " + near + "?"),
-              type == GuestType.LXC
-                  ? "To list Proxmox's templates: pveam available; to refresh the list: pveam"
-                      + " update"
-                  : "Declare it in the image manifest; see docs/guides/images.md"),
-          null);
+          "There is no image "
+              + word
+              + " for a "
+              + (type == GuestType.LXC ? "container" : "VM")
+              + " on any storage, and none can be downloaded"
+              + (near == null ? "." : "; did you mean " + near + "?"),
+          type == GuestType.LXC
+              ? "To list Proxmox's templates: pveam available; to refresh the list: pveam"
+                  + " update"
+              : "Declare it in the image manifest; see docs/guides/images.md");
     }
     return offered;
   }

@@ -73,8 +73,7 @@ record NetworkUndo(
           draft.inventory());
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
-      throw new PivmException(
-          ExitCode.FAILED, List.of("Interrupted. Nothing was changed."), stopped);
+      throw new PivmException(ExitCode.FAILED, stopped, "Interrupted. Nothing was changed.");
     }
   }
 

@@ -406,12 +406,8 @@ public final class PlanApprovals {
           .anyMatch(one -> one.isApproval() && one.answers(question) && !now.contains(one))) {
         throw new PivmException(
             ExitCode.UNCONFIRMED,
-            List.of(
-                "The approval to "
-                    + question.question()
-                    + " has just been withdrawn, changed or used.",
-                "Nothing was changed; run the command again."),
-            null);
+            "The approval to " + question.question() + " has just been withdrawn, changed or used.",
+            "Nothing was changed; run the command again.");
       }
     }
     for (String id : ids) {
@@ -452,12 +448,10 @@ public final class PlanApprovals {
   private static PivmException unknown(String id) {
     return new PivmException(
         ExitCode.UNCONFIRMED,
-        List.of(
-            "There is no pending confirmation "
-                + id
-                + ": an id can only be used once, and expires after 15 minutes.",
-            "Run the command without --confirm to get a new one."),
-        null);
+        "There is no pending confirmation "
+            + id
+            + ": an id can only be used once, and expires after 15 minutes.",
+        "Run the command without --confirm to get a new one.");
   }
 
   /**

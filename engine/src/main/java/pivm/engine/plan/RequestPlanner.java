@@ -416,14 +416,12 @@ public final class RequestPlanner {
     } catch (NodeRollback.CommandFailedException none) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "The network of " + request.node() + " can't be reverted: " + none.getMessage() + ".",
-              "Nothing was changed."),
-          none);
+          none,
+          "The network of " + request.node() + " can't be reverted: " + none.getMessage() + ".",
+          "Nothing was changed.");
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new PivmException(
-          ExitCode.FAILED, List.of("Interrupted. Nothing was changed."), interrupted);
+      throw new PivmException(ExitCode.FAILED, interrupted, "Interrupted. Nothing was changed.");
     }
   }
 }

@@ -60,12 +60,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
       if (next.name().equals(own)) {
         throw new PivmException(
             ExitCode.WRONG_USAGE,
-            List.of(
-                own
-                    + " waits for clusters that wait for "
-                    + own
-                    + ", so gitops.after forms a loop."),
-            null);
+            own + " waits for clusters that wait for " + own + ", so gitops.after forms a loop.");
       }
       if (seen.add(next.name())) {
         open.addAll(before(next.settings(), clusters));
@@ -94,15 +89,13 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
   private static PivmException gone(Workspace settings, String name) {
     return new PivmException(
         ExitCode.WRONG_USAGE,
-        List.of(
-            "Commits are only applied here after "
-                + name
-                + " has applied them, but "
-                + name
-                + " isn't one of this machine's clusters that follow a repository. To stop waiting for it: "
-                + settings.command(
-                    "gitops enable " + settings.settings().text(GitKeys.URL) + " --after none")),
-        null);
+        "Commits are only applied here after "
+            + name
+            + " has applied them, but "
+            + name
+            + " isn't one of this machine's clusters that follow a repository. To stop waiting for it: "
+            + settings.command(
+                "gitops enable " + settings.settings().text(GitKeys.URL) + " --after none"));
   }
 
   /**

@@ -110,9 +110,7 @@ record CommitTree(Commit commit, Path folder, Workspace workspace) {
     for (UnreadPart one : found.unseen()) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "its manifests can't be checked yet: " + one.subject() + ", " + one.reason() + "."),
-          null);
+          "its manifests can't be checked yet: " + one.subject() + ", " + one.reason() + ".");
     }
   }
 

@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -109,8 +108,8 @@ public final class FollowedManifests {
     if (applied == null) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of("No commit has been applied yet.", "To check now: pivm gitops run --once"),
-          null);
+          "No commit has been applied yet.",
+          "To check now: pivm gitops run --once");
     }
     try {
       RepositoryMirror mirror = repository.mirror();
@@ -130,14 +129,13 @@ public final class FollowedManifests {
     } catch (GitException unreadable) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "The applied commit "
-                  + applied.substring(0, Math.min(SHORTEST, applied.length()))
-                  + " can't be read: "
-                  + unreadable.reason()
-                  + ". Nothing was done.",
-              "To fetch it again: " + settings.command("gitops run --once")),
-          unreadable);
+          unreadable,
+          "The applied commit "
+              + applied.substring(0, Math.min(SHORTEST, applied.length()))
+              + " can't be read: "
+              + unreadable.reason()
+              + ". Nothing was done.",
+          "To fetch it again: " + settings.command("gitops run --once"));
     }
   }
 
@@ -194,19 +192,18 @@ public final class FollowedManifests {
       }
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              id
-                  + " is not a commit on branch "
-                  + repository.branch()
-                  + ". Nothing was changed. The newest commit is "
-                  + newest.title()
-                  + "."),
-          null);
+          id
+              + " is not a commit on branch "
+              + repository.branch()
+              + ". Nothing was changed. The newest commit is "
+              + newest.title()
+              + ".");
     } catch (GitException away) {
       throw new PivmException(
           ExitCode.UNREACHABLE,
-          List.of(repository.address().name() + ": " + away.reason() + ".", "Nothing was changed."),
-          away);
+          away,
+          repository.address().name() + ": " + away.reason() + ".",
+          "Nothing was changed.");
     }
   }
 

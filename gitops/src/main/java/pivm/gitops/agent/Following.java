@@ -146,12 +146,10 @@ public final class Following {
         if (manager.source() != null) {
           throw new PivmException(
               ExitCode.FAILED,
-              List.of(
-                  "The cluster still follows git: Proxmox didn't delete the pool "
-                      + Cluster.SOURCE_POOL
-                      + ", which records that.",
-                  "The pool must be empty, and you need Pool.Allocate on it."),
-              null);
+              "The cluster still follows git: Proxmox didn't delete the pool "
+                  + Cluster.SOURCE_POOL
+                  + ", which records that.",
+              "The pool must be empty, and you need Pool.Allocate on it.");
         }
         AgentState.forget(manager.context().store());
         return new Ended("", null);

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -35,9 +34,7 @@ final class GuestCountLimit {
     }
     if (guests > MOST) {
       throw new PivmException(
-          ExitCode.BAD_MANIFEST,
-          List.of("It declares " + guests + " guests, more than PIVM supports."),
-          null);
+          ExitCode.BAD_MANIFEST, "It declares " + guests + " guests, more than PIVM supports.");
     }
   }
 

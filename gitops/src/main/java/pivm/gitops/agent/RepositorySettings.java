@@ -2,7 +2,6 @@ package pivm.gitops.agent;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
@@ -55,10 +54,8 @@ public record RepositorySettings(
     if (url == null) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              "This machine isn't set up to follow a repository for this cluster.",
-              "To follow one: pivm gitops enable git@HOST:OWNER/NAME.git"),
-          null);
+          "This machine isn't set up to follow a repository for this cluster.",
+          "To follow one: pivm gitops enable git@HOST:OWNER/NAME.git");
     }
     return of(workspace, url);
   }
@@ -70,7 +67,7 @@ public record RepositorySettings(
     try {
       address = RepositoryAddress.of(url);
     } catch (IllegalArgumentException wrong) {
-      throw new PivmException(ExitCode.WRONG_USAGE, List.of(wrong.getMessage() + "."), wrong);
+      throw new PivmException(ExitCode.WRONG_USAGE, wrong, wrong.getMessage() + ".");
     }
     Path keys = StateFolder.of(workspace).resolve("gitops");
     String below = Objects.requireNonNullElse(settings.text(GitKeys.FOLDER), "");
@@ -139,7 +136,7 @@ public record RepositorySettings(
     try {
       return new SecretSource(workspace.environment(), workspace.directory()).read(reference);
     } catch (SecretUnavailable missing) {
-      throw new PivmException(ExitCode.WRONG_USAGE, List.of(missing.getMessage() + "."), missing);
+      throw new PivmException(ExitCode.WRONG_USAGE, missing, missing.getMessage() + ".");
     }
   }
 }

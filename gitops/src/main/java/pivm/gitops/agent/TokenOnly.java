@@ -1,6 +1,5 @@
 package pivm.gitops.agent;
 
-import java.util.List;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manifests.Workspace;
@@ -25,13 +24,11 @@ final class TokenOnly {
         || settings.text(SettingKeys.TOKEN) == null) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              "A cluster that follows a repository needs its own API token: if PIVM ran as root, a commit could do anything.",
-              byCommands
-                  ? "These settings make PIVM act as root (via cli). Remove the 'via' setting."
-                  : "Set PIVM_ENDPOINT and PIVM_TOKEN. On a node, pivm setup sets them;"
-                      + " elsewhere, run pivm setup --token-only."),
-          null);
+          "A cluster that follows a repository needs its own API token: if PIVM ran as root, a commit could do anything.",
+          byCommands
+              ? "These settings make PIVM act as root (via cli). Remove the 'via' setting."
+              : "Set PIVM_ENDPOINT and PIVM_TOKEN. On a node, pivm setup sets them;"
+                  + " elsewhere, run pivm setup --token-only.");
     }
   }
 

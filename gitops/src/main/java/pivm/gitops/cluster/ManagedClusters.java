@@ -163,9 +163,7 @@ public final class ManagedClusters {
     if (!NAME.matcher(name).matches()) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              name + " is not a valid cluster name: use lower-case letters, digits and hyphens."),
-          null);
+          name + " is not a valid cluster name: use lower-case letters, digits and hyphens.");
     }
     fetch();
     return file(folder(state, name));
@@ -226,10 +224,8 @@ public final class ManagedClusters {
     if (selected.size() > 1) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              "There are " + selected.size() + " clusters: " + names(selected) + ".",
-              "Name one: " + Workspace.CLUSTER + " " + selected.getLast().name()),
-          null);
+          "There are " + selected.size() + " clusters: " + names(selected) + ".",
+          "Name one: " + Workspace.CLUSTER + " " + selected.getLast().name());
     }
     return selected.getFirst();
   }
@@ -264,10 +260,8 @@ public final class ManagedClusters {
     if (selected.isEmpty()) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "This machine isn't set up to follow a repository.",
-              "To follow one: pivm gitops enable git@HOST:OWNER/NAME.git"),
-          null);
+          "This machine isn't set up to follow a repository.",
+          "To follow one: pivm gitops enable git@HOST:OWNER/NAME.git");
     }
     return selected;
   }
@@ -284,12 +278,10 @@ public final class ManagedClusters {
         .orElseThrow(() ->
             new PivmException(
                 ExitCode.WRONG_USAGE,
-                List.of(
-                    "This machine doesn't manage a cluster named "
-                        + name
-                        + " that follows a repository.",
-                    all.isEmpty() ? "No cluster does." : "There are: " + String.join(", ", all)),
-                null));
+                "This machine doesn't manage a cluster named "
+                    + name
+                    + " that follows a repository.",
+                all.isEmpty() ? "No cluster does." : "There are: " + String.join(", ", all)));
   }
 
   private static String names(List<ManagedCluster> clusters) {

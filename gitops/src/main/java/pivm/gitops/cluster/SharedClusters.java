@@ -101,12 +101,10 @@ public final class SharedClusters {
     if (own != null && local.exchanged().isEmpty() && !own.connectsLike(shared)) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              "The database has another cluster under the name of " + local.file() + ".",
-              "To keep both, move that file to "
-                  + state.resolve("gitops/clusters/NEW-NAME/variables.json")
-                  + ". If they are the same cluster, delete it."),
-          null);
+          "The database has another cluster under the name of " + local.file() + ".",
+          "To keep both, move that file to "
+              + state.resolve("gitops/clusters/NEW-NAME/variables.json")
+              + ". If they are the same cluster, delete it.");
     }
     if (Files.exists(local.file())
         && (own == null || (!own.equals(shared) && !own.digest().equals(local.exchanged())))) {

@@ -45,9 +45,7 @@ public record StorageQuery(Inventory seen) implements Query<List<StoragePlace>> 
       }
       if (volumes.isEmpty()) {
         throw new PivmException(
-            ExitCode.FAILED,
-            List.of("There is no active storage " + name + ".", "All: pivm storages"),
-            null);
+            ExitCode.FAILED, "There is no active storage " + name + ".", "All: pivm storages");
       }
       // The configurations are read last, so that a disk that is being created doesn't look
       // orphaned.

@@ -28,7 +28,7 @@ public final class HiddenGuests {
     List<String> lines = lines(seen, cluster.connection().user());
     if (!lines.isEmpty()) {
       throw new PivmException(
-          ExitCode.NOT_PERMITTED, List.of(action + ": " + lines.getFirst(), lines.getLast()), null);
+          ExitCode.NOT_PERMITTED, action + ": " + lines.getFirst(), lines.getLast());
     }
   }
 }

@@ -93,28 +93,24 @@ public record LoginNeed(ClusterSession manager, List<PlanningResult> plans) {
     if (login == null && isOfRoot()) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
-          List.of("Nothing was changed: only root@pam may do this, and no token.", AS_ROOT),
-          null);
+          "Nothing was changed: only root@pam may do this, and no token.",
+          AS_ROOT);
     }
     if (login == null) {
       throw new PivmException(
           ExitCode.UNCONFIRMED,
-          List.of(
-              "Nothing was changed: this change to access takes a person's own login to this cluster, not PIVM's token.",
-              "Run the command in a terminal, where it asks for your login"
-                  + (manager.workspace().settings().text(GitKeys.URL) == null
-                      ? ", or set PIVM_TOKEN to a token of your own."
-                      : ".")),
-          null);
+          "Nothing was changed: this change to access takes a person's own login to this cluster, not PIVM's token.",
+          "Run the command in a terminal, where it asks for your login"
+              + (manager.workspace().settings().text(GitKeys.URL) == null
+                  ? ", or set PIVM_TOKEN to a token of your own."
+                  : "."));
     }
     String against = against(login);
     if (!against.isEmpty()) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
-          List.of(
-              "Nothing was changed: " + against,
-              "Ask somebody who has these privileges to approve it."),
-          null);
+          "Nothing was changed: " + against,
+          "Ask somebody who has these privileges to approve it.");
     }
     return login;
   }

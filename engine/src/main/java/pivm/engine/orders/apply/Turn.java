@@ -216,7 +216,7 @@ public final class Turn implements AutoCloseable {
   }
 
   private static PivmException refusal(String why, @Nullable Exception cause) {
-    return new PivmException(ExitCode.FAILED, List.of("Nothing was changed: " + why), cause);
+    return new PivmException(ExitCode.FAILED, cause, "Nothing was changed: " + why);
   }
 
   /** Determines the outcome of everything that was in progress when a run was killed. */

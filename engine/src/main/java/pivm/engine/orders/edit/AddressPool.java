@@ -88,15 +88,13 @@ record AddressPool(AddressRange range, int prefix, String gateway, List<AddressR
   private static PivmException needsRange(String reason, String network) {
     return new PivmException(
         ExitCode.FAILED,
-        List.of(
-            reason + ", so it can't choose an address. Nothing was changed.",
-            "Set "
-                + SettingKeys.ADDRESS_RANGES.path()
-                + " in variables.json: \""
-                + network
-                + EXAMPLE
-                + "\""),
-        null);
+        reason + ", so it can't choose an address. Nothing was changed.",
+        "Set "
+            + SettingKeys.ADDRESS_RANGES.path()
+            + " in variables.json: \""
+            + network
+            + EXAMPLE
+            + "\"");
   }
 
   private static List<AddressPool> configured(@Nullable String setting, String network) {

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -49,10 +48,8 @@ public record ManifestFolder(Workspace workspace, Path root) {
     if (!Files.isDirectory(root)) {
       throw new PivmException(
           ExitCode.BAD_MANIFEST,
-          List.of(
-              "Planning an edit needs a manifest folder, but " + root + " isn't one.",
-              "A person can create one with: pivm init"),
-          null);
+          "Planning an edit needs a manifest folder, but " + root + " isn't one.",
+          "A person can create one with: pivm init");
     }
     return new ManifestFolder(at(workspace, root), root);
   }

@@ -101,10 +101,9 @@ public final class OfferLog {
     } catch (IllegalArgumentException | DateTimeException damaged) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              document.store().place(document.name())
-                  + " is damaged. If you delete it, undeclared guests are offered again."),
-          damaged);
+          damaged,
+          document.store().place(document.name())
+              + " is damaged. If you delete it, undeclared guests are offered again.");
     }
   }
 

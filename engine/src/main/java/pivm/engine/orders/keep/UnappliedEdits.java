@@ -65,8 +65,7 @@ public record UnappliedEdits(ClusterSession manager, List<Difference> difference
           manager, request == null ? List.of() : manager.base().compare(request));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new PivmException(
-          ExitCode.FAILED, List.of("Interrupted. Nothing was changed."), interrupted);
+      throw new PivmException(ExitCode.FAILED, interrupted, "Interrupted. Nothing was changed.");
     }
   }
 

@@ -2,7 +2,6 @@ package pivm.engine.plan.books;
 
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -89,11 +88,9 @@ public record GitSource(
   public PivmException refusal() {
     return new PivmException(
         ExitCode.BLOCKED,
-        List.of(
-            "Nothing was changed: this cluster follows git (%s, branch %s). Commit and push the change there."
-                .formatted(repository, branch),
-            "To make manual changes for a while, run this where the git agent runs: pivm gitops suspend --for 2h"),
-        null);
+        "Nothing was changed: this cluster follows git (%s, branch %s). Commit and push the change there."
+            .formatted(repository, branch),
+        "To make manual changes for a while, run this where the git agent runs: pivm gitops suspend --for 2h");
   }
 
   public GitSource paused(@Nullable Pause other) {

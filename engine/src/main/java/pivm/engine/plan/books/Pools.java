@@ -1,6 +1,5 @@
 package pivm.engine.plan.books;
 
-import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import pivm.engine.ExitCode;
@@ -65,14 +64,7 @@ record Pools(Proxmox proxmox, Supplier<Map<String, String>> comments, boolean as
   static PivmException damaged(String name, String unknown) {
     return new PivmException(
         ExitCode.FAILED,
-        List.of(
-            "PIVM can't tell "
-                + unknown
-                + ", because the comment of the pool "
-                + name
-                + " is damaged.",
-            "Correct it, or give up what it records. On a node: pvesh delete /pools --poolid "
-                + name),
-        null);
+        "PIVM can't tell " + unknown + ", because the comment of the pool " + name + " is damaged.",
+        "Correct it, or give up what it records. On a node: pvesh delete /pools --poolid " + name);
   }
 }

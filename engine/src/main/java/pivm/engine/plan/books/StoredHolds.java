@@ -201,13 +201,11 @@ record StoredHolds(Documents documents, String place) {
   static PivmException damaged(Documents documents, String name, @Nullable String fault) {
     return new PivmException(
         ExitCode.FAILED,
-        List.of(
-            "PIVM can't tell what it has to leave alone, because "
-                + documents.place(name)
-                + " is damaged: "
-                + fault
-                + ".",
-            "Correct it, or restore it from a backup."),
-        null);
+        "PIVM can't tell what it has to leave alone, because "
+            + documents.place(name)
+            + " is damaged: "
+            + fault
+            + ".",
+        "Correct it, or restore it from a backup.");
   }
 }

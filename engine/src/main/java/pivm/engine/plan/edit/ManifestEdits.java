@@ -55,12 +55,11 @@ public final class ManifestEdits {
     } catch (IOException unwritable) {
       throw new PivmException(
           ExitCode.PARTLY_DONE,
-          List.of(
-              "The guests were changed, but a manifest can't be written: "
-                  + SafeFile.why(unwritable)
-                  + ". The next apply would repeat the changes that were just undone.",
-              "Once the manifest is writable, run the same command again to update it."),
-          unwritable);
+          unwritable,
+          "The guests were changed, but a manifest can't be written: "
+              + SafeFile.why(unwritable)
+              + ". The next apply would repeat the changes that were just undone.",
+          "Once the manifest is writable, run the same command again to update it.");
     }
   }
 

@@ -1,6 +1,5 @@
 package pivm.engine.plan.edit;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -41,9 +40,7 @@ public final class NamedGuest {
   private static ObservedGuest find(@Nullable ObservedGuest guest, int vmid, String where) {
     if (guest == null) {
       throw new PivmException(
-          ExitCode.FAILED,
-          List.of(missing(vmid, where), "To list all guests: pivm guest list"),
-          null);
+          ExitCode.FAILED, missing(vmid, where), "To list all guests: pivm guest list");
     }
     return guest;
   }

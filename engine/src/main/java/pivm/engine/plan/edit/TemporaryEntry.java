@@ -52,10 +52,8 @@ public final class TemporaryEntry {
     if (guest.config() == null) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              guest.subject() + ": its configuration could not be read.",
-              "To list all guests: pivm guest list"),
-          null);
+          guest.subject() + ": its configuration could not be read.",
+          "To list all guests: pivm guest list");
     }
     var entry = GuestImport.entry(guest, inventory.cluster(), GuestImport.Form.COMPLETE);
     String present = ManifestWriter.manifest(List.of(entry.json()));
@@ -76,7 +74,7 @@ public final class TemporaryEntry {
       return EntryFields.set(present, request.vmid(), request.fields());
     } catch (IllegalArgumentException wrong) {
       String why = wrong.getMessage() + ".";
-      throw new PivmException(ExitCode.BAD_MANIFEST, List.of(why, "Nothing was changed."), wrong);
+      throw new PivmException(ExitCode.BAD_MANIFEST, wrong, why, "Nothing was changed.");
     }
   }
 

@@ -64,10 +64,9 @@ public record IdentityFile(Path file) {
     } catch (IOException | RuntimeException invalid) {
       throw new PivmException(
           ExitCode.BAD_MANIFEST,
-          List.of(
-              PATH + " can't be read: " + PrintableText.ended(String.valueOf(invalid.getMessage())),
-              "Correct it, or delete it and run: pivm cluster accept"),
-          invalid);
+          invalid,
+          PATH + " can't be read: " + PrintableText.ended(String.valueOf(invalid.getMessage())),
+          "Correct it, or delete it and run: pivm cluster accept");
     }
   }
 

@@ -138,8 +138,7 @@ public record NamedTemplates(
       return kind.apply(images.get().only(entries::contains)).observe(inventory);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new PivmException(
-          ExitCode.FAILED, List.of("Interrupted. Nothing was changed."), interrupted);
+      throw new PivmException(ExitCode.FAILED, interrupted, "Interrupted. Nothing was changed.");
     }
   }
 

@@ -69,11 +69,10 @@ final class OpenRequestForm {
       } catch (RuntimeException unreadable) {
         throw new PivmException(
             ExitCode.FAILED,
-            List.of(
-                "Record %d in requests.json, PIVM's list of unfinished work, is damaged. Nothing was changed."
-                    .formatted(all.size() + 1),
-                "To give that work up, remove the record or the file. It is in PIVM's state folder, or on a node in /etc/pve/priv/pivm."),
-            unreadable);
+            unreadable,
+            "Record %d in requests.json, PIVM's list of unfinished work, is damaged. Nothing was changed."
+                .formatted(all.size() + 1),
+            "To give that work up, remove the record or the file. It is in PIVM's state folder, or on a node in /etc/pve/priv/pivm.");
       }
     }
     return all;

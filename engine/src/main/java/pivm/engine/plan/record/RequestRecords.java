@@ -66,10 +66,8 @@ public final class RequestRecords {
             .orElseThrow(() ->
                 new PivmException(
                     ExitCode.FAILED,
-                    List.of(
-                        "Run " + run + " no longer exists. Nothing was changed.",
-                        "To list all runs: pivm history"),
-                    null)));
+                    "Run " + run + " no longer exists. Nothing was changed.",
+                    "To list all runs: pivm history")));
   }
 
   private RequestRecord of(Run run) {
@@ -85,10 +83,8 @@ public final class RequestRecords {
     if (change == null) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "No change " + id + " is recorded here. Nothing was changed.",
-              "To list the changes: pivm changes"),
-          null);
+          "No change " + id + " is recorded here. Nothing was changed.",
+          "To list the changes: pivm changes");
     }
     return change;
   }
@@ -143,10 +139,8 @@ public final class RequestRecords {
     if (run != null && guest) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              word + " could mean run " + run.id() + " or guest " + word + ". Nothing was changed.",
-              "Enter more characters of the run id. If you mean the guest, put a run id before it."),
-          null);
+          word + " could mean run " + run.id() + " or guest " + word + ". Nothing was changed.",
+          "Enter more characters of the run id. If you mean the guest, put a run id before it.");
     }
     return run;
   }
@@ -180,14 +174,12 @@ public final class RequestRecords {
     }
     throw new PivmException(
         ExitCode.FAILED,
-        List.of(
-            vmids.isEmpty()
-                ? "No recorded run has changed anything."
-                : "No recorded run has changed "
-                    + String.join(", ", vmids.stream().map(String::valueOf).toList())
-                    + ".",
-            "To list all runs: pivm history"),
-        null);
+        vmids.isEmpty()
+            ? "No recorded run has changed anything."
+            : "No recorded run has changed "
+                + String.join(", ", vmids.stream().map(String::valueOf).toList())
+                + ".",
+        "To list all runs: pivm history");
   }
 
   /**

@@ -1,6 +1,5 @@
 package pivm.engine.plan.stored;
 
-import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import pivm.engine.ExitCode;
@@ -53,9 +52,7 @@ public record NextIdRange(int lower, int upper) {
         .orElseThrow(() ->
             new PivmException(
                 ExitCode.FAILED,
-                List.of(
-                    "No VMID from %d to %d is free.".formatted(lower, upper - 1),
-                    "Choose a VMID yourself, or widen next-id in the datacenter's options."),
-                null));
+                "No VMID from %d to %d is free.".formatted(lower, upper - 1),
+                "Choose a VMID yourself, or widen next-id in the datacenter's options."));
   }
 }

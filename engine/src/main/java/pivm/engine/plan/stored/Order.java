@@ -124,6 +124,6 @@ public record Order(
 
   /** Returns the error for an order that can't be planned. */
   public static PivmException refused(String why) {
-    return new PivmException(ExitCode.WRONG_USAGE, List.of(why, "Nothing was planned."), null);
+    return new PivmException(ExitCode.WRONG_USAGE, why, "Nothing was planned.");
   }
 }
