@@ -82,7 +82,7 @@ public final class DemoCommand implements Command {
     clear(folder);
   }
 
-  private static void clear(Path folder) {
+  static void clear(Path folder) {
     try {
       Folders.delete(folder);
     } catch (IOException | UncheckedIOException busy) {

@@ -17,7 +17,6 @@ import pivm.cli.terminal.CommandOutput;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.store.Folders;
 import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.json.Json;
 import pivm.simulator.PacedProxmox;
@@ -96,7 +95,8 @@ public final class SimCommand implements Command {
         simulation.clusterFilesystem(
             Files.createDirectories(call.shell().directory().resolve(files)));
       }
-      Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(() -> clear(folder)));
+      Runtime.getRuntime()
+          .addShutdownHook(Thread.ofPlatform().unstarted(() -> DemoCommand.clear(folder)));
       ready(call, simulation, simulation.commands(folder), simulation.offerRoot(folder));
       if (backupServer != null) {
         call.printProgress(
@@ -167,14 +167,6 @@ public final class SimCommand implements Command {
           taken,
           "Can't listen on " + listen + ": " + taken.getMessage() + ".",
           "--listen 127.0.0.1:0 picks a free port.");
-    }
-  }
-
-  private static void clear(Path folder) {
-    try {
-      Folders.delete(folder);
-    } catch (IOException inUse) {
-      // the system cleans up its temporary folder
     }
   }
 

@@ -12,7 +12,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.datacenter.ha.HaRows;
@@ -59,7 +58,8 @@ public final class HaRuleChanges {
     for (Json.Obj rule : rules) {
       HaRows.RULES
           .values(rule)
-          .forEach((name, value) -> fields.add(field(rule.text("rule") + "." + name, value, null)));
+          .forEach((name, value) ->
+              fields.add(new FieldChange(rule.text("rule") + "." + name, value, null)));
     }
     return new JournalRecord.Changing(now, step + RECORD, fields);
   }
@@ -124,7 +124,7 @@ public final class HaRuleChanges {
     return Stream.concat(before.keySet().stream(), after.keySet().stream())
         .distinct()
         .filter(name -> !Objects.equals(before.get(name), after.get(name)))
-        .map(name -> field(name, before.get(name), after.get(name)))
+        .map(name -> new FieldChange(name, before.get(name), after.get(name)))
         .toList();
   }
 
@@ -138,9 +138,5 @@ public final class HaRuleChanges {
     if (members.isEmpty() || !fields.containsKey("id")) {
       fields.clear();
     }
-  }
-
-  private static FieldChange field(String path, @Nullable String from, @Nullable String to) {
-    return new FieldChange(path, from, to);
   }
 }

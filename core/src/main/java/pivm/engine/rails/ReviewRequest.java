@@ -141,10 +141,6 @@ public record ReviewRequest(
     return with(draft -> draft.uses = uses);
   }
 
-  public ReviewRequest withShells(SortedSet<String> nodes) {
-    return with(draft -> draft.shells = nodes);
-  }
-
   /**
    * True if a permanent permission in a manifest is valid for this actor. An assistant could have
    * written the permission itself, so a user has to approve it first.

@@ -289,6 +289,6 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
   }
 
   private static String sentence(String words) {
-    return Character.toUpperCase(words.charAt(0)) + words.substring(1) + ".";
+    return PrintableText.capitalized(words) + ".";
   }
 }

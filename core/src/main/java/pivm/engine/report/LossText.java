@@ -212,7 +212,7 @@ public final class LossText {
     }
     return (words.matches("(?s)[a-z-]*\\d.*|pve-.*|[\\w.-]+:\\S.*|(?:lxc|vm) \\d.*")
             ? words
-            : Character.toUpperCase(words.charAt(0)) + words.substring(1))
+            : PrintableText.capitalized(words))
         + (words.endsWith("?") ? "" : ".");
   }
 }

@@ -76,4 +76,9 @@ public final class PrintableText {
   public static String ended(String sentence) {
     return sentence.endsWith("?") ? sentence : sentence + ".";
   }
+
+  /** Starts a text, which must not be empty, with a capital letter. */
+  public static String capitalized(String text) {
+    return Character.toUpperCase(text.charAt(0)) + text.substring(1);
+  }
 }

@@ -21,7 +21,7 @@ public final class ReachText {
       overview(answer, true, text);
       overview(answer, false, text);
     } else {
-      text.add(capital(answer.word()) + ".");
+      text.add(PrintableText.capitalized(answer.word()) + ".");
       boolean plain = answer.lines().size() == 1 && answer.question().services() != null;
       for (ReachAnswer.Line line : answer.lines()) {
         if (!plain) {
@@ -40,10 +40,6 @@ public final class ReachText {
     text.addAll(answer.notes());
     text.add(NOT_CHECKED);
     return text.stream().map(PrintableText::text).toList();
-  }
-
-  private static String capital(String word) {
-    return Character.toUpperCase(word.charAt(0)) + word.substring(1);
   }
 
   /** {@code tcp 22}, {@code tcp 22 (IPv6)}. */

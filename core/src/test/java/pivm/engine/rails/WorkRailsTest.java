@@ -70,7 +70,8 @@ class WorkRailsTest {
   }
 
   private static ReviewedPlan onNode(World world) {
-    return Rails.review(world.request().withShells(new TreeSet<>(Set.of("pve-01"))));
+    return Rails.review(
+        world.request().with(draft -> draft.shells = new TreeSet<>(Set.of("pve-01"))));
   }
 
   @Test
@@ -104,7 +105,8 @@ class WorkRailsTest {
     assertThat(said(reviewed, Rail.DESTRUCTIVE, "work/0"))
         .contains("once a person has approved this entry");
 
-    ReviewRequest request = world.request().withShells(new TreeSet<>(Set.of("pve-01")));
+    ReviewRequest request =
+        world.request().with(draft -> draft.shells = new TreeSet<>(Set.of("pve-01")));
     var agreed = Rails.permissions(request);
     assertThat(agreed).hasSize(1);
     assertThat(Rails.review(request.withApprovals(World.standing(agreed))).openConfirmations())
@@ -119,7 +121,7 @@ class WorkRailsTest {
             Rails.review(
                     changed
                         .request()
-                        .withShells(new TreeSet<>(Set.of("pve-01")))
+                        .with(draft -> draft.shells = new TreeSet<>(Set.of("pve-01")))
                         .withApprovals(World.standing(agreed)))
                 .openConfirmations())
         .hasSize(1);
@@ -202,7 +204,7 @@ class WorkRailsTest {
             new PatchOperation.Upgrade(
                 210, "apt", false, new PatchOperation.Terms(null, false, false, 60, 60)));
     ReviewedPlan reviewed =
-        Rails.review(world.request().withShells(new TreeSet<>(Set.of("pve-01"))));
+        Rails.review(world.request().with(draft -> draft.shells = new TreeSet<>(Set.of("pve-01"))));
     assertThat(reviewed.runnable()).extracting(Step::id).containsExactly("210/snapshot", "work/0");
   }
 
@@ -260,7 +262,8 @@ class WorkRailsTest {
   }
 
   private static boolean stillAgreed(World then, World now) {
-    ReviewRequest request = now.request().withShells(new TreeSet<>(Set.of("pve-01")));
+    ReviewRequest request =
+        now.request().with(draft -> draft.shells = new TreeSet<>(Set.of("pve-01")));
     return Rails.review(request.withApprovals(World.standing(Rails.permissions(then.request()))))
         .openConfirmations()
         .isEmpty();

@@ -12,11 +12,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
-import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.CachedPatterns;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
@@ -47,12 +47,8 @@ public final class AddressReader {
   }
 
   private GuestAddresses of(ObservedGuest guest) {
-    try {
-      return new GuestAddresses(guest.vmid(), addresses(guest, proxmox.call(question(guest))));
-    } catch (ProxmoxException failure) {
-      failure.rethrowIfGeneral();
-      return new GuestAddresses(guest.vmid(), List.of());
-    }
+    var found = Reading.attempt(() -> addresses(guest, proxmox.call(question(guest))));
+    return new GuestAddresses(guest.vmid(), found.orElse(List.of()));
   }
 
   /** Returns a guest's addresses by MAC address in lower case; none if it doesn't answer. */

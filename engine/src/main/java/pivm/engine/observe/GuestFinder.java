@@ -34,15 +34,10 @@ public record GuestFinder(Proxmox proxmox, Observer observer) {
   /**
    * The result of a search.
    *
-   * @param inventory includes all configurations if any search term refers to a network
    * @param nodes interfaces of nodes with a requested address: {@code pve-1 vmbr0 10.0.0.11}
    * @param unread notes about guests that could not be checked and might match too
    */
-  public record Result(
-      Inventory inventory,
-      List<ObservedGuest> guests,
-      List<String> nodes,
-      List<UnreadPart> unread) {}
+  public record Result(List<ObservedGuest> guests, List<String> nodes, List<UnreadPart> unread) {}
 
   /**
    * Returns the guests that match all search terms.
@@ -96,7 +91,7 @@ public record GuestFinder(Proxmox proxmox, Observer observer) {
         networks.size() == 1 && words.size() == 1
             ? nodes(seen, networks.getFirst(), unread)
             : List.of();
-    return new Result(seen, found, nodes, unread);
+    return new Result(found, nodes, unread);
   }
 
   private static boolean isStatic(ObservedGuest guest) {

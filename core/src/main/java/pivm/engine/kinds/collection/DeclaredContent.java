@@ -121,8 +121,7 @@ public final class DeclaredContent {
         }
         if (content == null || !own.equals(version(content))) {
           findings.add(
-              new Finding(
-                  Finding.Severity.WARNING,
+              Finding.warning(
                   entry.place(),
                   row.subject(id),
                   "it is held at a version that only the node has; declare the right text, then delete the version"));

@@ -107,8 +107,7 @@ public record DesiredObjects(
   public List<Finding> unused(ClusterCollection row, DesiredState guests) {
     return withoutGuests(row, guests).stream()
         .map(entry ->
-            new Finding(
-                Finding.Severity.WARNING,
+            Finding.warning(
                 entry.place(),
                 row.subject(entry.id()),
                 "it has no guests, so Proxmox can't have it; add some, or run: pivm "

@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldChange;
@@ -39,18 +38,15 @@ public record ObjectRunChanges(
         .forEach((name, reference) -> after.put(name, "(" + reference.shown() + ")"));
     var names = new TreeSet<>(after.keySet());
     names.addAll(change.before().keySet());
-    names.forEach(name -> fields.add(field(name, change.before().get(name), after.get(name))));
+    names.forEach(
+        name -> fields.add(new FieldChange(name, change.before().get(name), after.get(name))));
     fields.removeIf(one -> Objects.equals(one.from(), one.to()));
     return fields;
   }
 
   /** Returns the field that says that an object was created or removed. */
   public static FieldChange existence(String id, boolean removed) {
-    return field(ID, removed ? id : null, removed ? null : id);
-  }
-
-  private static FieldChange field(String name, @Nullable String from, @Nullable String to) {
-    return new FieldChange(name, from, to);
+    return new FieldChange(ID, removed ? id : null, removed ? null : id);
   }
 
   public String subject() {

@@ -154,7 +154,7 @@ public final class FirewallCheck {
 
   private void warn(Place place, String message) {
     if (!message.isEmpty()) {
-      found.add(new Finding(Finding.Severity.WARNING, place, "", message));
+      found.add(Finding.warning(place, "", message));
     }
   }
 }

@@ -158,14 +158,15 @@ final class DownloadPlanner {
   /** The change as shown in the plan. */
   Change change(ChangeAction action, @Nullable String replaced) {
     List<FieldChange> fields = new ArrayList<>();
-    fields.add(field("source", null, WebAddresses.shown(offer.address())));
+    fields.add(new FieldChange("source", null, WebAddresses.shown(offer.address())));
     if (!offer.version().isEmpty()) {
-      fields.add(field("version", replaced, offer.version()));
+      fields.add(new FieldChange("version", replaced, offer.version()));
     }
     if (offer.size() != null) {
-      fields.add(field("size", null, SpelledNumbers.fileSize(offer.size())));
+      fields.add(new FieldChange("size", null, SpelledNumbers.fileSize(offer.size())));
     }
-    fields.add(field("checksum", null, offer.checksum() == null ? "none known" : known()));
+    fields.add(
+        new FieldChange("checksum", null, offer.checksum() == null ? "none known" : known()));
     List<String> notes = new ArrayList<>();
     notes.add(describeMethod());
     return new Change(
@@ -201,9 +202,5 @@ final class DownloadPlanner {
       case ImageOperation.Template _ -> "the node fetches it from Proxmox's list";
       default -> "the node fetches it";
     };
-  }
-
-  private static FieldChange field(String path, @Nullable String from, String to) {
-    return new FieldChange(path, from, to);
   }
 }

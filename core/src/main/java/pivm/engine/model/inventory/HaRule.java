@@ -1,6 +1,5 @@
 package pivm.engine.model.inventory;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -13,6 +12,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.Digits;
+import pivm.proxmox.config.PercentEscapes;
 import pivm.proxmox.config.WordList;
 
 /**
@@ -108,10 +108,6 @@ public record HaRule(
 
   /** Proxmox decodes a comment that it receives as if it came from its file. */
   public static String encodedComment(String text) {
-    var encoded = new StringBuilder();
-    for (byte one : text.getBytes(StandardCharsets.UTF_8)) {
-      encoded.append(one < ' ' || one == '%' ? "%%%02X".formatted(one) : Character.toString(one));
-    }
-    return encoded.toString();
+    return PercentEscapes.encode(text, one -> one >= ' ' && one != '%');
   }
 }

@@ -21,6 +21,10 @@ public record Finding(
     return new Finding(Severity.ERROR, place, subject, message);
   }
 
+  public static Finding warning(Place place, String subject, String message) {
+    return new Finding(Severity.WARNING, place, subject, message);
+  }
+
   /** The severity of a finding. A manifest that has only warnings can still be used. */
   public enum Severity {
     ERROR,

@@ -1,8 +1,6 @@
 package pivm.engine.model.settings;
 
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -12,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import pivm.proxmox.config.PercentEscapes;
 
 /**
  * The address of a PostgreSQL database.
@@ -25,7 +24,6 @@ public record DatabaseAddress(List<Server> servers, String name, Map<String, Str
           "(?i)(?:jdbc:)?postgres(?:ql)?://(?:([^:/?]*)(?::([^/?]*))?@)?([^/?@]+)(?:/([^/?@]*))?(?:\\?(.*))?");
   private static final Pattern SERVER =
       Pattern.compile("([\\w.-]+|\\[[0-9A-Fa-f:.]+])(?::(\\d{1,5}))?");
-  private static final Pattern ESCAPES = Pattern.compile("(%[0-9A-Fa-f]{2})+");
   private static final List<String> PASSED_ON =
       List.of(
           "user",
@@ -76,10 +74,10 @@ public record DatabaseAddress(List<Server> servers, String name, Map<String, Str
     }
     var parameters = new HashMap<String, String>();
     if (url.group(1) != null) {
-      parameters.put("user", decode(url.group(1)));
+      parameters.put("user", PercentEscapes.decode(url.group(1)));
     }
     if (url.group(2) != null) {
-      parameters.put("password", decode(url.group(2)));
+      parameters.put("password", PercentEscapes.decode(url.group(2)));
     }
     for (String pair : Objects.requireNonNullElse(url.group(5), "").split("&", -1)) {
       if (!pair.isEmpty()) {
@@ -92,7 +90,7 @@ public record DatabaseAddress(List<Server> servers, String name, Map<String, Str
           "its sslmode must be one of " + String.join(", ", SSL_MODES));
     }
     String user = parameters.computeIfAbsent("user", _ -> "pivm");
-    String name = decode(Objects.requireNonNullElse(url.group(4), ""));
+    String name = PercentEscapes.decode(Objects.requireNonNullElse(url.group(4), ""));
     return new DatabaseAddress(
         Stream.of(url.group(3).split(",", -1)).map(DatabaseAddress::server).toList(),
         name.isEmpty() ? user : name,
@@ -113,7 +111,7 @@ public record DatabaseAddress(List<Server> servers, String name, Map<String, Str
               .orElseThrow(() ->
                   new IllegalArgumentException(
                       "it can only have the parameters " + String.join(", ", PASSED_ON))),
-          decode(parts[1]));
+          PercentEscapes.decode(parts[1]));
     }
   }
 
@@ -127,16 +125,6 @@ public record DatabaseAddress(List<Server> servers, String name, Map<String, Str
       throw malformed();
     }
     return new Server(server.group(1).replaceAll("[\\[\\]]", ""), port);
-  }
-
-  private static String decode(String text) {
-    return ESCAPES
-        .matcher(text)
-        .replaceAll(bytes ->
-            Matcher.quoteReplacement(
-                new String(
-                    HexFormat.of().withPrefix("%").parseHex(bytes.group()),
-                    StandardCharsets.UTF_8)));
   }
 
   private static IllegalArgumentException malformed() {

@@ -136,8 +136,7 @@ public final class Settings {
   }
 
   private static Finding unknown(Place place, String description, @Nullable String near) {
-    return new Finding(
-        Finding.Severity.WARNING,
+    return Finding.warning(
         place,
         "",
         "there is no " + description + (near == null ? "" : "; did you mean " + near + "?"));

@@ -38,25 +38,16 @@ public record GuestForecast(
   }
 
   static GuestForecast lost(ObservedGuest guest, String reason) {
-    return new GuestForecast(
-        guest,
-        Result.LOST,
-        new GuestSource.Nothing(reason),
-        null,
-        null,
-        List.of(reason),
-        List.of());
+    return withoutBackup(guest, Result.LOST, new GuestSource.Nothing(reason), reason);
   }
 
   static GuestForecast unknown(ObservedGuest guest, String reason) {
-    return new GuestForecast(
-        guest,
-        Result.UNKNOWN,
-        new GuestSource.Unknown(reason),
-        null,
-        null,
-        List.of(reason),
-        List.of());
+    return withoutBackup(guest, Result.UNKNOWN, new GuestSource.Unknown(reason), reason);
+  }
+
+  private static GuestForecast withoutBackup(
+      ObservedGuest guest, Result result, GuestSource source, String reason) {
+    return new GuestForecast(guest, result, source, null, null, List.of(reason), List.of());
   }
 
   /** Returns null unless it is restored. */

@@ -97,9 +97,7 @@ public record KeptText(
                   text,
                   hanging,
                   hanging,
-                  Character.toUpperCase(one.charAt(0))
-                      + one.substring(1)
-                      + (one.contains("pivm ") ? "" : ".")));
+                  PrintableText.capitalized(one) + (one.contains("pivm ") ? "" : ".")));
     });
     return text.toString();
   }

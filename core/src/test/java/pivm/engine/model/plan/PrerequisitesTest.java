@@ -214,6 +214,7 @@ class PrerequisitesTest {
   }
 
   private List<Consequence> consequences() {
-    return Rails.review(world.request().withShells(World.set(NODE))).consequences();
+    return Rails.review(world.request().with(draft -> draft.shells = World.set(NODE)))
+        .consequences();
   }
 }

@@ -37,7 +37,8 @@ class ShownContentTest {
   }
 
   private static ReviewedPlan review(World world) {
-    return Rails.review(world.request().withShells(new TreeSet<>(List.of("pve-01", "pve-02"))));
+    return Rails.review(
+        world.request().with(draft -> draft.shells = new TreeSet<>(List.of("pve-01", "pve-02"))));
   }
 
   /** True if an approval of the earlier question is still valid. */

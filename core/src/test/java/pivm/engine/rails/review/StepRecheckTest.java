@@ -207,7 +207,8 @@ class StepRecheckTest {
             0,
             new TreeSet<>()));
     ReviewedPlan reviewed =
-        Rails.review(world.request().withShells(new TreeSet<>(List.of("pve-01"))));
+        Rails.review(
+            world.request().with(draft -> draft.shells = new TreeSet<>(List.of("pve-01"))));
     assertThat(again(reviewed, world, "node/reboot")).isEmpty();
     world.window = new WindowState(Duration.ZERO, World.NOW.plusSeconds(3600));
     assertThat(again(reviewed, world, "node/reboot"))

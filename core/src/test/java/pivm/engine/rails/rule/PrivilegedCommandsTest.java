@@ -40,7 +40,10 @@ class PrivilegedCommandsTest {
   private static Set<String> ofRoot(World world, Actor actor, boolean fromGit) {
     world.actor = actor;
     return Rails.review(
-            world.request().withShells(World.set("pve-01")).with(draft -> draft.fromGit = fromGit))
+            world
+                .request()
+                .with(draft -> draft.shells = World.set("pve-01"))
+                .with(draft -> draft.fromGit = fromGit))
         .personal()
         .root();
   }

@@ -245,7 +245,8 @@ class RamRailTest extends RamRailFixture {
       world.step("upgrade", new PatchOperation.Upgrade(vmid, "apt", true, terms));
     }
     ReviewedPlan reviewed =
-        Rails.review(world.request().withShells(new TreeSet<>(List.of("pve-01"))));
+        Rails.review(
+            world.request().with(draft -> draft.shells = new TreeSet<>(List.of("pve-01"))));
     assertThat(reviewed.blockedSteps()).isEmpty();
     assertThat(after(reviewed, "211/upgrade")).contains("210/upgrade");
   }

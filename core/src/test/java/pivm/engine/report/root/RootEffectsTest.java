@@ -88,7 +88,8 @@ class RootEffectsTest {
   }
 
   private String question(Operation operation, boolean inPerson) {
-    ReviewRequest request = world().step("root", operation).request().withShells(World.set(NODE));
+    ReviewRequest request =
+        world().step("root", operation).request().with(draft -> draft.shells = World.set(NODE));
     return RootEffectText.of(RootEffects.of(request, Rails.review(request), files, inPerson), 80);
   }
 
@@ -299,7 +300,7 @@ class RootEffectsTest {
     world.step(
         "setup",
         new SetupOperation(GuestType.LXC, 211, List.of(), "b.sh", file("mount\n", 8), false));
-    ReviewRequest request = world.request().withShells(World.set(NODE));
+    ReviewRequest request = world.request().with(draft -> draft.shells = World.set(NODE));
     assertThat(RootEffectText.of(RootEffects.of(request, Rails.review(request), files, true), 80))
         .contains("run its setup in a privileged container", "1 | mount")
         .doesNotContain("plain");

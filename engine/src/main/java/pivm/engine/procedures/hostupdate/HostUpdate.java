@@ -147,17 +147,11 @@ public final class HostUpdate {
   /**
    * The facts collected about the nodes.
    *
-   * @param nodes the nodes, in the order of their updates
    * @param lostIfUpdated by node, the snapshots that its moves would delete if the same run updated
    *     the guests first
    */
   public record Prepared(
-      HostUpdates manifest,
-      List<String> nodes,
-      SortedMap<String, HostPreflight> preflights,
-      Plan plan,
-      TextTable packages,
-      Map<String, List<LostSnapshot>> lostIfUpdated) {
+      Plan plan, TextTable packages, Map<String, List<LostSnapshot>> lostIfUpdated) {
     /** Returns the plan for a run that first carries out the given plan for guests. */
     public Plan after(Plan guests) {
       Set<Integer> updated = guests.steps().stream().map(Step::vmid).collect(Collectors.toSet());
@@ -236,7 +230,7 @@ public final class HostUpdate {
     Plan plan = HostPlan.of(possible, nodes, observation);
     var lost = new TreeMap<String, List<LostSnapshot>>();
     observation.evacuations().forEach((node, moves) -> lost.put(node, kept.lostIfUpdated(moves)));
-    return new Prepared(possible, nodes, preflights, plan, packages(reports), lost);
+    return new Prepared(plan, packages(reports), lost);
   }
 
   /**

@@ -80,15 +80,7 @@ public final class UnitFiles {
 
   /** Generates the service unit for the git agent. */
   public String agent() {
-    var job =
-        new ScheduledJob(
-            AGENT,
-            "follows git",
-            List.of("gitops", "run"),
-            "",
-            "",
-            true,
-            ScheduledJob.Confinement.GUESTS);
+    var job = longRunning(AGENT, "follows git", List.of("gitops", "run"));
     return HEAD
         + job.service()
         + "\n"
@@ -107,16 +99,7 @@ public final class UnitFiles {
    * @param writable further folders that the server writes to
    */
   public String page(String address, String... writable) {
-    var job =
-        new ScheduledJob(
-            PAGE,
-            "shows its page",
-            List.of("serve"),
-            "",
-            "",
-            true,
-            ScheduledJob.Confinement.GUESTS,
-            List.of(writable));
+    var job = longRunning(PAGE, "shows its page", List.of("serve"), writable);
     return HEAD
         + job.service()
         + "\n"
@@ -130,6 +113,12 @@ public final class UnitFiles {
         + service(job, InstallLayout.PROGRAM + " serve --node-cert --listen " + address)
         + confined(job)
         + "\n[Install]\nWantedBy=multi-user.target\n";
+  }
+
+  private static ScheduledJob longRunning(
+      String unit, String title, List<String> command, String... writable) {
+    return new ScheduledJob(
+        unit, title, command, "", "", true, ScheduledJob.Confinement.GUESTS, List.of(writable));
   }
 
   /** Returns the listening address in the web page's unit; null if there is none. */

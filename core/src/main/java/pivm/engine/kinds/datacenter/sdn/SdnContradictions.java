@@ -96,8 +96,7 @@ final class SdnContradictions {
     SubnetRules.hostBits(entry.id())
         .ifPresent(problem ->
             found.add(
-                new Finding(
-                    Finding.Severity.WARNING,
+                Finding.warning(
                     entry.place(),
                     row.subject(entry.id()),
                     "PIVM won't create it, because " + problem)));

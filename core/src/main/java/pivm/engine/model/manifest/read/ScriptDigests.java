@@ -55,8 +55,7 @@ public final class ScriptDigests {
       return of(UserText.forUnix(files.text(script)));
     } catch (IOException unreadable) {
       findings.add(
-          new Finding(
-              Finding.Severity.WARNING,
+          Finding.warning(
               guest.place(),
               guest.subject(),
               "setup.script can't be read: " + unreadable.getMessage()));
