@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import pivm.engine.answers.GuestSearch;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.NetworkQuery;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.GuestAspect;
@@ -43,6 +44,7 @@ record GuestListTool(ToolContext context) {
     List<ObservedGuest> found = listing.guests();
     List<String> lines = new ArrayList<>();
     long running = found.stream().filter(ObservedGuest::running).count();
+    long unknown = found.stream().filter(one -> one.power() == PowerState.UNKNOWN).count();
     lines.add(
         (found.size() == seen.guests().size() ? "" : found.size() + " of ")
             + CountedNouns.of(seen.guests().size(), "guest")
@@ -50,8 +52,9 @@ record GuestListTool(ToolContext context) {
             + ": "
             + running
             + " running, "
-            + (found.size() - running)
-            + " stopped");
+            + (found.size() - running - unknown)
+            + " stopped"
+            + (unknown == 0 ? "" : ", " + unknown + " unknown"));
     SequencedMap<GuestState, List<ObservedGuest>> guestsByState = new LinkedHashMap<>();
     SequencedMap<String, List<String>> places = new TreeMap<>();
     for (ObservedGuest guest : found) {
@@ -188,7 +191,9 @@ record GuestListTool(ToolContext context) {
   }
 
   static String power(ObservedGuest guest) {
-    return guest.running() ? "running" : "stopped";
+    return guest.power() == PowerState.UNKNOWN
+        ? "unknown"
+        : guest.running() ? "running" : "stopped";
   }
 
   private static String gib(long bytes) {

@@ -436,7 +436,7 @@ record StatusTool(ToolContext context) {
               + " allocated.");
     }
     for (StoragePlace place : node.storages()) {
-      Long free = place.use() == null ? null : place.use().available();
+      Long free = place.free();
       lines.add(
           "storage "
               + place.storage().id()

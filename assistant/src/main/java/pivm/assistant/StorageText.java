@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.TreeMap;
 import pivm.engine.answers.cluster.StorageQuery;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.StorageContent;
@@ -44,8 +43,7 @@ record StorageText(ToolContext context) {
 
   private static String use(StoragePlace place) {
     Double full = place.full();
-    Storage.Use use = place.use();
-    Long free = use == null ? null : use.available();
+    Long free = place.free();
     return (full == null || free == null
             ? "of unknown size"
             : Math.round(full * 100) + " % full (" + SpelledNumbers.size(free) + " free)")

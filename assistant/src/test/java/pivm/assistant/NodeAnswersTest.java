@@ -79,6 +79,16 @@ class NodeAnswersTest {
   }
 
   @Test
+  void theGuestsOfAnOfflineNodeAreNotSaidToBeStopped() throws Exception {
+    try (var place = new Place(folder, false)) {
+      place.simulation.cluster().change(cluster -> cluster.node("pve-3").online(false));
+
+      assertThat(place.call("list_guests", "{'node': 'pve-3'}").text())
+          .contains("0 running, 0 stopped, ", "pve-3 lxc unknown");
+    }
+  }
+
+  @Test
   void aGuestThatIsGoneIsSaidToHaveNoBackups() throws Exception {
     try (var place = new Place(folder, false)) {
       assertThat(place.call("show_infrastructure", "{'kind': 'backups', 'id': '120'}").text())

@@ -139,7 +139,7 @@ class BackupsPageTest {
               "Job nightly");
 
       assertThat(all)
-          .contains("href=\"/backups/107\"")
+          .contains("href=\"/backups/107\"", "its last rehearsal failed</td>")
           .containsPattern(">ct106</span><svg.*\"started\" width=\"1000\".*>6 min 0 s<")
           .containsPattern(">ct100</span><svg.*\"started\" width=\"333\".*>2 min 0 s<");
       assertThat(site.root().get("/backups/107").body())

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -22,6 +23,7 @@ import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.orders.Manager;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.move.RebalancingMove;
+import pivm.engine.report.ClusterHeadline;
 import pivm.engine.report.DateText;
 import pivm.engine.report.LoadJson;
 import pivm.engine.report.LoadText;
@@ -84,15 +86,15 @@ public final class NodesCommand implements Command {
   /** Describes the problems or, if there are none, names the node with the most free memory. */
   private static String answer(List<NodeReport> nodes, Inventory seen, DateText dates) {
     List<String> messages = new ArrayList<>();
-    if (Boolean.FALSE.equals(seen.cluster().quorate())) {
-      messages.add("The cluster has no quorum: nothing can be changed.");
+    var headline = new ClusterHeadline().add(seen, Map.of(), dates, _ -> false);
+    if (!headline.isEmpty()) {
+      messages.add(headline.text());
     }
     for (NodeReport one : nodes) {
-      if (one.outOfService()) {
-        messages.add(one.name() + " is out of service.");
-      } else if (!one.node().online()) {
-        messages.add(one.name() + " is offline.");
-      } else if (one.memory() == null) {
+      if (one.outOfService() || !one.node().online()) {
+        continue;
+      }
+      if (one.memory() == null) {
         messages.add("The memory of " + one.name() + " could not be read.");
       } else if (one.room() < 0) {
         String over = DisplayUnits.roughly(-one.room());

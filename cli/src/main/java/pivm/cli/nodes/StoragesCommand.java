@@ -11,6 +11,7 @@ import pivm.cli.terminal.DisplayUnits;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.cluster.StorageQuery;
+import pivm.engine.model.inventory.HealthLimits;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StoragePlace;
@@ -50,7 +51,7 @@ public final class StoragesCommand implements Command {
       output.json(Json.array(places.stream().map(place -> (Json) form(place)).toList()));
       return;
     }
-    output.line(answer(places, call.settings().healthLimits().storage()));
+    output.line(answer(places, call.settings().healthLimits()));
     output.line("");
     TextTable.Builder table =
         TextTable.of("Storage", "Node", "Used", "Free", "Total", "Type", "Holds")
@@ -70,13 +71,13 @@ public final class StoragesCommand implements Command {
     output.table(table.build());
   }
 
-  private static String answer(List<StoragePlace> places, double limit) {
+  private static String answer(List<StoragePlace> places, HealthLimits limits) {
     List<String> full = new ArrayList<>();
     int unknown = 0;
     for (StoragePlace place : places) {
       Double share = place.full();
       unknown += share == null ? 1 : 0;
-      if (share != null && share >= limit) {
+      if (place.isFull(limits)) {
         String on = place.storage().shared() ? "" : " on " + place.node();
         full.add(place.storage().id() + on + " is " + DisplayUnits.percent(share) + " full.");
       }
@@ -85,7 +86,7 @@ public final class StoragesCommand implements Command {
       full.add(
           (unknown == 0 ? "No" : "Of those that could be read, no")
               + " storage is more than "
-              + DisplayUnits.percent(limit)
+              + DisplayUnits.percent(limits.storage())
               + " full.");
     }
     return String.join(" ", full);
@@ -121,8 +122,8 @@ public final class StoragesCommand implements Command {
 
   private static Json.Obj form(StoragePlace place) {
     Storage.Use use = place.use();
-    Long total = use == null ? null : use.total();
-    Long free = use == null ? null : use.available();
+    Long total = place.total();
+    Long free = place.free();
     return Json.object()
         .put("storage", place.storage().id())
         .put("node", place.storage().shared() ? null : place.node())

@@ -69,7 +69,7 @@ public record ReachQuery(Inventory listed, ReachQuestion question) implements Qu
       this.observer = connection.observer();
       this.reader = reader;
       this.question = query.question;
-      seen = VisibleNetwork.guests(query.listed, reader);
+      seen = InventoryQuery.seenBy(query.listed, reader);
     }
 
     ReachAnswer answer() {

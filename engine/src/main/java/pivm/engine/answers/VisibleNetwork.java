@@ -3,7 +3,6 @@ package pivm.engine.answers;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallState;
@@ -20,7 +19,7 @@ public final class VisibleNetwork {
    * @param read must have a firewall
    */
   public static ClusterNetwork of(Inventory read, Visibility reader) {
-    Inventory seen = guests(read, reader);
+    Inventory seen = InventoryQuery.seenBy(read, reader);
     return new ClusterNetwork(
         reader.seesAllGuests() ? seen : seen.withRights(reader.rights()),
         visible(Objects.requireNonNull(read.firewall()), reader));
@@ -31,24 +30,13 @@ public final class VisibleNetwork {
     return reader.seesEverything() && reader.rights().has("/", "Sys.Audit");
   }
 
-  static Inventory guests(Inventory read, Visibility reader) {
-    var guests = new TreeMap<>(read.guests());
-    guests.keySet().removeIf(vmid -> !reader.seesGuest(vmid));
-    return read.withGuests(guests);
-  }
-
   /** What Proxmox wouldn't show the reader is unknown, because the answers would give it away. */
   private static FirewallState visible(FirewallState all, Visibility reader) {
     boolean sdn = reader.rights().hasBelow("/sdn/zones", "SDN.Audit");
     var hidden = new HashMap<FirewallScope, String>();
     for (FirewallScope scope : all.configs().keySet()) {
-      String lacking =
-          switch (scope.level()) {
-            case CLUSTER -> reader.rights().has("/", "Sys.Audit") ? null : "Sys.Audit on /";
-            case NODE -> seesNode(scope.id(), reader) ? null : "Sys.Audit on /nodes/" + scope.id();
-            case VNET -> sdn ? null : "SDN.Audit on /sdn";
-            case GUEST -> null;
-          };
+      // The inventory only has the guests that the reader may see.
+      String lacking = scope.vmid() == 0 ? reader.lacksFor(scope) : null;
       if (lacking != null) {
         hidden.put(scope, "you lack " + lacking);
       }

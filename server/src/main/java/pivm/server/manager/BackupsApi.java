@@ -19,6 +19,7 @@ import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
+import pivm.engine.model.backup.GuestBackup.Coverage;
 import pivm.engine.model.backup.JobContent;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.backup.RehearsedCopy;
@@ -38,7 +39,6 @@ import pivm.server.manager.cache.ClusterIndex;
 import pivm.server.manager.plan.GuestOffers;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.BackupsView;
-import pivm.server.service.BackupsView.Coverage;
 import pivm.server.service.GuestSelection;
 import pivm.server.service.Overview;
 import pivm.server.service.RehearsalView;
@@ -120,9 +120,7 @@ public record BackupsApi(ClusterCache cache) {
         failed,
         gaps,
         status.guests().values().stream()
-            .sorted(
-                Comparator.comparing((GuestBackup one) -> !missed.contains(one.guest().vmid()))
-                    .thenComparing(BackupsApi::coverage))
+            .sorted(Comparator.comparing(one -> one.coverage(missed.contains(one.guest().vmid()))))
             .limit(GuestSelection.MOST)
             .map(one -> last(one, missed.contains(one.guest().vmid()), text))
             .toList(),
@@ -147,31 +145,21 @@ public record BackupsApi(ClusterCache cache) {
 
   private static BackupsView.Last last(GuestBackup one, boolean failed, BackupText text) {
     GuestBackup.Backup last = one.last();
-    Coverage coverage = failed ? Coverage.LACKING : coverage(one);
+    Coverage coverage = one.coverage(failed);
     return new BackupsView.Last(
         one.guest().vmid(),
         BackupText.name(one),
         text.last(one),
         last == null ? "" : last.storage() + ", " + SpelledNumbers.roughly(last.size()),
-        failed
-            ? "its last attempt failed"
-            : switch (coverage) {
-              case WHOLE -> "current";
-              case PARTIAL -> "partial";
-              case LACKING, UNKNOWN, UNWANTED -> text.state(one);
-            },
+        switch (coverage) {
+          case FAILED -> "its last attempt failed";
+          case CURRENT -> "current";
+          case PARTIAL -> "partial";
+          case AT_RISK -> one.current() ? "its last rehearsal failed" : text.state(one);
+          case MISSING, UNKNOWN, NOT_WANTED -> text.state(one);
+        },
         coverage,
         one.excluded().stream().map(key -> withVolume(key, one.guest())).toList());
-  }
-
-  private static Coverage coverage(GuestBackup one) {
-    if (one.current()) {
-      return one.excluded().isEmpty() ? Coverage.WHOLE : Coverage.PARTIAL;
-    }
-    if (one.exempt()) {
-      return Coverage.UNWANTED;
-    }
-    return one.state() == GuestBackup.State.UNKNOWN ? Coverage.UNKNOWN : Coverage.LACKING;
   }
 
   /** {@code mp0 (/tank/media)}; only the key if the guest's configuration wasn't read. */
@@ -259,7 +247,9 @@ public record BackupsApi(ClusterCache cache) {
       sentences.add(new BackupText(dates).summary(status));
     }
     long partial =
-        status.guests().values().stream().filter(one -> coverage(one) == Coverage.PARTIAL).count();
+        status.guests().values().stream()
+            .filter(one -> one.current() && !one.excluded().isEmpty())
+            .count();
     if (partial > 0) {
       sentences.add(
           CountedNouns.of(partial, "backup leaves", "backups leave") + " out a disk or mount.");

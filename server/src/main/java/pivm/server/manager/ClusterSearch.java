@@ -19,13 +19,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.answers.GuestSearch;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.load.GuestLoad;
+import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.observe.SlowGuestReader;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.LoadText;
 import pivm.engine.text.SpelledNumbers;
+import pivm.proxmox.config.Subnet;
 import pivm.server.manager.cache.BackgroundReadings;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.ClusterIndex;
@@ -51,10 +54,6 @@ final class ClusterSearch {
   private static final Pattern ADDRESS =
       Pattern.compile("(?=.*[.:])[0-9a-f]*[.:][0-9a-f.:]*", Pattern.CASE_INSENSITIVE);
 
-  private static final Pattern NETWORK = Pattern.compile("(net|ipconfig)\\d+");
-  private static final Pattern SET = Pattern.compile("\\bip6?=([0-9A-Fa-f]*[.:][0-9A-Fa-f.:]*)");
-
-  /** Guests that need attention come first. */
   private final ClusterCache cache;
 
   private final ClusterIndex index;
@@ -328,18 +327,10 @@ final class ClusterSearch {
   }
 
   private static List<String> declared(ObservedGuest guest) {
-    List<String> addresses = new ArrayList<>();
-    if (guest.config() != null) {
-      guest
-          .config()
-          .values()
-          .forEach((key, value) -> {
-            if (NETWORK.matcher(key).matches()) {
-              SET.matcher(value).results().forEach(one -> addresses.add(one.group(1)));
-            }
-          });
-    }
-    return addresses;
+    return NetworkCard.of(guest.config()).stream()
+        .flatMap(card -> card.networks().stream())
+        .map(own -> Subnet.shortened(own.address()))
+        .toList();
   }
 
   private List<Other> others(AccessRights rights, List<String> words) {
@@ -353,7 +344,7 @@ final class ClusterSearch {
   private static List<String> nodes(
       GuestOverview overview, AccessRights rights, List<String> words) {
     return overview.view().planned().inventory().nodes().keySet().stream()
-        .filter(node -> rights.has("/nodes/" + node, "Sys.Audit"))
+        .filter(node -> new Visibility(rights).seesFigures(node))
         .filter(
             node -> words.stream().allMatch(word -> node.toLowerCase(Locale.ROOT).contains(word)))
         .toList();

@@ -11,7 +11,7 @@ import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.orders.Manager;
-import pivm.server.service.DatacenterView.ObjectState;
+import pivm.engine.report.ObjectState;
 import pivm.server.service.Overview.Fact;
 
 /** Summarizes a collection, such as storages or pools, for the start page. */

@@ -18,6 +18,7 @@ import pivm.engine.answers.cluster.NodeQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
+import pivm.engine.model.backup.GuestBackup.Coverage;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.FileSystemUse;
@@ -33,7 +34,6 @@ import pivm.engine.text.SpelledTime;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.ClusterIndex;
 import pivm.server.service.Dashboard.Backup;
-import pivm.server.service.Dashboard.BackupState;
 import pivm.server.service.Dashboard.Figures;
 import pivm.server.service.Dashboard.GuestTrouble;
 import pivm.server.service.Dashboard.GuestUse;
@@ -96,14 +96,14 @@ final class DashboardFigures {
   Figures read(ClusterSearch finder, UpdateApi updates) {
     return new Figures(
         seen.nodes().values().stream()
-            .filter(node -> rights.has("/nodes/" + node.name(), "Sys.Audit"))
+            .filter(node -> new Visibility(rights).seesFigures(node.name()))
             .map(this::node)
             .toList(),
         storages(this::isShared, seen.nodes().keySet()),
         overview.guests().stream()
             .filter(guest -> !guest.planned())
             .map(guest -> backup(guest.vmid()))
-            .filter(one -> one.state() != BackupState.NOT_WANTED)
+            .filter(one -> one.state() != Coverage.NOT_WANTED)
             .toList(),
         away ? null : updates.ofNodes(view, index, rights),
         guests(finder),
@@ -191,13 +191,12 @@ final class DashboardFigures {
   }
 
   private @Nullable Use space(Storage storage, Set<String> nodes) {
-    for (String node : nodes) {
-      Storage.Use there = seen.online(node) ? storage.use().get(node) : null;
-      if (there != null && there.active() && there.total() != null && there.available() != null) {
-        return use(there.total() - there.available(), there.total(), view.limits().storage());
-      }
-    }
-    return null;
+    return nodes.stream()
+        .map(node -> new ObjectContents(view, rights).space(storage, node))
+        .filter(one -> one.total() > 0)
+        .map(one -> new Use(one.used(), one.total(), one.full()))
+        .findFirst()
+        .orElse(null);
   }
 
   private List<GuestUse> guests(ClusterSearch finder) {
@@ -265,22 +264,12 @@ final class DashboardFigures {
     GuestBackup known = backups.get(vmid);
     // An offline node may have backups on its own storages.
     boolean unlisted = known != null && known.last() == null && !seen.online(known.guest().node());
+    boolean failed = failedBackups.contains(vmid);
     return new Backup(
-        failedBackups.contains(vmid) ? BackupState.FAILED : state(unlisted ? null : known),
+        known == null || unlisted
+            ? failed ? Coverage.FAILED : Coverage.UNKNOWN
+            : known.coverage(failed),
         known == null || known.last() == null ? null : known.last().at());
-  }
-
-  private static BackupState state(@Nullable GuestBackup backup) {
-    if (backup == null || backup.state() == GuestBackup.State.UNKNOWN) {
-      return BackupState.UNKNOWN;
-    } else if (backup.exempt()) {
-      return BackupState.NOT_WANTED;
-    } else if (backup.last() == null) {
-      return BackupState.MISSING;
-    } else if (!backup.current() || (backup.rehearsal() != null && backup.rehearsal().failed())) {
-      return BackupState.AT_RISK;
-    }
-    return backup.excluded().isEmpty() ? BackupState.CURRENT : BackupState.PARTIAL;
   }
 
   private static @Nullable Use cpu(@Nullable Double share, double limit) {

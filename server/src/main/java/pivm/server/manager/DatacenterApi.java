@@ -4,14 +4,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -25,10 +22,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionEditor;
 import pivm.engine.kinds.collection.CollectionField;
-import pivm.engine.kinds.collection.DeclaredContent;
 import pivm.engine.kinds.collection.DesiredObject;
-import pivm.engine.kinds.collection.DesiredObjects;
-import pivm.engine.kinds.collection.EntryAliases;
 import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.datacenter.ClusterCollections;
@@ -40,8 +34,6 @@ import pivm.engine.model.inventory.BackupJob;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.StoragePlace;
-import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ObjectKind;
@@ -49,16 +41,15 @@ import pivm.engine.orders.Manager;
 import pivm.engine.orders.NewestManifests;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.stored.Edit;
+import pivm.engine.report.ObjectState;
 import pivm.engine.report.StorageContent;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.DatacenterView;
 import pivm.server.service.DatacenterView.ObjectLine;
 import pivm.server.service.DatacenterView.ObjectList;
-import pivm.server.service.DatacenterView.ObjectState;
 import pivm.server.service.EntryEditRequest;
 
 /**
@@ -74,10 +65,6 @@ record DatacenterApi(ClusterCache cache) {
    * @param problem why it couldn't be read; empty if it could
    */
   private record Listing(CollectionListing read, String problem) {
-    DesiredObjects declared() {
-      return read.declared();
-    }
-
     SortedMap<String, Json.Obj> objects() {
       return read.found().objects();
     }
@@ -103,9 +90,10 @@ record DatacenterApi(ClusterCache cache) {
     List<ObjectList> lists = new ArrayList<>();
     for (ClusterCollection row : rows) {
       Listing listing = listing(row);
-      SortedSet<String> ids = visible(row, listing, planned, rights);
+      List<CollectionListing.Compared> objects =
+          listing.read().seenBy(row, planned, new Visibility(rights));
       boolean seesAll = new Visibility(rights).sees(row.asSubject().address());
-      if (seesAll || !ids.isEmpty()) {
+      if (seesAll || !objects.isEmpty()) {
         lists.add(
             new ObjectList(
                 row.word(),
@@ -125,9 +113,7 @@ record DatacenterApi(ClusterCache cache) {
                         && new Visibility(rights).seesEverything()
                     ? states(row)
                     : Map.of(),
-                ids.stream()
-                    .flatMap(id -> Stream.ofNullable(line(row, id, listing, view, rights)))
-                    .toList()));
+                objects.stream().map(one -> line(row, one, view, rights)).toList()));
       }
     }
     return new DatacenterView(lists);
@@ -140,15 +126,13 @@ record DatacenterApi(ClusterCache cache) {
    */
   @Nullable List<ObjectState> managed(ClusterCollection row, Manager manager, AccessRights rights)
       throws InterruptedException {
-    ClusterCache.View view = cache.view();
-    PlanningResult planned = view.planned();
+    PlanningResult planned = cache.view().planned();
     Listing listing = read(row, manager, planned.inventory());
     if (!listing.problem().isEmpty()) {
       return null;
     }
-    return visible(row, listing, planned, rights).stream()
-        .flatMap(id -> Stream.ofNullable(line(row, id, listing, view, rights)))
-        .map(ObjectLine::state)
+    return listing.read().seenBy(row, planned, new Visibility(rights)).stream()
+        .map(CollectionListing.Compared::state)
         .filter(state -> state != ObjectState.UNDECLARED)
         .toList();
   }
@@ -205,7 +189,7 @@ record DatacenterApi(ClusterCache cache) {
       throw new AccessRefused(
           false, "There is no such backup job, or you don't have permission to change it.");
     }
-    DesiredObject job = listing(row).declared().objects().get(id);
+    DesiredObject job = listing(row).read().declared().objects().get(id);
     try {
       return BackupJobMembers.joining(id, job, vmids, cache.view().planned().desired());
     } catch (PivmException refused) {
@@ -223,16 +207,6 @@ record DatacenterApi(ClusterCache cache) {
         .collect(Collectors.toSet());
   }
 
-  private static SortedSet<String> visible(
-      ClusterCollection row, Listing listing, PlanningResult planned, AccessRights rights) {
-    var ids = new TreeSet<>(listing.objects().keySet());
-    ids.addAll(listing.declared().objects().keySet());
-    ids.removeIf(id ->
-        !new Visibility(rights).sees(row.asSubject(id).address())
-            || !row.toSee(id).holds(planned.inventory().rights()));
-    return ids;
-  }
-
   private static Listing read(ClusterCollection row, Manager manager, Inventory inventory)
       throws InterruptedException {
     try {
@@ -246,75 +220,24 @@ record DatacenterApi(ClusterCache cache) {
 
   /** Returns the ids that the user may see. */
   SortedSet<String> ids(ClusterCollection row, AccessRights rights) {
-    return visible(row, listing(row), cache.view().planned(), rights);
+    return listing(row).read().ids(row, cache.view().planned().inventory(), new Visibility(rights));
   }
 
-  /** Returns null if the object is declared as absent and doesn't exist on the cluster. */
-  private static @Nullable ObjectLine line(
+  private static ObjectLine line(
       ClusterCollection row,
-      String id,
-      Listing listing,
+      CollectionListing.Compared one,
       ClusterCache.View view,
       AccessRights rights) {
-    PlanningResult planned = view.planned();
-    DesiredObject entry = listing.declared().objects().get(id);
-    Json.Obj object = listing.objects().get(id);
-    if (object == null && (entry == null || entry.absent())) {
-      return null;
-    }
-    String subject = row.subject(entry == null ? id : entry.id());
-    ObjectState state;
-    if (listing.unread().contains(row.owner(id))) {
-      state = ObjectState.UNCHECKED;
-    } else if (entry == null) {
-      state =
-          listing.declared().others() == DesiredGuest.Others.REMOVE
-                  && row.guestEnd().naming(id, planned.desired()).isEmpty()
-                  && !row.rules().isBuiltIn(id, Objects.requireNonNull(object))
-              ? ObjectState.TO_REMOVE
-              : ObjectState.UNDECLARED;
-    } else if (entry.absent() || object == null) {
-      state = entry.absent() ? ObjectState.TO_REMOVE : ObjectState.TO_CREATE;
-    } else {
-      boolean differs =
-          planned.plan().changes().stream().anyMatch(one -> one.subject().equals(subject))
-              || planned.plan().obstacles().stream().anyMatch(one -> one.subject().equals(subject));
-      boolean unread =
-          planned.plan().unknown().stream()
-              .anyMatch(
-                  one -> one.subject().equals(subject) || one.subject().equals(row.kind().word()));
-      state = differs ? ObjectState.DIFFERS : unread ? ObjectState.UNCHECKED : ObjectState.IN_SYNC;
-    }
     var contents = new ObjectContents(view, rights);
+    Map<String, String> observed = one.observed();
     return new ObjectLine(
-        shownId(row, id, planned, rights),
-        state,
-        shown(row, entry == null ? Map.of() : declared(row, entry, rights)),
-        shown(row, object == null ? Map.of() : row.values(object)),
-        row.toChange(id).holds(rights),
-        row.equals(StorageRows.STORAGES) ? contents.space(id) : List.of(),
-        object == null ? null : contents.members(row, id, row.values(object)));
-  }
-
-  private static Map<String, String> declared(
-      ClusterCollection row, DesiredObject entry, AccessRights rights) {
-    Map<String, String> all = Setting.values(entry.settings());
-    var values = new TreeMap<>(all);
-    values.replaceAll((field, value) ->
-        !rights.everything() && DeclaredContent.isPrivate(row, field, all)
-            ? RedactedValue.HIDDEN
-            : value);
-    return values;
-  }
-
-  /** An entry may name a guest where Proxmox only shows its VMID. */
-  private static String shownId(
-      ClusterCollection row, String id, PlanningResult planned, AccessRights rights) {
-    return !row.isAlias(id) || new Visibility(rights).seesAllGuests()
-        ? id
-        : new EntryAliases(
-                row, DesiredObjects.NONE, planned::desired, planned.inventory().guests().values())
-            .written(id);
+        one.name(),
+        one.state(),
+        shown(row, one.declared()),
+        shown(row, observed == null ? Map.of() : observed),
+        row.toChange(one.id()).holds(rights),
+        row.equals(StorageRows.STORAGES) ? contents.space(one.id()) : List.of(),
+        observed == null ? null : contents.members(row, one.id(), observed));
   }
 
   private static Map<String, String> shown(ClusterCollection row, Map<String, String> values) {

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -236,10 +235,9 @@ final class GuestApi implements GuestService {
       return List.of();
     }
     Stream<GuestLine> templates =
-        overview.view().planned().inventory().guests().values().stream()
-            .filter(one -> one.template() && new Visibility(rights).seesGuest(one.vmid()))
-            .limit(MOST_OTHERS)
-            .flatMap(one -> Stream.ofNullable(overview.template(one.vmid())));
+        overview.templates().stream()
+            .filter(one -> new Visibility(rights).seesGuest(one.vmid()))
+            .limit(MOST_OTHERS);
     return Stream.concat(guests.stream(), templates)
         .sorted(Comparator.comparing(GuestLine::name, String.CASE_INSENSITIVE_ORDER))
         .toList();
@@ -262,11 +260,9 @@ final class GuestApi implements GuestService {
   }
 
   static GuestLine line(GuestOverview overview, AccessRights rights, int vmid) {
-    return overview.all().stream()
-        .filter(guest -> guest.vmid() == vmid)
+    return Stream.concat(overview.all().stream(), overview.templates().stream())
+        .filter(guest -> guest.vmid() == vmid && new Visibility(rights).seesGuest(vmid))
         .findFirst()
-        .or(() -> Optional.ofNullable(overview.template(vmid)))
-        .filter(_ -> new Visibility(rights).seesGuest(vmid))
         .orElseThrow(() ->
             new AccessRefused(
                 false, "There is no guest " + vmid + ", or you don't have permission to see it."));

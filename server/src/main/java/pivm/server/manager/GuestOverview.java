@@ -40,6 +40,7 @@ import pivm.server.service.Overview.NodeView;
  * All guests with their states, computed once for all users.
  *
  * @param all all guests, starting with those that need attention
+ * @param templates no count includes them
  * @param planned guests that are declared but don't exist
  * @param since time at which a guest was first seen to differ
  * @param by users who changed the guests, if known
@@ -51,6 +52,7 @@ public record GuestOverview(
     ClusterCache.View view,
     ComparedGuests compared,
     List<GuestLine> all,
+    List<GuestLine> templates,
     List<GuestLine> planned,
     Map<Integer, Instant> since,
     Map<Integer, String> by,
@@ -87,28 +89,20 @@ public record GuestOverview(
             view.dates());
     Map<Integer, StateReason> why = why(view);
     List<GuestLine> guests = new ArrayList<>();
-    for (ObservedGuest guest : view.planned().inventory().guests().values()) {
-      if (!guest.template()) {
-        GuestLine line =
-            line(
-                guest,
-                compared.state(guest.vmid()),
-                why.getOrDefault(guest.vmid(), StateReason.NONE));
-        if (view.planned().inventory().online(guest.node())) {
-          guests.add(line);
-          continue;
+    List<GuestLine> templates = new ArrayList<>();
+    for (ObservedGuest guest : compared.seen().guests().values()) {
+      int vmid = guest.vmid();
+      GuestLine line = line(guest, compared.state(vmid), why.getOrDefault(vmid, StateReason.NONE));
+      if (!compared.seen().online(guest.node())) {
+        if (before != null) {
+          boolean seen = before.compared().seen().online(guest.node());
+          last.compute(vmid, (_, _) -> seen ? before.view() : before.last().get(vmid));
         }
         Instant since = outages.getOrDefault(guest.node(), view.dates().now());
-        if (before != null) {
-          boolean seen = before.view().planned().inventory().online(guest.node());
-          ClusterCache.View known = seen ? before.view() : before.last().get(guest.vmid());
-          if (known != null) {
-            last.put(guest.vmid(), known);
-          }
-        }
-        String name = lastName(guest, last.getOrDefault(guest.vmid(), view));
-        guests.add(lost(line, name, ran.contains(guest.vmid()), since));
+        line =
+            lost(line, lastName(guest, last.getOrDefault(vmid, view)), ran.contains(vmid), since);
       }
+      (guest.template() ? templates : guests).add(line);
     }
     guests.sort(URGENT_FIRST);
     GuestDrift drift = view.records().ask(GuestDrift.QUERY);
@@ -116,28 +110,13 @@ public record GuestOverview(
         view,
         compared,
         List.copyOf(guests),
+        List.copyOf(templates),
         PlannedGuests.of(view, compared.states(), why),
         drift.since(),
         drift.by(),
         outages,
         last,
         NodeMemory.all(view.planned().inventory()));
-  }
-
-  /** Returns the line of a template, which no count includes; null if there is no such template. */
-  @Nullable GuestLine template(int vmid) {
-    ObservedGuest guest = view.planned().inventory().guest(vmid);
-    if (guest == null || !guest.template()) {
-      return null;
-    }
-    GuestLine line = line(guest, compared.state(vmid), StateReason.NONE);
-    return view.planned().inventory().online(guest.node())
-        ? line
-        : lost(
-            line,
-            lastName(guest, view),
-            false,
-            outages.getOrDefault(guest.node(), view.dates().now()));
   }
 
   /** Proxmox lists the guests of an offline node without their names. */
@@ -176,6 +155,7 @@ public record GuestOverview(
         view,
         compared,
         all.stream().map(one -> one.unseen(away)).toList(),
+        templates,
         planned,
         since,
         by,
@@ -196,6 +176,7 @@ public record GuestOverview(
         view,
         now,
         all.stream().map(change).sorted(URGENT_FIRST).toList(),
+        templates,
         planned.stream().map(change).toList(),
         since,
         by,

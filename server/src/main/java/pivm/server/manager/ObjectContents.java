@@ -33,7 +33,7 @@ record ObjectContents(ClusterCache.View view, AccessRights rights) {
     List<Space> each =
         seen.nodes().keySet().stream()
             .filter(storage::onNode)
-            .map(node -> space(storage, node, seen))
+            .map(node -> space(storage, node))
             .toList();
     if (!storage.shared()) {
       return each;
@@ -48,13 +48,17 @@ record ObjectContents(ClusterCache.View view, AccessRights rights) {
         .toList();
   }
 
-  private Space space(Storage storage, String node, Inventory seen) {
-    Storage.Use use = storage.use().get(node);
-    Double share = new StoragePlace(storage, node, use).full();
-    Long total = use != null && use.active() && seen.online(node) ? use.total() : null;
-    return share == null || total == null
-        ? new Space(node, 0, 0, false)
-        : new Space(node, Math.round(share * total), total, share > view.limits().storage());
+  /** Its total is 0 if the node can't tell. */
+  Space space(Storage storage, String node) {
+    var place = StoragePlace.of(storage, node);
+    Long total = place.total();
+    Long free = place.free();
+    return view.planned().inventory().online(node)
+            && storage.usableOn(node)
+            && total != null
+            && free != null
+        ? new Space(node, total - free, total, place.isFull(view.limits()))
+        : new Space(node, 0, 0, false);
   }
 
   /** Returns null for a kind of object that has no guests. */

@@ -27,7 +27,7 @@ record VisibleRules(Inventory read, AccessRights rights) {
 
   private static boolean sees(AccessRights rights, FirewallScope owner) {
     return owner.level() != FirewallScope.Level.VNET
-        && rights.has(path(owner), owner.vmid() == 0 ? "Sys.Audit" : "VM.Audit");
+        && new Visibility(rights).lacksFor(owner) == null;
   }
 
   private static String path(FirewallScope owner) {

@@ -98,10 +98,10 @@ public final class BackupsPage {
         last.at(),
         last.storage(),
         switch (last.coverage()) {
-          case LACKING -> Icons.icon("no", "loss");
+          case FAILED, MISSING, AT_RISK -> Icons.icon("no", "loss");
           case PARTIAL -> Icons.icon("i-half", "stir");
-          case WHOLE -> Icons.icon("ok", "good");
-          case UNKNOWN, UNWANTED -> Icons.icon("less", "soft");
+          case CURRENT -> Icons.icon("ok", "good");
+          case UNKNOWN, NOT_WANTED -> Icons.icon("less", "soft");
         },
         last.state(),
         Html.when(

@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.report.ObjectState;
 import pivm.engine.text.SpelledNumbers;
 import pivm.server.service.DatacenterView.ObjectList;
-import pivm.server.service.DatacenterView.ObjectState;
 import pivm.server.service.DatacenterView.Space;
 import pivm.server.service.Overview.Fact;
 

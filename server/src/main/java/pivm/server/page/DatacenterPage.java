@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.report.ObjectState;
 import pivm.engine.text.SpelledNumbers;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.DatacenterOverview;
@@ -18,7 +19,6 @@ import pivm.server.service.DatacenterView;
 import pivm.server.service.DatacenterView.Members;
 import pivm.server.service.DatacenterView.ObjectLine;
 import pivm.server.service.DatacenterView.ObjectList;
-import pivm.server.service.DatacenterView.ObjectState;
 import pivm.server.service.DatacenterView.Space;
 import pivm.server.service.Overview.Fact;
 

@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.backup.GuestBackup.Coverage;
 import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.GuestState;
 import pivm.engine.text.SpelledTime;
 import pivm.server.service.Dashboard.Backup;
-import pivm.server.service.Dashboard.BackupState;
 import pivm.server.service.Dashboard.Figures;
 import pivm.server.service.Dashboard.GuestTrouble;
 import pivm.server.service.Dashboard.GuestUse;
@@ -152,18 +152,18 @@ final class GuestsPanel {
         "<div class=\"{}\" title=\"{}{}\">{}{}</div>",
         style(backup.state()),
         backup.at() == null ? "" : "Last backup " + MomentText.past(backup.at()),
-        backup.state() == BackupState.PARTIAL ? "; a disk or mount is left out" : "",
+        backup.state() == Coverage.PARTIAL ? "; a disk or mount is left out" : "",
         icon,
-        backup.state() == BackupState.CURRENT && backup.at() != null
+        backup.state() == Coverage.CURRENT && backup.at() != null
             ? MomentText.brief(backup.at())
             : words(backup.state()));
   }
 
-  static String words(BackupState state) {
+  static String words(Coverage state) {
     return state.name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
-  static String style(BackupState state) {
+  static String style(Coverage state) {
     return "backup-" + words(state).replace(' ', '-');
   }
 

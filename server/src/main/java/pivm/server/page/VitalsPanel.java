@@ -2,16 +2,17 @@ package pivm.server.page;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.backup.GuestBackup.Coverage;
 import pivm.engine.report.UpdateStatus.NodeUpdates;
 import pivm.engine.text.SpelledNumbers;
 import pivm.server.service.Dashboard.Backup;
-import pivm.server.service.Dashboard.BackupState;
 import pivm.server.service.Dashboard.Figures;
 import pivm.server.service.Dashboard.NodeUse;
 import pivm.server.service.Dashboard.Sample;
@@ -150,7 +151,7 @@ final class VitalsPanel {
   }
 
   private static Html backups(List<Backup> all) {
-    Map<BackupState, Integer> counts = new EnumMap<>(BackupState.class);
+    Map<Coverage, Integer> counts = new TreeMap<>(Comparator.reverseOrder());
     all.forEach(one -> counts.merge(one.state(), 1, Integer::sum));
     return Html.of(
         "<section><h2><a href=\"/backups\">Backups</a> <small>{}</small></h2>{}</section>",
@@ -161,12 +162,12 @@ final class VitalsPanel {
             .orElse(""),
         all.isEmpty()
             ? new Html("<p class=\"amount\">No guests to show.</p>")
-            : counts.getOrDefault(BackupState.UNKNOWN, 0) == all.size()
+            : counts.getOrDefault(Coverage.UNKNOWN, 0) == all.size()
                 ? UNKNOWN
                 : coverage(counts, all.size()));
   }
 
-  private static Html coverage(Map<BackupState, Integer> counts, int guests) {
+  private static Html coverage(Map<Coverage, Integer> counts, int guests) {
     List<Html> blocks = new ArrayList<>();
     List<Html> words = new ArrayList<>();
     double drawn = 0;
@@ -189,8 +190,8 @@ final class VitalsPanel {
         <p class="amount"><b>{}</b> of {}</p><svg class="blocks apart" aria-hidden="true">{}</svg><p class="ends">{}</p>
         """,
         NumberText.of(
-            (long) counts.getOrDefault(BackupState.CURRENT, 0)
-                + counts.getOrDefault(BackupState.PARTIAL, 0)),
+            (long) counts.getOrDefault(Coverage.CURRENT, 0)
+                + counts.getOrDefault(Coverage.PARTIAL, 0)),
         NumberText.of(guests, "guest"),
         Html.all(blocks),
         Html.all(words));

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.cluster.TaskReport;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.BackupGap;
+import pivm.engine.model.backup.GuestBackup.Coverage;
 
 /**
  * The backup status of every guest that the user may see.
@@ -68,14 +69,4 @@ public record BackupsView(
       String state,
       Coverage coverage,
       List<String> leftOut) {}
-
-  /** How well a guest is backed up, from worst to best. */
-  public enum Coverage {
-    LACKING,
-    /** The backup is current, but leaves out a disk or mount. */
-    PARTIAL,
-    UNKNOWN,
-    WHOLE,
-    UNWANTED
-  }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.backup.GuestBackup.Coverage;
 import pivm.engine.report.UpdateStatus.NodeUpdates;
 
 /**
@@ -104,18 +105,5 @@ public record Dashboard(
    *
    * @param at the time of the last one; null if none is known
    */
-  public record Backup(BackupState state, @Nullable Instant at) {}
-
-  /** How well a guest is backed up. */
-  public enum BackupState {
-    CURRENT,
-    /** It is current, but leaves out a disk or mount. */
-    PARTIAL,
-    /** It is too old, or something is wrong with its job. */
-    AT_RISK,
-    MISSING,
-    FAILED,
-    UNKNOWN,
-    NOT_WANTED
-  }
+  public record Backup(Coverage state, @Nullable Instant at) {}
 }

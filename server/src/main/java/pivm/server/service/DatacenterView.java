@@ -3,6 +3,7 @@ package pivm.server.service;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.report.ObjectState;
 
 /** The storages, pools and other collection objects that are visible to the user. */
 public record DatacenterView(List<ObjectList> lists) {
@@ -60,15 +61,4 @@ public record DatacenterView(List<ObjectList> lists) {
    * @param search the search term that lists them
    */
   public record Members(int number, String names, long memory, String search) {}
-
-  /** The result of comparing an object with its entry. */
-  public enum ObjectState {
-    IN_SYNC,
-    DIFFERS,
-    TO_CREATE,
-    TO_REMOVE,
-    UNDECLARED,
-    /** The plan couldn't read the object. */
-    UNCHECKED
-  }
 }

@@ -64,6 +64,20 @@ public record GuestBackup(
     CURRENT
   }
 
+  /** How well a guest is backed up, from worst to best. */
+  public enum Coverage {
+    /** Its last attempt has failed. */
+    FAILED,
+    MISSING,
+    /** It is too old, has failed its rehearsal, or something is wrong with its job. */
+    AT_RISK,
+    /** It is current, but leaves out a disk or mount. */
+    PARTIAL,
+    UNKNOWN,
+    CURRENT,
+    NOT_WANTED
+  }
+
   public GuestBackup {
     jobs = List.copyOf(jobs);
     excluded = List.copyOf(excluded);
@@ -85,6 +99,24 @@ public record GuestBackup(
   /** True if the guest's last backup is recent enough, and nothing is wrong with its jobs. */
   public boolean current() {
     return state == State.CURRENT && flaws.isEmpty();
+  }
+
+  /**
+   * @param failed true if its last attempt has failed, which only the tasks tell
+   */
+  public Coverage coverage(boolean failed) {
+    if (failed) {
+      return Coverage.FAILED;
+    } else if (state == State.UNKNOWN) {
+      return Coverage.UNKNOWN;
+    } else if (exempt()) {
+      return Coverage.NOT_WANTED;
+    } else if (last == null) {
+      return Coverage.MISSING;
+    } else if (!current() || has(BackupGap.FAILED_REHEARSAL)) {
+      return Coverage.AT_RISK;
+    }
+    return excluded.isEmpty() ? Coverage.CURRENT : Coverage.PARTIAL;
   }
 
   /** True if the guest is known to have the gap. The jobs must have been read. */

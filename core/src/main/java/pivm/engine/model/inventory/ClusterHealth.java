@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -535,14 +536,9 @@ public record ClusterHealth(
   }
 
   private static void storage(Storage storage, HealthLimits limits, Node node, List<Risk> risks) {
-    Storage.Use use = storage.use().get(node.name());
-    Long total = use == null ? null : use.total();
-    Long available = use == null ? null : use.available();
-    if (total == null || available == null || total == 0) {
-      return;
-    }
-    double share = 1 - (double) available / total;
-    if (share >= limits.storage()) {
+    var place = StoragePlace.of(storage, node.name());
+    if (place.isFull(limits)) {
+      double share = Objects.requireNonNull(place.full());
       risks.add(
           new Risk(
               subject(storage, node.name()),
@@ -551,9 +547,9 @@ public record ClusterHealth(
               share,
               percent(share)
                   + " full ("
-                  + SpelledNumbers.size(available)
+                  + SpelledNumbers.size(Objects.requireNonNull(place.free()))
                   + " of "
-                  + SpelledNumbers.size(total)
+                  + SpelledNumbers.size(Objects.requireNonNull(place.total()))
                   + " free)"));
     }
   }
@@ -583,7 +579,7 @@ public record ClusterHealth(
   }
 
   /** True if the risk is that this storage is full or inactive. */
-  public static boolean concerns(Risk risk, Storage storage) {
+  private static boolean concerns(Risk risk, Storage storage) {
     return (risk.cause() == Cause.STORAGE_FULL || risk.cause() == Cause.STORAGE_INACTIVE)
         && risk.subject().equals(subject(storage, risk.node()));
   }

@@ -14,7 +14,7 @@ public record StoragePlace(Storage storage, String node, Storage.@Nullable Use u
     for (Storage storage : seen.storages().values()) {
       for (String node : seen.nodes().keySet()) {
         if (storage.onNode(node) && seen.online(node)) {
-          places.add(new StoragePlace(storage, node, storage.use().get(node)));
+          places.add(of(storage, node));
           if (storage.shared()) {
             break;
           }
@@ -24,14 +24,34 @@ public record StoragePlace(Storage storage, String node, Storage.@Nullable Use u
     return Collections.unmodifiableList(places);
   }
 
+  public static StoragePlace of(Storage storage, String node) {
+    return new StoragePlace(storage, node, storage.use().get(node));
+  }
+
+  /** Returns the size in bytes; null if unknown. */
+  public @Nullable Long total() {
+    return use == null ? null : use.total();
+  }
+
+  /** Returns the free bytes; null if unknown. */
+  public @Nullable Long free() {
+    return use == null ? null : use.available();
+  }
+
+  /** True if it is known to have reached the limit of the health check. */
+  public boolean isFull(HealthLimits limits) {
+    Double share = full();
+    return share != null && share >= limits.storage();
+  }
+
   /**
    * Returns the usage from 0 to 1; null if unknown. File systems reserve some blocks for root, so
    * used and free space don't add up to the total. The usage is therefore calculated from the free
    * space.
    */
   public @Nullable Double full() {
-    Long total = use == null ? null : use.total();
-    Long free = use == null ? null : use.available();
+    Long total = total();
+    Long free = free();
     return total == null || free == null || total == 0 ? null : 1 - (double) free / total;
   }
 }

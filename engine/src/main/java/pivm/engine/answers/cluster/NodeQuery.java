@@ -98,7 +98,7 @@ public record NodeQuery(Inventory seen, Collection<String> names, Set<Part> part
                 parts.contains(Part.STORAGES)
                     && one.onNode(name)
                     && viewer.rights().listsStorage(one.id()))
-            .map(one -> new StoragePlace(one, name, one.use().get(name)))
+            .map(one -> StoragePlace.of(one, name))
             .toList(),
         wanted.contains(Part.WEEK) ? loads.weekOfNode(name) : null,
         wanted.contains(Part.MONTH) && memory != null

@@ -1,5 +1,6 @@
 package pivm.engine.answers.viewer;
 
+import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -7,6 +8,7 @@ import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.engine.kinds.datacenter.sdn.SdnRows;
 import pivm.engine.model.access.AccessGap;
+import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.ClusterHealth;
@@ -89,6 +91,16 @@ public record Visibility(AccessRights rights) {
   public boolean sees(Question question) {
     return (question.isAboutWholePlan() || sees(question.about().address()))
         && question.guests().stream().allMatch(this::seesGuest);
+  }
+
+  /** Returns what the reader lacks to see a firewall's rules; null if nothing. */
+  public @Nullable String lacksFor(FirewallScope owner) {
+    return switch (owner.level()) {
+      case CLUSTER -> rights.has("/", NODE) ? null : "Sys.Audit on /";
+      case NODE -> seesFigures(owner.id()) ? null : "Sys.Audit on /nodes/" + owner.id();
+      case VNET -> rights.hasBelow("/sdn/zones", "SDN.Audit") ? null : "SDN.Audit on /sdn";
+      case GUEST -> seesGuest(owner.vmid()) ? null : "VM.Audit on /vms/" + owner.id();
+    };
   }
 
   /** A task's log may name any object. */
