@@ -134,9 +134,6 @@ record ChangesTool(ToolContext context) {
 
   private static ToolAnswer reasons(List<String> lines) {
     return ToolAnswer.of(AnswerPages.of(lines, ""))
-        .with(
-            Json.object()
-                .put("reasons", Json.array(lines.stream().map(Json::of).toList()))
-                .build());
+        .with(Json.object().put("reasons", Json.texts(lines)).build());
   }
 }

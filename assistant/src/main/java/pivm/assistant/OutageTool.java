@@ -59,8 +59,6 @@ record OutageTool(ToolContext context) {
               + NameList.some(stopped, MOST_NAMED));
     }
     lines.addAll(UntrustedText.unread(forecast.unread(), seen));
-    return ToolAnswer.of(lines)
-        .with(
-            Json.object().put("outage", Json.array(lines.stream().map(Json::of).toList())).build());
+    return ToolAnswer.of(lines).with(Json.object().put("outage", Json.texts(lines)).build());
   }
 }

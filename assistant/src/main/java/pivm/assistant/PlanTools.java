@@ -147,8 +147,7 @@ final class PlanTools {
     List<Json> changes = arguments.list("changes");
     return changes.isEmpty()
         ? arguments
-        : arguments.with(
-            "changes", Json.array(changes.stream().map(PlanTools::changeWithoutSecrets).toList()));
+        : arguments.with("changes", Json.array(changes, PlanTools::changeWithoutSecrets));
   }
 
   private static Json changeWithoutSecrets(Json given) {

@@ -206,8 +206,7 @@ record StatusTool(ToolContext context) {
             .filter(PlanRecord::waitsForPerson)
             .map(one -> Json.of(one.id()))
             .toList();
-    return form.put(
-            "nodes", Json.array(nodes.stream().map(one -> node(one, health, seen)).toList()))
+    return form.put("nodes", Json.array(nodes, one -> node(one, health, seen)))
         .put("guests", seen.guests().size())
         .put("waiting", Json.array(plans))
         .put("may", assistants.policy().mode().word())

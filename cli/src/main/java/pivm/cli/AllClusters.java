@@ -121,10 +121,8 @@ final class AllClusters {
     if (clusters.isEmpty()) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(
-              "No cluster on this machine follows a git repository, so there is nothing to run the command on.",
-              "To add one: pivm gitops enable URL --name NAME --endpoint https://NODE:8006 --token file:PATH"),
-          null);
+          "No cluster on this machine follows a git repository, so there is nothing to run the command on.",
+          "To add one: pivm gitops enable URL --name NAME --endpoint https://NODE:8006 --token file:PATH");
     }
     return clusters;
   }

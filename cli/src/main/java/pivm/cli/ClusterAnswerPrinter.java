@@ -44,8 +44,7 @@ final class ClusterAnswerPrinter {
       output.json(
           Json.object()
               .put("format", 1)
-              .put(
-                  "clusters", Json.array(answers.stream().map(ClusterAnswerPrinter::form).toList()))
+              .put("clusters", Json.array(answers, ClusterAnswerPrinter::form))
               .build());
     } else if (joins) {
       join(answers);

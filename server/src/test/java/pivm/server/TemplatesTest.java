@@ -52,6 +52,9 @@ class TemplatesTest {
           void show(String name) {
             Html.of("<tr>" + ROW + "</tr>", name);
             Html.of(ROW);
+            Html.onlyIf(true, name);
+            Html.ifAny(name, ROW);
+            Html.repeat(name, List.of());
             Html.of("<b>" + name + "</b>{}", name);
             new Html(name);
             new Html(name.isEmpty() ? "<hr>" : ROW);
@@ -61,6 +64,9 @@ class TemplatesTest {
     assertThat(problems(folder))
         .containsExactly(
             "Page.java: 0 arguments for ROW",
+            "Page.java: not a constant: name",
+            "Page.java: not a constant: name",
+            "Page.java: not a constant: name",
             "Page.java: not a constant: \"<b>\" + name + \"</b>{}\"",
             "Page.java: not a constant: name",
             "Page.java: 0 arguments for name.isEmpty() ? \"<hr>\" : ROW");
@@ -107,8 +113,11 @@ class TemplatesTest {
 
     @Override
     public Boolean visitMethodInvocation(MethodInvocationTree call, Boolean checks) {
-      if (checks && call.getMethodSelect().toString().equals("Html.of")) {
-        check(call.getArguments());
+      List<? extends ExpressionTree> arguments = call.getArguments();
+      switch (checks ? call.getMethodSelect().toString() : "") {
+        case "Html.of", "Html.ifAny", "Html.repeat" -> check(arguments);
+        case "Html.onlyIf" -> check(arguments.subList(1, arguments.size()));
+        default -> {}
       }
       return super.visitMethodInvocation(call, checks);
     }

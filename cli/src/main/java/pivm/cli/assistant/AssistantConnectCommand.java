@@ -269,8 +269,7 @@ public final class AssistantConnectCommand implements Command {
   }
 
   private static Json words(String form) {
-    return Json.array(
-        PAST_THE_RAILS.stream().map(word -> Json.of(form.replace("%s", word))).toList());
+    return Json.array(PAST_THE_RAILS, word -> Json.of(form.replace("%s", word)));
   }
 
   private static Json.Obj typed(CommandCall call, String reference) {

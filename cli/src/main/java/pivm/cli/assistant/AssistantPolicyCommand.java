@@ -22,7 +22,7 @@ import pivm.engine.plan.books.Reach;
  * {@code pivm assistant allow}, {@code stop} and {@code resume}: control the permissions of AI
  * assistants. Any caller may stop them, but only a person may extend their permissions.
  */
-public final class AssistantPolicyCommand implements Command {
+public record AssistantPolicyCommand(Verb verb) implements Command {
 
   /** The command. */
   public enum Verb {
@@ -33,12 +33,6 @@ public final class AssistantPolicyCommand implements Command {
 
   private static final List<String> LIMITS =
       List.of("--pool", "--tag", "--node", "--kind", "--per-hour", "--everywhere");
-
-  private final Verb verb;
-
-  public AssistantPolicyCommand(Verb verb) {
-    this.verb = verb;
-  }
 
   @Override
   public void declare(CommandOptions options) {

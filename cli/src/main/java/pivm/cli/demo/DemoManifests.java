@@ -76,7 +76,7 @@ record DemoManifests(DemoStage stage) {
   }
 
   private static Json list(List<String> lines) {
-    return Json.array(lines.stream().map(Json::of).toList());
+    return Json.texts(lines);
   }
 
   void declareImages() throws IOException {

@@ -194,7 +194,7 @@ public final class SimCommand implements Command {
               .put("endpoint", simulation.endpoint())
               .put("token", simulation.token())
               .put("fingerprint", simulation.fingerprint())
-              .put("nodes", Json.array(simulation.nodeNames().stream().map(Json.Str::new).toList()))
+              .put("nodes", Json.texts(simulation.nodeNames()))
               .put("password", Simulation.PASSWORD)
               .put("bin", bin.toString())
               .putIfPresent("simulator", root == null ? null : root.toString())

@@ -97,10 +97,8 @@ public final class GitopsConnectCommand implements Command {
         if (token && delivery.forge() == null && repository.address().ssh()) {
           throw new PivmException(
               ExitCode.FAILED,
-              List.of(
-                  "No supported forge responds at https://" + repository.address().host() + ".",
-                  "If the forge's web interface is at a different address, add --forge https://HOST:PORT"),
-              null);
+              "No supported forge responds at https://" + repository.address().host() + ".",
+              "If the forge's web interface is at a different address, add --forge https://HOST:PORT");
         }
         delivery.check(mergePreview.newest());
         return delivery;

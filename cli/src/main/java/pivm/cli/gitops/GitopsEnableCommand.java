@@ -201,10 +201,8 @@ public final class GitopsEnableCommand implements Command {
     if (known != null) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              "This cluster already follows git as " + known + ".",
-              "To add another cluster: --endpoint https://NODE:8006 --token file:PATH --fingerprint SHA256"),
-          null);
+          "This cluster already follows git as " + known + ".",
+          "To add another cluster: --endpoint https://NODE:8006 --token file:PATH --fingerprint SHA256");
     }
   }
 

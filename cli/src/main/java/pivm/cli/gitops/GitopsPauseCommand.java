@@ -17,12 +17,7 @@ import pivm.gitops.cluster.ManagedCluster;
 import pivm.proxmox.TimeSource;
 
 /** {@code pivm gitops suspend} and {@code pivm gitops resume}. */
-public final class GitopsPauseCommand implements Command {
-  private final boolean suspends;
-
-  public GitopsPauseCommand(boolean suspends) {
-    this.suspends = suspends;
-  }
+public record GitopsPauseCommand(boolean suspends) implements Command {
 
   @Override
   public void declare(CommandOptions options) {

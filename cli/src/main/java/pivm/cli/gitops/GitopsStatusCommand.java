@@ -58,8 +58,7 @@ public final class GitopsStatusCommand implements Command {
 
   private static ExitCode overview(CommandCall call, List<ClusterAgentState> all) {
     if (call.output().json()) {
-      call.output()
-          .json(Json.array(all.stream().map(one -> form(one.cluster(), one.status())).toList()));
+      call.output().json(Json.array(all, one -> form(one.cluster(), one.status())));
     } else {
       TextTable.Builder table = TextTable.of("Cluster", "Stands", "Newest commit").spare("Stands");
       for (ClusterAgentState one : all) {
@@ -135,7 +134,7 @@ public final class GitopsStatusCommand implements Command {
             (declined ? SyncStatus.State.WAITS : status.state()).name().toLowerCase(Locale.ROOT))
         .put("since", status.since().toString())
         .put("sentence", status.sentence())
-        .put("details", Json.array(status.details().stream().<Json>map(Json::of).toList()))
+        .put("details", Json.texts(status.details()))
         .build();
   }
 

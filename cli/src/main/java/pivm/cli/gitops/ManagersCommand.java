@@ -45,9 +45,7 @@ final class ManagersCommand implements Command {
           .json(
               Json.object()
                   .put("format", 1)
-                  .put(
-                      "managers",
-                      Json.array(roster.managers().stream().map(one -> form(one, roster)).toList()))
+                  .put("managers", Json.array(roster.managers(), one -> form(one, roster)))
                   .put("unassigned", RecordCodec.COMMON.json(unassigned))
                   .build());
     } else {

@@ -39,18 +39,10 @@ import pivm.engine.plan.stored.Edit;
  * {@code pivm guest add} and {@code guest set}: edit a guest's entry and leave the rest of the
  * manifest unchanged.
  */
-public final class GuestAddCommand implements Command {
+public record GuestAddCommand(boolean add, FollowedCluster followed) implements Command {
   public static final String FIELDS =
       "fields as in the manifest or in plans: memory=2G storage=local-lvm:12 onboot=1;"
           + " memory=+256 adds to the declared value; --ip next takes a free address; FIELD= removes a field";
-
-  private final boolean add;
-  private final FollowedCluster followed;
-
-  GuestAddCommand(boolean add, FollowedCluster followed) {
-    this.add = add;
-    this.followed = followed;
-  }
 
   @Override
   public void declare(CommandOptions options) {

@@ -28,12 +28,7 @@ import pivm.engine.request.Request;
  * {@code pivm guest approve GUEST}: lets PIVM control all parts of each declared config value. From
  * then on, PIVM removes any part of such a value that the guest's entry doesn't list.
  */
-public final class GuestApproveCommand implements Command {
-  private final FollowedCluster followed;
-
-  GuestApproveCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
+public record GuestApproveCommand(FollowedCluster followed) implements Command {
 
   @Override
   public void declare(CommandOptions options) {

@@ -38,12 +38,7 @@ import pivm.gitops.status.ComparedGuests;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm guest list}: lists all guests in the cluster, declared or not. */
-public final class GuestListCommand implements Command {
-  private final FollowedCluster followed;
-
-  GuestListCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
+public record GuestListCommand(FollowedCluster followed) implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -154,7 +149,7 @@ public final class GuestListCommand implements Command {
       @Nullable List<String> addresses) {
     Json.Obj form = form(guest, declared);
     if (addresses != null) {
-      form = form.with("addresses", Json.array(addresses.stream().map(Json::of).toList()));
+      form = form.with("addresses", Json.texts(addresses));
     }
     if (aspect == null) {
       return form;
@@ -250,7 +245,7 @@ public final class GuestListCommand implements Command {
         .put("memory", guest.maxMemory())
         .put("uptime", guest.uptime())
         .put("pool", guest.pool())
-        .put("tags", Json.array(guest.tags().stream().map(Json.Str::new).toList()))
+        .put("tags", Json.texts(guest.tags()))
         .put("declared", declared)
         .build();
   }

@@ -12,12 +12,7 @@ import pivm.engine.request.Request;
 /**
  * {@code pivm guest recreate}: creates a guest again from its manifest, and keeps its data disks.
  */
-public final class GuestRecreateCommand implements Command {
-  private final FollowedCluster followed;
-
-  GuestRecreateCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
+public record GuestRecreateCommand(FollowedCluster followed) implements Command {
 
   @Override
   public void declare(CommandOptions options) {

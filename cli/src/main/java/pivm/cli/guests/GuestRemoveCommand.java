@@ -23,12 +23,7 @@ import pivm.engine.orders.edit.RemovalCheck;
 import pivm.engine.request.Request;
 
 /** {@code pivm guest remove}: destroys a guest after a pre-flight check, and removes its entry. */
-public final class GuestRemoveCommand implements Command {
-  private final FollowedCluster followed;
-
-  GuestRemoveCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
+public record GuestRemoveCommand(FollowedCluster followed) implements Command {
 
   @Override
   public void declare(CommandOptions options) {

@@ -17,12 +17,7 @@ import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
 
 /** {@code pivm guest restore}: restores a guest from a backup. */
-public final class GuestRestoreCommand implements Command {
-  private final FollowedCluster followed;
-
-  GuestRestoreCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
+public record GuestRestoreCommand(FollowedCluster followed) implements Command {
 
   @Override
   public void declare(CommandOptions options) {

@@ -13,12 +13,7 @@ import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
 
 /** {@code pivm guest setup}: runs the first-boot set-up defined in a guest's entry. */
-public final class GuestSetupCommand implements Command {
-  private final FollowedCluster followed;
-
-  GuestSetupCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
+public record GuestSetupCommand(FollowedCluster followed) implements Command {
 
   @Override
   public void declare(CommandOptions options) {

@@ -53,12 +53,7 @@ import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm guest show GUEST}: shows the current settings, pending changes and load. */
-public final class GuestShowCommand implements Command {
-  private final FollowedCluster followed;
-
-  GuestShowCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
+public record GuestShowCommand(FollowedCluster followed) implements Command {
 
   @Override
   public void declare(CommandOptions options) {

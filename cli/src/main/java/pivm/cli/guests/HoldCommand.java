@@ -21,14 +21,7 @@ import pivm.engine.report.NameList;
 import pivm.proxmox.TimeSource;
 
 /** {@code pivm guest hold} and {@code pivm guest release}. */
-public final class HoldCommand implements Command {
-  private final boolean hold;
-  private final FollowedCluster followed;
-
-  HoldCommand(boolean hold, FollowedCluster followed) {
-    this.hold = hold;
-    this.followed = followed;
-  }
+public record HoldCommand(boolean hold, FollowedCluster followed) implements Command {
 
   @Override
   public void declare(CommandOptions options) {

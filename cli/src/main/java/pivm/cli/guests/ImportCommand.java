@@ -43,14 +43,8 @@ import pivm.engine.orders.keep.UnappliedEdits;
  * {@code pivm import}: adds existing guests and other objects to manifests. Changes nothing on
  * Proxmox.
  */
-public final class ImportCommand implements Command {
+public record ImportCommand(FollowedCluster followed) implements Command {
   private static final String DISCARD = "--discard-edits";
-
-  private final FollowedCluster followed;
-
-  public ImportCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
 
   @Override
   public void declare(CommandOptions options) {

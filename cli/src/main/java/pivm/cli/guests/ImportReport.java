@@ -66,6 +66,6 @@ final class ImportReport {
   }
 
   static Json texts(List<String> all) {
-    return Json.array(all.stream().map(text -> Json.of(text)).toList());
+    return Json.array(all, text -> Json.of(text));
   }
 }

@@ -17,13 +17,7 @@ import pivm.proxmox.json.Json;
  * {@code pivm next-id}: returns a free VMID. Unlike Proxmox's own {@code nextid}, it also reserves
  * the VMID for a while.
  */
-public final class NextIdCommand implements Command {
-
-  private final FollowedCluster followed;
-
-  NextIdCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
+public record NextIdCommand(FollowedCluster followed) implements Command {
 
   @Override
   public void declare(CommandOptions options) {

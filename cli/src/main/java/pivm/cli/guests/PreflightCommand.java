@@ -14,12 +14,7 @@ import pivm.engine.rails.review.PreflightText;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm preflight}: shows the information that PIVM displays before a destructive change. */
-public final class PreflightCommand implements Command {
-  private final FollowedCluster followed;
-
-  PreflightCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
+public record PreflightCommand(FollowedCluster followed) implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -43,7 +38,7 @@ public final class PreflightCommand implements Command {
               Json.object()
                   .put("vmid", check.vmid())
                   .put("complete", check.complete())
-                  .put("lines", Json.array(lines.stream().map(Json.Str::new).toList()))
+                  .put("lines", Json.texts(lines))
                   .build());
     } else {
       call.output().text(PlanPrinter.preflight(check));

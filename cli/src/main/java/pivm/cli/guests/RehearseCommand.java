@@ -21,13 +21,7 @@ import pivm.engine.request.Request;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm rehearse}: tests backups by restoring temporary copies. */
-public final class RehearseCommand implements Command {
-
-  private final FollowedCluster followed;
-
-  RehearseCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
+public record RehearseCommand(FollowedCluster followed) implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -94,9 +88,7 @@ public final class RehearseCommand implements Command {
 
       output.json(
           Json.object()
-              .put(
-                  "rehearsals",
-                  Json.array(results.stream().map(one -> (Json) RehearsalText.json(one)).toList()))
+              .put("rehearsals", Json.array(results, RehearsalText::json))
               .put("leftOut", SameReasons.json(left))
               .build());
       return;

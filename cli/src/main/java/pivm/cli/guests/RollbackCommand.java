@@ -25,12 +25,7 @@ import pivm.engine.report.SameReasons;
 import pivm.engine.request.Request;
 
 /** {@code pivm rollback}: rolls a guest back to a snapshot or a safety backup. */
-public final class RollbackCommand implements Command {
-  private final FollowedCluster followed;
-
-  RollbackCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
+public record RollbackCommand(FollowedCluster followed) implements Command {
 
   @Override
   public void declare(CommandOptions options) {

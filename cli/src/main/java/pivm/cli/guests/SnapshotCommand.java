@@ -17,12 +17,7 @@ import pivm.engine.plan.ActionRequests.Details;
 import pivm.engine.request.Request;
 
 /** {@code pivm snapshot}. */
-public final class SnapshotCommand implements Command {
-  private final FollowedCluster followed;
-
-  SnapshotCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
+public record SnapshotCommand(FollowedCluster followed) implements Command {
 
   @Override
   public void declare(CommandOptions options) {

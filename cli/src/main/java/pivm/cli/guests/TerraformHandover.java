@@ -133,7 +133,7 @@ final class TerraformHandover {
     state.others().forEach((type, number) -> others.put(type, number));
     return Json.object()
         .put("forget", Json.array(forget))
-        .put("differs", Json.array(open.stream().map(vmid -> Json.of(vmid)).toList()))
+        .put("differs", Json.array(open, vmid -> Json.of(vmid)))
         .put("left", Json.array(left))
         .put("others", others.build())
         .build();

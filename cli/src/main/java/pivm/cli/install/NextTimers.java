@@ -88,15 +88,14 @@ public record NextTimers(Instant now, List<NextRun> next, @Nullable String wrong
         .put(
             "next",
             Json.array(
-                next.stream()
-                    .map(one ->
-                        (Json)
-                            Json.object()
-                                .put("unit", one.job().unit())
-                                .put("at", one.at().toString())
-                                .put("in", left(one).toSeconds())
-                                .build())
-                    .toList()))
+                next,
+                one ->
+                    (Json)
+                        Json.object()
+                            .put("unit", one.job().unit())
+                            .put("at", one.at().toString())
+                            .put("in", left(one).toSeconds())
+                            .build()))
         .putIfPresent("wrong", wrong)
         .build();
   }

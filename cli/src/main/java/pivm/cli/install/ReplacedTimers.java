@@ -37,7 +37,7 @@ public record ReplacedTimers(InstallLayout layout, Settings settings) {
   }
 
   public void store(Collection<String> names) {
-    records().change(RECORD, _ -> Json.array(names.stream().map(Json::of).toList()));
+    records().change(RECORD, _ -> Json.texts(names));
   }
 
   /** Gives the true reason why set-up leaves such a timer disabled. */

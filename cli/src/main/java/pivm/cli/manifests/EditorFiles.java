@@ -112,6 +112,6 @@ public final class EditorFiles {
   }
 
   private static Json.Builder matching(List<String> patterns) {
-    return Json.object().put("fileMatch", Json.array(patterns.stream().map(Json::of).toList()));
+    return Json.object().put("fileMatch", Json.texts(patterns));
   }
 }

@@ -53,8 +53,7 @@ public final class ValidateCommand implements Command {
           form.put(one.kind().word(), count);
         }
       }
-      output.json(
-          form.put("findings", Json.array(findings.stream().map(this::form).toList())).build());
+      output.json(form.put("findings", Json.array(findings, this::form)).build());
     } else {
       if (output.terminal()) {
         SameReasons.warnings(findings).forEach(output::line);

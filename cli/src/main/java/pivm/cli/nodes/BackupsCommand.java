@@ -57,20 +57,18 @@ public final class BackupsCommand implements Command {
     if (output.json()) {
       output.json(
           Json.array(
-              status.guests().values().stream()
-                  .map(one ->
-                      (Json)
-                          serverText
-                              .json(one)
-                              .with("name", Json.of(one.guest().name()))
-                              .with(
-                                  "failed",
-                                  TroubleText.json(
-                                      Stream.concat(failed.stream(), onServers.stream())
-                                          .filter(
-                                              risk -> risk.guests().contains(one.guest().vmid()))
-                                          .toList())))
-                  .toList()));
+              status.guests().values(),
+              one ->
+                  (Json)
+                      serverText
+                          .json(one)
+                          .with("name", Json.of(one.guest().name()))
+                          .with(
+                              "failed",
+                              TroubleText.json(
+                                  Stream.concat(failed.stream(), onServers.stream())
+                                      .filter(risk -> risk.guests().contains(one.guest().vmid()))
+                                      .toList()))));
     } else {
       failed.forEach(one ->
           output.line(

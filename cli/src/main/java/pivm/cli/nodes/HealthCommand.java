@@ -47,12 +47,7 @@ import pivm.proxmox.json.Json;
  * {@code pivm health}: shows risks and predicted outages, as a table on a terminal and as Markdown
  * otherwise.
  */
-public final class HealthCommand implements Command {
-  private final FollowedCluster followed;
-
-  HealthCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
+public record HealthCommand(FollowedCluster followed) implements Command {
 
   @Override
   public void declare(CommandOptions options) {

@@ -52,7 +52,7 @@ public final class ImagesListCommand implements Command {
               : manager.ask(new ImageQuery.Stored(inventory));
     }
     if (call.output().json()) {
-      call.output().json(Json.array(states.stream().map(ImagesListCommand::form).toList()));
+      call.output().json(Json.array(states, ImagesListCommand::form));
     } else if (states.isEmpty()) {
       call.output()
           .line(
@@ -114,7 +114,7 @@ public final class ImagesListCommand implements Command {
         .put("volume", one.volume())
         .put("place", one.place())
         .put("size", one.size() == null ? Json.Null.NULL : Json.of(one.size()))
-        .put("usedBy", Json.array(one.usedBy().stream().map(Json::of).toList()))
+        .put("usedBy", Json.texts(one.usedBy()))
         .put("note", one.note())
         .build();
   }

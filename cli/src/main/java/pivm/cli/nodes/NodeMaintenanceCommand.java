@@ -82,7 +82,7 @@ public final class NodeMaintenanceCommand implements Command {
   private static void conclude(CommandCall call, MaintenanceForecast now, boolean ran) {
     String node = now.guests().node();
     if (call.output().json()) {
-      Json risks = Json.array(now.risks().stream().map(Json::of).toList());
+      Json risks = Json.texts(now.risks());
       call.output()
           .json(
               Json.object()

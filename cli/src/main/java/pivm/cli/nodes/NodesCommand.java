@@ -56,7 +56,7 @@ public final class NodesCommand implements Command {
       relief = output.json() ? null : manager.ask(new NodeQuery.Relief(seen)).orElse(null);
     }
     if (output.json()) {
-      output.json(Json.array(nodes.stream().map(NodesCommand::form).toList()));
+      output.json(Json.array(nodes, NodesCommand::form));
       return ExitCode.DONE;
     }
     output.line(answer(nodes, seen, output.dates()));

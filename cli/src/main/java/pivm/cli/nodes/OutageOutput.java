@@ -47,7 +47,7 @@ record OutageOutput(CommandCall call, OutageForecast forecast) {
 
   Json json() {
     return Json.object()
-        .put("nodes", Json.array(forecast.nodes().stream().map(OutageJson::of).toList()))
+        .put("nodes", Json.array(forecast.nodes(), OutageJson::of))
         .put("power_cut", OutageJson.of(forecast.powerCut()))
         .put("unknown", HealthCommand.form(forecast.unread()))
         .build();
@@ -68,7 +68,7 @@ record OutageOutput(CommandCall call, OutageForecast forecast) {
           Json.object()
               .put("format", 1)
               .put("outage", OutageJson.of(outage))
-              .put("remedies", Json.array(remedies.stream().map(Json::of).toList()))
+              .put("remedies", Json.texts(remedies))
               .put("unknown", HealthCommand.form(forecast.unread()))
               .build());
     } else {

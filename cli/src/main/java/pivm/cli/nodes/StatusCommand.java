@@ -47,12 +47,7 @@ import pivm.proxmox.json.Json;
  * {@code pivm status}, the default command: shows a summary of the cluster and suggests the next
  * command.
  */
-public final class StatusCommand implements Command {
-  private final FollowedCluster followed;
-
-  StatusCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
+public record StatusCommand(FollowedCluster followed) implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -245,10 +240,8 @@ public final class StatusCommand implements Command {
         .put("updates", updates.build())
         .put("images", images == null ? Json.Null.NULL : images.form())
         .put("timers", timers == null ? Json.Null.NULL : timers.form())
-        .put("waits", Json.array(work.waiting().stream().map(Json::of).toList()))
-        .put(
-            "notices",
-            Json.array(NoticeSender.undelivered(call.workspace()).stream().map(Json::of).toList()))
+        .put("waits", Json.texts(work.waiting()))
+        .put("notices", Json.texts(NoticeSender.undelivered(call.workspace())))
         .put("cluster", seen.cluster().name())
         .put("version", seen.cluster().version())
         .put("quorate", quorate == null ? Json.Null.NULL : Json.of(quorate))
@@ -269,9 +262,7 @@ public final class StatusCommand implements Command {
         .put("notChecked", HealthCommand.form(health.unknown()))
         .put("lastRun", work.last() == null ? null : work.last().id())
         .put("backups", BackupJson.gaps(Objects.requireNonNull(status.troubles().backups())))
-        .put(
-            "outOfService",
-            Json.array(work.outOfService().stream().map(OutOfService::form).toList()))
+        .put("outOfService", Json.array(work.outOfService(), OutOfService::form))
         .build();
   }
 }

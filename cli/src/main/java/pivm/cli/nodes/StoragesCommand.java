@@ -48,7 +48,7 @@ public final class StoragesCommand implements Command {
   private static void places(CommandCall call, List<StoragePlace> places) {
     CommandOutput output = call.output();
     if (output.json()) {
-      output.json(Json.array(places.stream().map(place -> (Json) form(place)).toList()));
+      output.json(Json.array(places, place -> (Json) form(place)));
       return;
     }
     output.line(answer(places, call.settings().healthLimits()));
@@ -131,7 +131,7 @@ public final class StoragesCommand implements Command {
         .put("active", use != null && use.active())
         .put("total", total == null ? Json.Null.NULL : Json.of(total))
         .put("free", free == null ? Json.Null.NULL : Json.of(free))
-        .put("content", Json.array(place.storage().content().stream().map(Json::of).toList()))
+        .put("content", Json.texts(place.storage().content()))
         .build();
   }
 

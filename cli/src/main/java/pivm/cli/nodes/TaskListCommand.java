@@ -51,8 +51,7 @@ final class TaskListCommand implements Command {
       TaskReport found = manager.ask(new TaskReport.Latest(seen, failed, vmid, since, limit));
       List<TaskReport.Task> shown = found.tasks();
       if (call.output().json()) {
-        call.output()
-            .json(Json.array(shown.stream().map(one -> TaskShowCommand.json(one.task())).toList()));
+        call.output().json(Json.array(shown, one -> TaskShowCommand.json(one.task())));
       } else {
         TextTable.Builder table =
             TextTable.of("Id", "Started", "Node", "Task", "Object", "User", "Result")

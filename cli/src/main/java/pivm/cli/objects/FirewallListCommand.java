@@ -40,7 +40,7 @@ record FirewallListCommand(FollowedCluster followed) implements Command {
     List<String> unread = found.unread();
     unread.forEach(one -> call.shell().err().println("left out: " + one));
     if (call.output().json()) {
-      call.output().json(Json.array(lines.stream().map(FirewallListCommand::form).toList()));
+      call.output().json(Json.array(lines, FirewallListCommand::form));
     } else {
       TextTable.Builder table = TextTable.of("Owner", "Part", "No.", "Line", "Declared");
       lines.forEach(one ->

@@ -43,14 +43,8 @@ import pivm.engine.report.TextTable;
 import pivm.engine.request.Request;
 
 /** {@code pivm approve ID}: approves a plan that an assistant or a timer will apply. */
-public final class ApproveCommand implements Command {
+public record ApproveCommand(FollowedCluster followed) implements Command {
   private static final int SHORTEST_ID = 6;
-
-  private final FollowedCluster followed;
-
-  public ApproveCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
 
   @Override
   public void declare(CommandOptions options) {

@@ -66,7 +66,7 @@ public final class ChangesCommand implements Command {
                   .toList();
       TimelineUndos undos = changes.undos();
       if (call.output().json()) {
-        call.output().json(Json.array(rows.stream().map(undos::json).toList()));
+        call.output().json(Json.array(rows, undos::json));
       } else {
         show(call, since, rows, undos);
       }

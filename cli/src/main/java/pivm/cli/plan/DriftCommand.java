@@ -39,16 +39,10 @@ import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.TextTable;
 
 /** {@code pivm drift}: shows the differences field by field, with the commands to resolve them. */
-public final class DriftCommand implements Command {
+public record DriftCommand(FollowedCluster followed) implements Command {
 
   private static final List<String> COLUMNS =
       List.of("Guest", "Node", "Field", "Is", "Declared", "Effect", "Side");
-
-  private final FollowedCluster followed;
-
-  public DriftCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
 
   /**
    * Maps a field to its name in the manifests. The map only contains fields whose values have the

@@ -135,11 +135,7 @@ public final class EditFlow {
     if (report != null) {
       report.print(offered);
     } else if (call.output().json()) {
-      call.output()
-          .json(
-              Json.object()
-                  .put("edited", Json.array(files.stream().map(Json::of).toList()))
-                  .build());
+      call.output().json(Json.object().put("edited", Json.texts(files)).build());
     } else {
       call.output()
           .line(

@@ -282,8 +282,8 @@ public final class HistoryCommand implements Command {
         .put("plan", start == null ? null : start.plan())
         .put("actor", start == null ? null : start.actor())
         .put("result", result(run))
-        .put("remarks", Json.array(run.remarks().stream().map(HistoryCommand::form).toList()))
-        .put("steps", Json.array(run.steps().stream().map(HistoryCommand::form).toList()))
+        .put("remarks", Json.array(run.remarks(), HistoryCommand::form))
+        .put("steps", Json.array(run.steps(), HistoryCommand::form))
         .build();
   }
 
@@ -298,7 +298,7 @@ public final class HistoryCommand implements Command {
         .put("result", outcome == null ? null : outcome.result())
         .put("message", outcome == null ? null : outcome.message())
         .put("command", step.intents().isEmpty() ? null : step.intents().getLast().command())
-        .put("tasks", Json.array(step.upids().stream().map(Json.Str::new).toList()))
+        .put("tasks", Json.texts(step.upids()))
         .put(
             "log",
             Json.array(

@@ -31,12 +31,7 @@ import pivm.engine.request.Request;
 import pivm.proxmox.json.JsonText;
 
 /** {@code pivm plan}. */
-public final class PlanCommand implements Command {
-  private final FollowedCluster followed;
-
-  PlanCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
+public record PlanCommand(FollowedCluster followed) implements Command {
 
   @Override
   public void declare(CommandOptions options) {

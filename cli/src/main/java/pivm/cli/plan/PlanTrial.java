@@ -50,10 +50,8 @@ record PlanTrial(CommandCall call) implements ApplyClient {
     if (output.json()) {
       output.json(
           Json.object()
-              .put(
-                  "tried",
-                  Json.array(report.results().stream().<Json>map(RehearsalText::json).toList()))
-              .put("untried", Json.array(report.untried().stream().<Json>map(Json::of).toList()))
+              .put("tried", Json.array(report.results(), RehearsalText::json))
+              .put("untried", Json.texts(report.untried()))
               .build());
       return;
     }

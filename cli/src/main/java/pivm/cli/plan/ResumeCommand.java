@@ -25,13 +25,7 @@ import pivm.engine.request.Request;
  * {@code pivm resume}: determines the results of an interrupted run, then finishes what that run
  * had set out to do.
  */
-public final class ResumeCommand implements Command {
-
-  private final FollowedCluster followed;
-
-  public ResumeCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
+public record ResumeCommand(FollowedCluster followed) implements Command {
 
   @Override
   public void declare(CommandOptions options) {

@@ -11,12 +11,7 @@ import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
 
 /** {@code pivm undo}: reverts the changes of a run, or a change that was made in Proxmox. */
-public final class UndoCommand implements Command {
-  private final FollowedCluster followed;
-
-  UndoCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
+public record UndoCommand(FollowedCluster followed) implements Command {
 
   @Override
   public void declare(CommandOptions options) {

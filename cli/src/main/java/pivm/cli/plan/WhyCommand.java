@@ -16,12 +16,7 @@ import pivm.gitops.reason.ReasonText;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm why}: shows who set a value, and where it is declared. */
-public final class WhyCommand implements Command {
-  private final FollowedCluster followed;
-
-  public WhyCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
+public record WhyCommand(FollowedCluster followed) implements Command {
 
   @Override
   public void declare(CommandOptions options) {

@@ -62,10 +62,8 @@ public final class ServeCommand implements Command {
     if (clusters.isEmpty()) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              "Users log in through Proxmox, but no Proxmox address is configured.",
-              "Run pivm login https://NODE:8006, or set PIVM_ENDPOINT; on a node, run pivm setup."),
-          null);
+          "Users log in through Proxmox, but no Proxmox address is configured.",
+          "Run pivm login https://NODE:8006, or set PIVM_ENDPOINT; on a node, run pivm setup.");
     }
     try (var place = ServeFolder.of(call)) {
       return serve(call, served, clusters, place);

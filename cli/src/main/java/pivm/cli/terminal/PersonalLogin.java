@@ -107,10 +107,8 @@ public final class PersonalLogin {
     if (nodes.isEmpty()) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(
-              "No connection to Proxmox VE is configured.",
-              "Add --endpoint https://NODE:8006 --fingerprint SHA256 (pvenode cert info shows the fingerprint)."),
-          null);
+          "No connection to Proxmox VE is configured.",
+          "Add --endpoint https://NODE:8006 --fingerprint SHA256 (pvenode cert info shows the fingerprint).");
     }
     // Proxmox accepts a valid ticket in place of the password, so the password and the one-time
     // code only have to be sent once.

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A JSON value. Objects preserve the order of their members. */
@@ -165,8 +166,12 @@ public sealed interface Json {
     return new Arr(List.copyOf(values));
   }
 
+  static <T> Arr array(Collection<T> values, Function<? super T, ? extends Json> form) {
+    return array(values.stream().map(form).toList());
+  }
+
   static Arr texts(Collection<String> texts) {
-    return array(texts.stream().map(Json::of).toList());
+    return array(texts, Json::of);
   }
 
   static Builder object() {

@@ -11,11 +11,9 @@ import pivm.server.service.PlanView;
 /** The forms and links of declared actions. They only lead to the action's plan. */
 final class ActionControls {
   static Html section(List<ActionForm> forms) {
-    return Html.when(
-        !forms.isEmpty(),
-        Html.of(
-            "<section class=\"actions\"><h2>More actions</h2>{}</section>",
-            Html.all(forms.stream().map(ActionControls::form).toList())));
+    return Html.ifAny(
+        "<section class=\"actions\"><h2>More actions</h2>{}</section>",
+        Html.each(forms, ActionControls::form));
   }
 
   static Html form(ActionForm form) {
@@ -25,10 +23,8 @@ final class ActionControls {
         """,
         form.action().title(),
         form.action().word(),
-        Html.when(
-            !form.object().isEmpty(),
-            Html.of("<input type=\"hidden\" name=\"of\" value=\"{}\">", form.object())),
-        Html.all(form.fields().stream().map(ActionControls::field).toList()),
+        Html.ifAny("<input type=\"hidden\" name=\"of\" value=\"{}\">", form.object()),
+        Html.each(form.fields(), ActionControls::field),
         form.action().title());
   }
 
@@ -41,7 +37,7 @@ final class ActionControls {
           Html.of(
               "<fieldset><legend>{}</legend>{}</fieldset>",
               field.label(),
-              Html.all(field.choices().stream().map(ActionControls::box).toList()));
+              Html.each(field.choices(), ActionControls::box));
     };
   }
 
@@ -50,10 +46,9 @@ final class ActionControls {
         "<label>{}<select name=\"{}\">{}</select></label>",
         field.label(),
         name,
-        Html.all(
-            field.choices().stream()
-                .map(one -> Html.of("<option value=\"{}\">{}</option>", one.value(), one.text()))
-                .toList()));
+        Html.each(
+            field.choices(),
+            one -> Html.of("<option value=\"{}\">{}</option>", one.value(), one.text())));
   }
 
   private static Html box(Choice choice) {
@@ -81,19 +76,17 @@ final class ActionControls {
   static Html trial(PlanView.Trial trial) {
     return Html.of(
         "{}{}",
-        Html.when(
+        Html.onlyIf(
             trial.offered(),
-            Html.of(
-                "<p class=\"with-note slim after\"><a class=\"button\" href=\"{}\">{}</a><small>uses isolated copies restored from the latest backups; the original guests aren’t changed</small></p>",
-                PageRequestForm.address(PageRequest.TRY_ALL),
-                Action.TRY.title())),
+            "<p class=\"with-note slim after\"><a class=\"button\" href=\"{}\">{}</a><small>uses isolated copies restored from the latest backups; the original guests aren’t changed</small></p>",
+            PageRequestForm.address(PageRequest.TRY_ALL),
+            Action.TRY.title()),
         obstacle(trial.obstacle()));
   }
 
   /** Says why a button is missing; nothing for an empty sentence. */
   static Html obstacle(String sentence) {
-    return Html.when(
-        !sentence.isEmpty(), Html.of("<p class=\"small soft obstacle\">{}</p>", sentence));
+    return Html.ifAny("<p class=\"small soft obstacle\">{}</p>", sentence);
   }
 
   private ActionControls() {}

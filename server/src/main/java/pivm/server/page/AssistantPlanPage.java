@@ -45,7 +45,7 @@ public final class AssistantPlanPage {
   private static Html open(AssistantPlan plan, Effect effect, PageFrame frame) {
     return Html.of(
         "{}<div class=\"halves\"><div class=\"stack\">{}{}{}{}</div>{}</div>",
-        Html.all(effect.connections().stream().map(ConnectionFigure::ofPlan).toList()),
+        Html.each(effect.connections(), ConnectionFigure::ofPlan),
         // The safety rails don't require approval for these changes, but an assistant's plan does.
         Html.all(
             List.of(
@@ -54,11 +54,9 @@ public final class AssistantPlanPage {
                 RootEffectList.of(effect.asRoot()))),
         list("Permanent settings", effect.lasting()),
         list("Before you approve", effect.notes()),
-        effect.lines().isEmpty()
-            ? Html.NONE
-            : Html.of(
-                "<section class=\"panel padded\"><h2>Changes in manifests</h2><pre>{}</pre></section>",
-                Html.all(effect.lines().stream().map(DraftPreview::line).toList())),
+        Html.ifAny(
+            "<section class=\"panel padded\"><h2>Changes in manifests</h2><pre>{}</pre></section>",
+            Html.each(effect.lines(), DraftPreview::line)),
         form(plan, effect, frame));
   }
 
@@ -68,7 +66,7 @@ public final class AssistantPlanPage {
         : Html.of(
             "<section class=\"panel padded\"><h2>{}</h2><ul class=\"list\">{}</ul></section>",
             title,
-            Html.all(lines.stream().map(one -> Html.of("<li>{}</li>", one)).toList()));
+            Html.repeat("<li>{}</li>", lines));
   }
 
   private static Html form(AssistantPlan plan, Effect effect, PageFrame frame) {
@@ -85,9 +83,9 @@ public final class AssistantPlanPage {
         effect.seen(),
         list("You approve", effect.questions()),
         may ? PlanForm.backup("backup", effect.backup(), true) : Html.NONE,
-        may ? Html.all(effect.lost().stream().map(AssistantPlanPage::typed).toList()) : Html.NONE,
+        may ? Html.each(effect.lost(), AssistantPlanPage::typed) : Html.NONE,
         may ? Html.NONE : Html.of("<p class=\"loss\">{}</p>", effect.against()),
-        Html.when(!may, new Html(" disabled")),
+        Html.onlyIf(!may, " disabled"),
         effect.start());
   }
 

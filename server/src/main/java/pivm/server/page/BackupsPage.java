@@ -38,24 +38,22 @@ public final class BackupsPage {
         gaps(seen, frame, kind -> kind != BackupGap.UNPROVEN),
         last(seen),
         chart(seen.bars()),
-        Html.when(
+        Html.onlyIf(
             seen.proven() > 0,
-            Html.of(
-                "<section class=\"panel padded\"><h2>Ever proven</h2><p>{} of {}</p></section>",
-                seen.proven(),
-                CountedNouns.of(seen.guests(), "guest"))),
-        Html.all(
-            seen.jobs().stream()
-                .map(job ->
-                    Html.of(
-                        "<section class=\"panel padded\"><h2>Job {}</h2><p><a href=\"/datacenter/backup-jobs\">{}</a></p>{}</section>",
-                        job.id(),
-                        job.text(),
-                        Html.all(job.runs().stream().map(BackupsPage::run).toList())))
-                .toList()),
-        Html.when(
+            "<section class=\"panel padded\"><h2>Ever proven</h2><p>{} of {}</p></section>",
+            seen.proven(),
+            CountedNouns.of(seen.guests(), "guest")),
+        Html.each(
+            seen.jobs(),
+            job ->
+                Html.of(
+                    "<section class=\"panel padded\"><h2>Job {}</h2><p><a href=\"/datacenter/backup-jobs\">{}</a></p>{}</section>",
+                    job.id(),
+                    job.text(),
+                    Html.each(job.runs(), BackupsPage::run))),
+        Html.onlyIf(
             seen.mayAddJob() && !seen.job().isEmpty(),
-            new Html("<p><a href=\"/datacenter/edit?kind=backup-jobs\">Add another job</a></p>")),
+            "<p><a href=\"/datacenter/edit?kind=backup-jobs\">Add another job</a></p>"),
         destroyed(seen.destroyed()),
         gaps(seen, frame, kind -> kind == BackupGap.UNPROVEN));
   }
@@ -79,15 +77,14 @@ public final class BackupsPage {
   }
 
   private static Html last(BackupsView seen) {
-    return Html.when(
+    return Html.onlyIf(
         !seen.last().isEmpty(),
-        Html.of(
 """
 <section class="panel padded"><h2>Last backups</h2><table class="last-backups"><thead><tr><th scope="col">Guest</th><th scope="col">Made</th><th scope="col">On</th><th scope="col">State</th></tr></thead><tbody>{}</tbody></table>{}</section>
 """,
-            Html.all(seen.last().stream().map(BackupsPage::row).toList()),
-            ActionControls.obstacle(
-                seen.guests() > seen.last().size() ? "For the other guests: pivm backups" : "")));
+        Html.each(seen.last(), BackupsPage::row),
+        ActionControls.obstacle(
+            seen.guests() > seen.last().size() ? "For the other guests: pivm backups" : ""));
   }
 
   private static Html row(BackupsView.Last last) {
@@ -104,20 +101,18 @@ public final class BackupsPage {
           case UNKNOWN, NOT_WANTED -> Icons.icon("less", "soft");
         },
         last.state(),
-        Html.when(
+        Html.onlyIf(
             !last.leftOut().isEmpty(),
-            Html.of(
-                "<span class=\"stir\">; leaves out {}</span>", String.join(", ", last.leftOut()))));
+            "<span class=\"stir\">; leaves out {}</span>",
+            String.join(", ", last.leftOut())));
   }
 
   private static Html destroyed(List<DestroyedGuest> guests) {
-    return Html.when(
+    return Html.onlyIf(
         !guests.isEmpty(),
-        Html.of(
-            "<section class=\"panel padded gap\"><h2>Destroyed guests <span class=\"soft count\">{}</span></h2><p class=\"soft\">They only exist in backups.</p>{}</section>",
-            guests.size(),
-            FoldedList.of(
-                "list", guests.stream().map(DestroyedGuestPage::summary).toList(), SHOWN)));
+        "<section class=\"panel padded gap\"><h2>Destroyed guests <span class=\"soft count\">{}</span></h2><p class=\"soft\">They only exist in backups.</p>{}</section>",
+        guests.size(),
+        FoldedList.of("list", guests.stream().map(DestroyedGuestPage::summary).toList(), SHOWN));
   }
 
   private static Html chart(List<BackupsView.Bar> all) {
@@ -216,11 +211,10 @@ public final class BackupsPage {
   /** One button closes the gap for all its guests. */
   private static Html remedy(BackupsView.Gap gap, BackupsView seen, PageFrame frame) {
     if (gap.kind() == BackupGap.NO_JOB && seen.job().isEmpty()) {
-      return Html.when(
+      return Html.onlyIf(
           seen.mayAddJob(),
-          Html.of(
-              "<p class=\"row slim\"><a class=\"button\" href=\"{}?kind=backup-jobs\">Add a backup job</a></p>",
-              DatacenterPage.EDIT));
+          "<p class=\"row slim\"><a class=\"button\" href=\"{}?kind=backup-jobs\">Add a backup job</a></p>",
+          DatacenterPage.EDIT);
     }
     List<BackupsView.Row> rows =
         gap.rows().stream().filter(BackupsView.Row::mayClose).limit(GuestSelection.MOST).toList();
@@ -230,9 +224,8 @@ public final class BackupsPage {
     var guests = GuestSelection.of(rows.stream().map(BackupsView.Row::vmid).toList());
     String names = rows.size() == 1 ? rows.getFirst().name() : rows.size() + " guests";
     Html choose =
-        Html.when(
-            rows.size() > 1,
-            Html.of("<a href=\"{}\">Choose among them</a>", GuestsPage.address(guests)));
+        Html.onlyIf(
+            rows.size() > 1, "<a href=\"{}\">Choose among them</a>", GuestsPage.address(guests));
     Action action = gap.remedy();
     return action == null
         ? Html.of(

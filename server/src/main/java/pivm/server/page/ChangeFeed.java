@@ -75,11 +75,10 @@ final class ChangeFeed {
   private static Html list(LatestChanges changes, List<Html> items) {
     return Html.of(
         "{}{}",
-        Html.when(!items.isEmpty(), Html.of("<ol class=\"feed\">{}</ol>", Html.all(items))),
+        Html.ifAny("<ol class=\"feed\">{}</ol>", Html.all(items)),
         changes.reading()
             ? READING
-            : Html.when(
-                items.isEmpty(), new Html("<p class=\"feed-note\">No changes are recorded.</p>")));
+            : Html.onlyIf(items.isEmpty(), "<p class=\"feed-note\">No changes are recorded.</p>"));
   }
 
   private static String state(ChangeLine line) {
@@ -161,12 +160,11 @@ final class ChangeFeed {
   }
 
   private static Html result(ChangeLine line) {
-    return Html.when(
+    return Html.onlyIf(
         line.result() != Result.DONE,
-        Html.of(
-            ", <span class=\"{}\">{}</span>",
-            line.failed() ? "loss" : "stir",
-            line.result().text()));
+        ", <span class=\"{}\">{}</span>",
+        line.failed() ? "loss" : "stir",
+        line.result().text());
   }
 
   private static Html values(ChangeLine line, int most) {
@@ -218,9 +216,8 @@ final class ChangeFeed {
   }
 
   private static Html unkept(ChangeLine line) {
-    return Html.when(
-        line.unkept() != null,
-        new Html("<small><b class=\"stir\">Not in the manifests</b></small>"));
+    return Html.onlyIf(
+        line.unkept() != null, "<small><b class=\"stir\">Not in the manifests</b></small>");
   }
 
   private static Html wayBack(ChangeLine line, String style) {
@@ -230,16 +227,15 @@ final class ChangeFeed {
           case RESTORE -> "Restore";
           case DONE, BACKUP, NONE -> "";
         };
-    return Html.when(
+    return Html.onlyIf(
         !label.isEmpty(),
-        Html.of(
-            "<a class=\"{}\" href=\"{}\" aria-label=\"{} {}\">{}{}</a>",
-            style,
-            line.revert().path(),
-            label,
-            line.sentence(),
-            Icons.icon("i-revert"),
-            label));
+        "<a class=\"{}\" href=\"{}\" aria-label=\"{} {}\">{}{}</a>",
+        style,
+        line.revert().path(),
+        label,
+        line.sentence(),
+        Icons.icon("i-revert"),
+        label);
   }
 
   private static Html keep(ChangeLine line, PageFrame frame) {

@@ -19,20 +19,18 @@ final class ClusterNotice {
         !worst.isEmpty() && !body.markup().contains(Html.of("<h1>{}</h1>", worst).markup());
     PastMoment past = banner.asOf();
     if (past != null && past.away() != null) {
-      return Html.when(
+      return Html.onlyIf(
           untold,
-          Html.of(
-              "<p class=\"as-of\" role=\"status\"><strong>{}</strong> This is its state as of {}. PIVM makes no changes until the cluster is reachable again.</p>",
-              worst,
-              MomentText.past(past.seen())));
+          "<p class=\"as-of\" role=\"status\"><strong>{}</strong> This is its state as of {}. PIVM makes no changes until the cluster is reachable again.</p>",
+          worst,
+          MomentText.past(past.seen()));
     }
     return Html.of(
         "{}{}",
-        Html.when(
+        Html.onlyIf(
             untold,
-            Html.of(
-                "<aside class=\"as-of\" aria-label=\"Most urgent\"><strong>{}</strong> <a href=\"/\">See the overview</a></aside>",
-                worst)),
+            "<aside class=\"as-of\" aria-label=\"Most urgent\"><strong>{}</strong> <a href=\"/\">See the overview</a></aside>",
+            worst),
         past == null
             ? Html.NONE
             : past.databaseAway() != null

@@ -124,7 +124,7 @@ public final class ClusterSearchPage {
         """
         <div class="panel padded"><table class="hits"><thead><tr><th scope="col">Guest</th><th scope="col">Cluster</th><th scope="col">VMID</th><th scope="col">Node</th><th scope="col">Address</th><th scope="col">Power</th><th scope="col">State</th></tr></thead><tbody>{}</tbody></table></div>
         """,
-        Html.all(hits.stream().map(ClusterSearchPage::row).toList()));
+        Html.each(hits, ClusterSearchPage::row));
   }
 
   private static Html row(Hit hit) {

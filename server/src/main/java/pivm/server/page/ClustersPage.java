@@ -60,12 +60,11 @@ public final class ClustersPage {
         Html.when(anyLogin, balance(filtered ? only : "")),
         count <= FEW ? " tall" : "",
         Html.all(rows),
-        Html.when(
+        Html.onlyIf(
             !well.isEmpty(),
-            Html.of(
-                "<section class=\"panel padded calm-clusters\"><h2>Well <span>{}</span></h2><ul class=\"well\">{}</ul></section>",
-                well.size(),
-                Html.all(well))));
+            "<section class=\"panel padded calm-clusters\"><h2>Well <span>{}</span></h2><ul class=\"well\">{}</ul></section>",
+            well.size(),
+            Html.all(well)));
   }
 
   private List<String> in(Group group) {
@@ -141,7 +140,7 @@ public final class ClustersPage {
   }
 
   private static Html current(boolean here) {
-    return Html.when(here, new Html(" aria-current=\"true\""));
+    return Html.onlyIf(here, " aria-current=\"true\"");
   }
 
   private static String label(Group group) {
@@ -180,7 +179,7 @@ public final class ClustersPage {
           case WELL -> Icons.icon("ok", "good");
           case NOT_KNOWN, LOGGED_OUT -> new Html("<span></span>");
         },
-        Html.when(lost, new Html(" class=\"loss\"")),
+        Html.onlyIf(lost, " class=\"loss\""),
         one.answer().replaceFirst("\\.$", ""),
         (seen(one) + one.rest()).strip(),
         since(one),

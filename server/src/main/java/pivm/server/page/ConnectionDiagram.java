@@ -184,7 +184,7 @@ final class ConnectionDiagram {
             .map(one ->
                 Html.of(
                     "<tspan{} x=\"{}\" dy=\"16\">{}</tspan>",
-                    Html.when(one.equals(remark), new Html(" class=\"remark\"")),
+                    Html.onlyIf(one.equals(remark), " class=\"remark\""),
                     x,
                     cut(one, letters)))
             .toList();

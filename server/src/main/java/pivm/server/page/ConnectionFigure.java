@@ -21,11 +21,10 @@ final class ConnectionFigure {
         : Html.of(
             "<figure class=\"connections\">{}<ul class=\"receivers\">{}</ul><figcaption class=\"legend\">{}<span>Select a port to see the rules that open it today.</span></figcaption></figure>",
             ConnectionDiagram.of(picture.receivers()),
-            Html.all(picture.receivers().stream().map(ConnectionFigure::box).toList()),
-            Html.when(
+            Html.each(picture.receivers(), ConnectionFigure::box),
+            Html.onlyIf(
                 unknown,
-                new Html(
-                    "<span class=\"sender\"><svg viewBox=\"0 0 30 12\" width=\"30\" height=\"12\" aria-hidden=\"true\"><path class=\"maybe\" d=\"M0 6h30\"/></svg>unknown</span>")));
+                "<span class=\"sender\"><svg viewBox=\"0 0 30 12\" width=\"30\" height=\"12\" aria-hidden=\"true\"><path class=\"maybe\" d=\"M0 6h30\"/></svg>unknown</span>"));
   }
 
   /** Shows the groups for which a plan changes something. */
@@ -33,12 +32,11 @@ final class ConnectionFigure {
     return Html.of(
         "{}{}",
         of(picture),
-        Html.when(
+        Html.onlyIf(
             picture.hasMore(),
-            Html.of(
-                "<p class=\"soft\">The picture shows {} of the {} groups that change.</p>",
-                picture.receivers().size(),
-                picture.groups())));
+            "<p class=\"soft\">The picture shows {} of the {} groups that change.</p>",
+            picture.receivers().size(),
+            picture.groups()));
   }
 
   private static Html box(Receiver receiver) {
@@ -48,16 +46,15 @@ final class ConnectionFigure {
         receiver.label().name(),
         receiver.label().detail(),
         remark(receiver),
-        Html.all(
-            receiver.ports().stream()
-                .map(one ->
-                    Html.of(
-                        "<p><a class=\"ports {}\" href=\"{}\">{}</a> <span>from {}</span></p>",
-                        style(one),
-                        question(receiver, one),
-                        text(one),
-                        senders(one)))
-                .toList()));
+        Html.each(
+            receiver.ports(),
+            one ->
+                Html.of(
+                    "<p><a class=\"ports {}\" href=\"{}\">{}</a> <span>from {}</span></p>",
+                    style(one),
+                    question(receiver, one),
+                    text(one),
+                    senders(one))));
   }
 
   static String senders(Ports ports) {

@@ -50,12 +50,11 @@ final class DatacenterConcerns {
   }
 
   static Html list(List<Fact> concerns) {
-    return Html.all(
-        concerns.stream()
-            .map(one ->
-                Html.of(
-                    "<p><a href=\"{}\">{}</a>: {}.</p>", one.path(), one.subject(), one.sentence()))
-            .toList());
+    return Html.each(
+        concerns,
+        one ->
+            Html.of(
+                "<p><a href=\"{}\">{}</a>: {}.</p>", one.path(), one.subject(), one.sentence()));
   }
 
   private static void networks(

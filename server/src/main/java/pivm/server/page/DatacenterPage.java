@@ -83,7 +83,7 @@ public final class DatacenterPage {
             ? "You don’t have permission to see any " + kinds
             : DatacenterHeadline.of(lists, concerns),
         DatacenterConcerns.list(concerns),
-        Html.all(lists.stream().map(section).toList()));
+        Html.each(lists, section));
   }
 
   /** A kind in which nothing needs attention takes one line, unless it is a featured one. */
@@ -112,12 +112,11 @@ public final class DatacenterPage {
   }
 
   private static Html addButton(ObjectList list) {
-    return Html.when(
+    return Html.onlyIf(
         list.mayAdd(),
-        Html.of(
-            "<a class=\"button\" href=\"{}\">Add {}</a>",
-            editor(list, ""),
-            CountedNouns.withArticle(list.noun())));
+        "<a class=\"button\" href=\"{}\">Add {}</a>",
+        editor(list, ""),
+        CountedNouns.withArticle(list.noun()));
   }
 
   private static Html objects(ObjectList list) {
@@ -126,8 +125,8 @@ public final class DatacenterPage {
     }
     return Html.of(
         "{}<ul class=\"list\">{}</ul>",
-        Html.when(!list.problem().isEmpty(), Html.of("<p class=\"soft\">{}</p>", list.problem())),
-        Html.all(list.objects().stream().map(one -> line(list, one)).toList()));
+        Html.ifAny("<p class=\"soft\">{}</p>", list.problem()),
+        Html.each(list.objects(), one -> line(list, one)));
   }
 
   private static Html contents(ObjectLine object) {
@@ -197,16 +196,16 @@ public final class DatacenterPage {
         Html.of(
             "{}{}",
             contents(object),
-            Html.when(
+            Html.onlyIf(
                 list.states().containsKey(object.id()),
-                Html.of("<p>{}</p>", list.states().getOrDefault(object.id(), "")))),
-        Html.when(
+                "<p>{}</p>",
+                list.states().getOrDefault(object.id(), ""))),
+        Html.onlyIf(
             object.mayChange(),
-            Html.of(
-                "<div class=\"slim\"><a class=\"button\" href=\"{}\" aria-label=\"Edit {} {}\">Edit</a></div>",
-                editor(list, object.id()),
-                list.noun(),
-                object.id())));
+            "<div class=\"slim\"><a class=\"button\" href=\"{}\" aria-label=\"Edit {} {}\">Edit</a></div>",
+            editor(list, object.id()),
+            list.noun(),
+            object.id()));
   }
 
   private DatacenterPage() {}

@@ -20,7 +20,7 @@ public final class DestroyedGuestPage {
         guest.absent()
             ? " Its entry then changes from absent to stopped, so that it isn’t destroyed again."
             : "",
-        Html.all(guest.backups().stream().map(one -> row(guest, one, Html.NONE)).toList()),
+        Html.each(guest.backups(), one -> row(guest, one, Html.NONE)),
         ActionControls.obstacle(guest.obstacle()));
   }
 
@@ -38,15 +38,14 @@ public final class DestroyedGuestPage {
         "<li class=\"apart slim saved\"><div>{}{}{}</div>{}</li>",
         name,
         RestorePointText.of(backup, guest.name()),
-        Html.when(
+        Html.onlyIf(
             !guest.complete() && backup.equals(guest.backups().getFirst()),
-            Html.of("<p class=\"small\">A storage can’t be read, and may have newer backups.</p>")),
-        Html.when(
+            "<p class=\"small\">A storage can’t be read, and may have newer backups.</p>"),
+        Html.onlyIf(
             guest.obstacle().isEmpty(),
-            Html.of(
-                "<a class=\"button\" href=\"{}\" aria-label=\"Restore {}\">Restore</a>",
-                restore.address(),
-                backup.name())));
+            "<a class=\"button\" href=\"{}\" aria-label=\"Restore {}\">Restore</a>",
+            restore.address(),
+            backup.name()));
   }
 
   private DestroyedGuestPage() {}

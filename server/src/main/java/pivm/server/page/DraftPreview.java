@@ -33,12 +33,11 @@ public record DraftPreview(
         address,
         frame.field(),
         fields,
-        Html.when(
+        Html.onlyIf(
             ending != EditEnding.APPLY,
-            Html.of(
-                "<p class=\"wide-field\"><label>Reason<input name=\"title\" value=\"{}\" maxlength=\"100\"></label><small>the title of its commit</small></p>",
-                sent.text("title"))),
-        Html.when(request == null, new Html(" class=\"main\"")),
+            "<p class=\"wide-field\"><label>Reason<input name=\"title\" value=\"{}\" maxlength=\"100\"></label><small>the title of its commit</small></p>",
+            sent.text("title")),
+        Html.onlyIf(request == null, " class=\"main\""),
         shown());
   }
 
@@ -79,15 +78,12 @@ public record DraftPreview(
   static Html problems(DraftView draft) {
     return Html.of(
         "<div class=\"refusal problems\" role=\"alert\">{}</div>",
-        Html.all(draft.problems().stream().map(one -> Html.of("<p>{}</p>", one)).toList()));
+        Html.repeat("<p>{}</p>", draft.problems()));
   }
 
   static Html diff(List<String> lines) {
-    return Html.when(
-        !lines.isEmpty(),
-        Html.of(
-            "<pre class=\"changed\" tabindex=\"0\">{}</pre>",
-            Html.all(lines.stream().map(DraftPreview::line).toList())));
+    return Html.ifAny(
+        "<pre class=\"changed\" tabindex=\"0\">{}</pre>", Html.each(lines, DraftPreview::line));
   }
 
   static Html plan(DraftView draft) {

@@ -78,10 +78,7 @@ public final class EditPage {
 
   private static Html link(String address, String text, boolean current) {
     return Html.of(
-        "<a href=\"{}\"{}>{}</a>",
-        address,
-        Html.when(current, new Html(" aria-current=\"page\"")),
-        text);
+        "<a href=\"{}\"{}>{}</a>", address, Html.onlyIf(current, " aria-current=\"page\""), text);
   }
 
   private EditPage() {}

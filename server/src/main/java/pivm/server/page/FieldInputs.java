@@ -88,16 +88,15 @@ public record FieldInputs(FormValues sent) {
     return Html.of(
         "{}{}",
         all(form.common()),
-        Html.when(
+        Html.onlyIf(
             !form.rare().isEmpty(),
-            Html.of(
-                "<details class=\"wide-field\"><summary>{} more</summary><div class=\"form after\">{}</div></details>",
-                form.rare().size(),
-                all(form.rare()))));
+            "<details class=\"wide-field\"><summary>{} more</summary><div class=\"form after\">{}</div></details>",
+            form.rare().size(),
+            all(form.rare())));
   }
 
   private Html all(List<FormField> fields) {
-    return Html.all(fields.stream().map(this::field).toList());
+    return Html.each(fields, this::field);
   }
 
   private Html field(FormField field) {
@@ -107,14 +106,11 @@ public record FieldInputs(FormValues sent) {
     String was = sent.all(OLD + name).isEmpty() ? field.value() : sent.text(OLD + name);
     Html label = Html.of("{} <code>{}</code>", field.label(), name);
     Html rest =
-        Html.of(
-            "{}{}",
-            hidden(OLD + name, was),
-            Html.when(!field.hint().isEmpty(), Html.of("<small>{}</small>", field.hint())));
+        Html.of("{}{}", hidden(OLD + name, was), Html.ifAny("<small>{}</small>", field.hint()));
     if (field.layout() == Layout.TEXT || field.layout() == Layout.ONE_OF) {
       return Html.of(
           "<p{}><label>{}{}</label>{}</p>",
-          Html.when(field.value().length() > 40, new Html(" class=\"wide-field\"")),
+          Html.onlyIf(field.value().length() > 40, " class=\"wide-field\""),
           label,
           input(NEW + name, field, text),
           rest);
@@ -129,7 +125,7 @@ public record FieldInputs(FormValues sent) {
         field.parts().isEmpty() ? boxes(field, submitted) : parts(field, submitted),
         rest,
         name.equals("schedule") ? nextRuns(submitted ? value(name) : text) : Html.NONE,
-        Html.when(!text.equals(was), new Html(" open")),
+        Html.onlyIf(!text.equals(was), " open"),
         NEW + name,
         text,
         field.label());
@@ -142,16 +138,15 @@ public record FieldInputs(FormValues sent) {
         ? new Html("<p class=\"soft\">There are none yet.</p>")
         : Html.of(
             "<div class=\"boxes\">{}</div>",
-            Html.all(
-                field.choices().stream()
-                    .map(one ->
-                        Html.of(
-                            "<label><input type=\"checkbox\" name=\"{}\" value=\"{}\"{}>{}</label>",
-                            PART + field.name(),
-                            one.value(),
-                            Html.when(ticked.contains(one.value()), new Html(" checked")),
-                            one.text()))
-                    .toList()));
+            Html.each(
+                field.choices(),
+                one ->
+                    Html.of(
+                        "<label><input type=\"checkbox\" name=\"{}\" value=\"{}\"{}>{}</label>",
+                        PART + field.name(),
+                        one.value(),
+                        Html.onlyIf(ticked.contains(one.value()), " checked"),
+                        one.text())));
   }
 
   private Html parts(FormField field, boolean submitted) {
@@ -179,7 +174,7 @@ public record FieldInputs(FormValues sent) {
             field.name(),
             field,
             sent.all(field.name()).isEmpty() ? field.value() : sent.text(field.name())),
-        Html.when(!field.hint().isEmpty(), Html.of("<small>{}</small>", field.hint())));
+        Html.ifAny("<small>{}</small>", field.hint()));
   }
 
   private static Html input(String name, FormField field, String value) {
@@ -189,15 +184,14 @@ public record FieldInputs(FormValues sent) {
     return Html.of(
         "<select name=\"{}\">{}</select>",
         name,
-        Html.all(
-            FormField.text("", "", value).oneOf(field.choices()).choices().stream()
-                .map(one ->
-                    Html.of(
-                        "<option value=\"{}\"{}>{}</option>",
-                        one.value(),
-                        Html.when(one.value().equals(value), new Html(" selected")),
-                        one.text()))
-                .toList()));
+        Html.each(
+            FormField.text("", "", value).oneOf(field.choices()).choices(),
+            one ->
+                Html.of(
+                    "<option value=\"{}\"{}>{}</option>",
+                    one.value(),
+                    Html.onlyIf(one.value().equals(value), " selected"),
+                    one.text())));
   }
 
   static Html hidden(String name, String value) {

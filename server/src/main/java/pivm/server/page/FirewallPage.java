@@ -29,9 +29,7 @@ public final class FirewallPage {
         ReachText.NOT_CHECKED,
         seen.partial() ? " Guests that you or PIVM don’t have permission to see are left out." : "",
         form(search),
-        Html.when(
-            !seen.problem().isEmpty(),
-            Html.of("<p class=\"refusal after\" role=\"alert\">{}</p>", seen.problem())),
+        Html.ifAny("<p class=\"refusal after\" role=\"alert\">{}</p>", seen.problem()),
         ReasonTables.of(seen.answers()),
         ConnectionFigure.of(seen.picture()),
         pages(seen, search),
@@ -73,13 +71,12 @@ public final class FirewallPage {
         address(search.from(), search.to()) + "&port=" + encoded(search.port()) + "&page=";
     return Html.of(
         "<p class=\"row\">{}{}{}{}</p>",
-        Html.when(
+        Html.onlyIf(
             before > 0 || picture.hasMore(),
-            Html.of(
-                "<span>Groups {} to {} of {}</span>",
-                before + 1,
-                before + picture.receivers().size(),
-                NumberText.of(picture.groups()))),
+            "<span>Groups {} to {} of {}</span>",
+            before + 1,
+            before + picture.receivers().size(),
+            NumberText.of(picture.groups())),
         Html.when(before > 0, button(link + (picture.page() - 1), "Previous")),
         Html.when(picture.hasMore(), button(link + (picture.page() + 1), "Next")),
         Html.when(!seen.answers().isEmpty(), button(PATH, "Show all groups")));
@@ -110,12 +107,11 @@ public final class FirewallPage {
   }
 
   private static Html section(String title, List<Html> items) {
-    return Html.when(
+    return Html.onlyIf(
         !items.isEmpty(),
-        Html.of(
-            "<section class=\"panel padded\"><h2>{}</h2>{}</section>",
-            title,
-            FoldedList.of("list", items, UNFOLDED)));
+        "<section class=\"panel padded\"><h2>{}</h2>{}</section>",
+        title,
+        FoldedList.of("list", items, UNFOLDED));
   }
 
   private FirewallPage() {}

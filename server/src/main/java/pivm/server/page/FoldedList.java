@@ -13,13 +13,12 @@ final class FoldedList {
         "<ul class=\"{}\">{}</ul>{}",
         style,
         Html.all(rows.subList(0, shown)),
-        Html.when(
+        Html.onlyIf(
             shown < rows.size(),
-            Html.of(
-                "<details><summary>{} more</summary><ul class=\"{}\">{}</ul></details>",
-                rows.size() - shown,
-                style,
-                Html.all(rows.subList(shown, rows.size())))));
+            "<details><summary>{} more</summary><ul class=\"{}\">{}</ul></details>",
+            rows.size() - shown,
+            style,
+            Html.all(rows.subList(shown, rows.size()))));
   }
 
   private FoldedList() {}

@@ -43,7 +43,7 @@ final class GuestBalance {
                   "<a href=\"/guests?q={}&amp;state={}\"{}>{}</a>",
                   GuestsPage.query(words),
                   GuestStateText.word(state),
-                  Html.when(here == state, new Html(" aria-current=\"true\"")),
+                  Html.onlyIf(here == state, " aria-current=\"true\""),
                   inside));
     }
     int all = states.stream().mapToInt(StateCount::number).sum();

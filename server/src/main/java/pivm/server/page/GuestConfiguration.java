@@ -55,19 +55,19 @@ final class GuestConfiguration {
             .filter(place -> !place.isEmpty())
             .distinct()
             .toList();
-    return Html.when(
+    return Html.onlyIf(
         !places.isEmpty(),
-        Html.of("<p class=\"small soft after\">Declared in {}</p>", String.join(", ", places)));
+        "<p class=\"small soft after\">Declared in {}</p>",
+        String.join(", ", places));
   }
 
   private static Html gaps(ReasonsView reasons) {
     return reasons.pending()
         ? new Html("<p class=\"small soft after\" role=\"status\">Looking up the reasons.</p>")
-        : Html.when(
+        : Html.onlyIf(
             !reasons.unknown().isEmpty(),
-            Html.of(
-                "<p class=\"small soft after\">Not known: {}</p>",
-                String.join("; ", reasons.unknown())));
+            "<p class=\"small soft after\">Not known: {}</p>",
+            String.join("; ", reasons.unknown()));
   }
 
   /** Fields that the same commit and run have set share one row, below the others. */
@@ -101,10 +101,8 @@ final class GuestConfiguration {
         "<tr><th scope=\"row\">{} fields</th><td><details><summary>{}</summary><dl>{}</dl></details></td><td>{}</td><td class=\"soft\">{}</td></tr>",
         fields.size(),
         String.join(", ", fields.stream().map(Field::name).toList()),
-        Html.all(
-            fields.stream()
-                .map(one -> Html.of("<dt>{}</dt><dd>{}</dd>", one.name(), folding(one.actual())))
-                .toList()),
+        Html.each(
+            fields, one -> Html.of("<dt>{}</dt><dd>{}</dd>", one.name(), folding(one.actual()))),
         why.text(),
         why.since());
   }

@@ -33,7 +33,7 @@ final class GuestCopies {
         """,
         schedules(),
         button(Action.BACK_UP),
-        Html.all(seen.backupScope().omissions().stream().map(this::omission).toList()),
+        Html.each(seen.backupScope().omissions(), this::omission),
         list(backups, forms.may(Action.BACK_UP) ? "none" : "none that you can see"),
         rehearsal(!backups.isEmpty()),
         Html.when(
@@ -81,42 +81,41 @@ final class GuestCopies {
     return Html.of(
         "{}{}",
         FoldedList.of("", points.stream().limit(MOST).map(this::row).toList(), SHOWN),
-        Html.when(
+        Html.onlyIf(
             points.size() > MOST,
-            Html.of(
-                "<p class=\"copy soft\">These are the newest {} of {}.</p>", MOST, points.size())));
+            "<p class=\"copy soft\">These are the newest {} of {}.</p>",
+            MOST,
+            points.size()));
   }
 
   private Html rehearsal(boolean hasBackup) {
     RehearsalResult last = seen.rehearsed();
-    return Html.when(
+    return Html.onlyIf(
         last != null || (hasBackup && forms.may(Action.REHEARSE)),
-        Html.of(
-            "<div class=\"copy\">{}{}</div>",
-            last == null
-                ? new Html("<p class=\"soft\">Test a restore on a copy</p>")
-                : Html.of(
-                    "<p class=\"{}\"><strong>Its copy {}</strong><br><a href=\"{}{}\">rehearsed {}</a></p>",
-                    last.failed() ? "loss" : "",
-                    RehearsalText.result(last),
-                    RehearsalPage.PATH,
-                    guest.vmid(),
-                    MomentText.past(last.at())),
-            Html.when(hasBackup, button(Action.REHEARSE))));
+        "<div class=\"copy\">{}{}</div>",
+        last == null
+            ? new Html("<p class=\"soft\">Test a restore on a copy</p>")
+            : Html.of(
+                "<p class=\"{}\"><strong>Its copy {}</strong><br><a href=\"{}{}\">rehearsed {}</a></p>",
+                last.failed() ? "loss" : "",
+                RehearsalText.result(last),
+                RehearsalPage.PATH,
+                guest.vmid(),
+                MomentText.past(last.at())),
+        Html.when(hasBackup, button(Action.REHEARSE)));
   }
 
   private Html row(RestorePoint one) {
     Html links =
         one.snapshot()
             ? link(Action.ROLL_BACK, one)
-            : Html.when(
+            : Html.onlyIf(
                 forms.may(Action.RESTORE),
-                Html.of(
-                    "{}{}{}{}",
-                    Html.when(one.isSafetyBackup(), link(Action.ROLL_BACK, one)),
-                    link(Action.RESTORE, one),
-                    link(Action.RESTORE_COPY, one),
-                    ActionControls.links(seen.onBackups(), one.name())));
+                "{}{}{}{}",
+                Html.when(one.isSafetyBackup(), link(Action.ROLL_BACK, one)),
+                link(Action.RESTORE, one),
+                link(Action.RESTORE_COPY, one),
+                ActionControls.links(seen.onBackups(), one.name()));
     return Html.of(
         "<li class=\"copy\"><p>{}</p><p class=\"copy-links\">{}</p></li>",
         RestorePointText.of(one, guest.name()),
@@ -124,11 +123,10 @@ final class GuestCopies {
   }
 
   private Html link(Action action, RestorePoint point) {
-    return Html.when(
+    return Html.onlyIf(
         forms.may(action),
-        Html.of(
-            " <a href=\"{}\">{}</a>",
-            new PageRequest(action, Integer.toString(guest.vmid()), point.name()).address(),
-            action.title()));
+        " <a href=\"{}\">{}</a>",
+        new PageRequest(action, Integer.toString(guest.vmid()), point.name()).address(),
+        action.title());
   }
 }

@@ -50,7 +50,7 @@ record GuestForms(GuestView seen, PageFrame frame) {
     return Html.of(
         "<button name=\"do\" value=\"{}\"{}>{}</button>",
         PageRequestForm.word(verb),
-        kind.isEmpty() ? Html.NONE : Html.of(" class=\"{}\"", kind),
+        Html.ifAny(" class=\"{}\"", kind),
         inside);
   }
 

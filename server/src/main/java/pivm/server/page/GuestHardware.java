@@ -13,10 +13,10 @@ record GuestHardware(GuestForms forms) {
         """
         <section class="panel hardware"><header><h2>Hardware</h2>{}<a class="act" href="#settings">All settings</a></header>{}{}</section>
         """,
-        Html.when(seen.guest().unseen() != null, new Html("<p class=\"soft\">as last seen</p>")),
+        Html.onlyIf(seen.guest().unseen() != null, "<p class=\"soft\">as last seen</p>"),
         seen.hardware().isEmpty()
             ? new Html("<p class=\"inset soft\">unknown</p>")
-            : Html.of("<ul>{}</ul>", Html.all(seen.hardware().stream().map(this::row).toList())),
+            : Html.of("<ul>{}</ul>", Html.each(seen.hardware(), this::row)),
         seen.guest().state() == GuestState.FOREIGN
             ? undeclared()
             : Html.when(forms.mayEdit(), additions()));
@@ -30,12 +30,11 @@ record GuestHardware(GuestForms forms) {
             row.label(),
             row.value(),
             row.detail(),
-            Html.when(
+            Html.onlyIf(
                 !row.warning().isEmpty(),
-                Html.of(
-                    "{}<b class=\"stir\">{}</b>",
-                    row.detail().isEmpty() ? "" : ", ",
-                    row.warning())),
+                "{}<b class=\"stir\">{}</b>",
+                row.detail().isEmpty() ? "" : ", ",
+                row.warning()),
             use == null ? new Html("<span></span>") : UseBar.of(use.share(), use.isHigh()));
     return forms.mayEdit()
         ? Html.of(

@@ -52,15 +52,13 @@ final class GuestNotices {
 
   Html render() {
     Html all = Html.of("{}{}{}", troubles(), hold(), answer());
-    return Html.when(!all.equals(Html.NONE), Html.of("<div class=\"guest-notices\">{}</div>", all));
+    return Html.onlyIf(!all.equals(Html.NONE), "<div class=\"guest-notices\">{}</div>", all);
   }
 
   private Html troubles() {
-    return Html.all(
-        seen.troubles().stream()
-            .map(one ->
-                Html.of("<section class=\"guest-notice failure\">{}</section>", RiskList.text(one)))
-            .toList());
+    return Html.each(
+        seen.troubles(),
+        one -> Html.of("<section class=\"guest-notice failure\">{}</section>", RiskList.text(one)));
   }
 
   private Html hold() {
@@ -135,13 +133,12 @@ final class GuestNotices {
                     failed)),
         Html.of(
             "<div class=\"guest-answers\"><ul>{}<li><a class=\"button\" href=\"{}\">{}</a><small>shows the plan first</small></li></ul></div>",
-            Html.when(
+            Html.onlyIf(
                 forms.mayEdit(),
-                Html.of(
-                    "<li>{}<small>keeps {}</small></li>",
-                    forms.preview(
-                        "state", guest.running() ? "running" : "stopped", "", "Cancel the destroy"),
-                    guest.name())),
+                "<li>{}<small>keeps {}</small></li>",
+                forms.preview(
+                    "state", guest.running() ? "running" : "stopped", "", "Cancel the destroy"),
+                guest.name()),
             seen.proposes()
                 ? "/plan"
                 : new PageRequest(Action.APPLY, Integer.toString(guest.vmid()), "").address(),
@@ -178,16 +175,15 @@ final class GuestNotices {
   }
 
   private Html fields(List<Field> fields) {
-    return Html.all(
-        fields.stream()
-            .map(field ->
-                Html.of(
-                    "<p>{} <strong>{}</strong>, {}: <strong>{}</strong></p>",
-                    field.name(),
-                    field.actual(),
-                    forms.source(),
-                    field.git()))
-            .toList());
+    return Html.each(
+        fields,
+        field ->
+            Html.of(
+                "<p>{} <strong>{}</strong>, {}: <strong>{}</strong></p>",
+                field.name(),
+                field.actual(),
+                forms.source(),
+                field.git()));
   }
 
   private Html manual(List<Field> fields, List<Html> notes) {

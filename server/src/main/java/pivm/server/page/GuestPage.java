@@ -147,19 +147,17 @@ public final class GuestPage {
   private Html load(LatestChanges changes, @Nullable ShortageCause cause, boolean isNamed) {
     LoadView load = seen.load();
     if (load == null) {
-      return Html.when(
+      return Html.onlyIf(
           !seen.template(),
-          Html.of(
-              "<section class=\"panel\"><header><h2>Load</h2><p class=\"soft\">{}</p></header></section>",
-              guest.running() || guest.unseen() != null ? "unknown" : "none while it is stopped"));
+          "<section class=\"panel\"><header><h2>Load</h2><p class=\"soft\">{}</p></header></section>",
+          guest.running() || guest.unseen() != null ? "unknown" : "none while it is stopped");
     }
     return LoadTable.of(
         load,
         isNamed
             ? LoadTable.plainSummary(load)
             : cause == null
-                ? LoadTable.summary(
-                    load, Html.all(load.growths().stream().map(this::growth).toList()))
+                ? LoadTable.summary(load, Html.each(load.growths(), this::growth))
                 : Html.of(
                     "<div class=\"guest-notice\"><p><strong>{}</strong><br>{}</p>{}</div>",
                     cause.heading(),
@@ -228,11 +226,10 @@ public final class GuestPage {
 
   /** Drawn at the left, but comes last, so that the keyboard reaches the power buttons first. */
   private Html others() {
-    return Html.when(
+    return Html.onlyIf(
         seen.others().size() > 1,
-        Html.of(
-            "<aside class=\"guest-rail\" aria-label=\"Guests\"><a class=\"soft\" href=\"/guests\">All guests</a>{}</aside>",
-            Html.all(seen.others().stream().map(this::other).toList())));
+        "<aside class=\"guest-rail\" aria-label=\"Guests\"><a class=\"soft\" href=\"/guests\">All guests</a>{}</aside>",
+        Html.each(seen.others(), this::other));
   }
 
   private Html other(GuestLine one) {
@@ -241,14 +238,16 @@ public final class GuestPage {
         one.path(),
         one.name(),
         one.power(),
-        Html.when(one.vmid() == guest.vmid(), new Html(" aria-current=\"true\"")),
+        Html.onlyIf(one.vmid() == guest.vmid(), " aria-current=\"true\""),
         one.unseen() == null ? mark(one) : new Html("<b>?</b>"),
         one.name(),
-        Html.when(
+        Html.onlyIf(
             one.name().length() > GuestsPanel.LONGEST_NAME,
-            Html.of("<small class=\"soft\">{}</small>", one.vmid())),
-        Html.when(
+            "<small class=\"soft\">{}</small>",
+            one.vmid()),
+        Html.onlyIf(
             seen.troubled().contains(one.vmid()),
-            Html.of("{}<span class=\"hide\">needs attention</span>", Icons.icon("i-warn"))));
+            "{}<span class=\"hide\">needs attention</span>",
+            Icons.icon("i-warn")));
   }
 }

@@ -34,13 +34,12 @@ final class GuestPower {
           "<a class=\"button\" role=\"link\" aria-disabled=\"true\" title=\"An invented guest has no console\">{}Console</a>",
           Icons.icon("term"));
     }
-    return Html.when(
+    return Html.onlyIf(
         !seen.console().isEmpty(),
-        Html.of(
-            "<a class=\"{}\" href=\"{}\" target=\"_blank\" rel=\"noopener\">{}Console</a>",
-            guest.running() ? "button main" : "button",
-            GuestPage.console(seen.console(), forms.frame()),
-            Icons.icon("term")));
+        "<a class=\"{}\" href=\"{}\" target=\"_blank\" rel=\"noopener\">{}Console</a>",
+        guest.running() ? "button main" : "button",
+        GuestPage.console(seen.console(), forms.frame()),
+        Icons.icon("term"));
   }
 
   private boolean switches() {
@@ -100,9 +99,8 @@ final class GuestPower {
     Html items =
         Html.all(
             List.of(
-                Html.when(
-                    forms.mayEdit(), Html.of("<a href=\"{}\">Change</a>", forms.editAddress())),
-                Html.all(seen.forms().stream().map(ActionControls::form).toList()),
+                Html.onlyIf(forms.mayEdit(), "<a href=\"{}\">Change</a>", forms.editAddress()),
+                Html.each(seen.forms(), ActionControls::form),
                 hold(),
                 Html.when(switches() && guest.running(), powerOff()),
                 Html.when(
@@ -123,15 +121,14 @@ final class GuestPower {
   }
 
   private Html hold() {
-    return Html.when(
+    return Html.onlyIf(
         seen.hold() == null && guest.state() != GuestState.FOREIGN && forms.may(Action.START),
-        Html.of(
-            """
-            <details><summary>Hold</summary><form id="hold" method="post" action="/hold">{}<input type="hidden" name="of" value="{}">{}<p><button>Hold</button></p></form></details>
-            """,
-            forms.frame().field(),
-            guest.vmid(),
-            choice("Leave " + guest.name() + " unchanged", false)));
+        """
+        <details><summary>Hold</summary><form id="hold" method="post" action="/hold">{}<input type="hidden" name="of" value="{}">{}<p><button>Hold</button></p></form></details>
+        """,
+        forms.frame().field(),
+        guest.vmid(),
+        choice("Leave " + guest.name() + " unchanged", false));
   }
 
   /**
@@ -144,20 +141,19 @@ final class GuestPower {
         {}{}</fieldset>
         """,
         question,
-        Html.all(ActionForm.HOLD_TIMES.stream().map(GuestPower::holdTime).toList()),
-        Html.when(
+        Html.each(ActionForm.HOLD_TIMES, GuestPower::holdTime),
+        Html.onlyIf(
             forGood,
-            Html.of(
-                "<label><input type=\"radio\" name=\"with\""
-                    + " value=\"{}\"><span>permanently<small>changes its entry</small></span></label>",
-                PageRequestForm.FOR_GOOD)));
+            "<label><input type=\"radio\" name=\"with\""
+                + " value=\"{}\"><span>permanently<small>changes its entry</small></span></label>",
+            PageRequestForm.FOR_GOOD));
   }
 
   private static Html holdTime(ActionForm.Choice time) {
     return Html.of(
         "<label><input type=\"radio\" name=\"with\" value=\"{}\"{}><span>{}</span></label>",
         time.value(),
-        Html.when(time.equals(ActionForm.HOLD_TIMES.getFirst()), new Html(" checked")),
+        Html.onlyIf(time.equals(ActionForm.HOLD_TIMES.getFirst()), " checked"),
         time.text());
   }
 }

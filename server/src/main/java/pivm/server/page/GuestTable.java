@@ -103,7 +103,7 @@ final class GuestTable {
         guest.vmid(),
         guest.vmid(),
         guest.name(),
-        Html.when(guest.planned(), new Html(" disabled")),
+        Html.onlyIf(guest.planned(), " disabled"),
         guest.vmid());
   }
 
@@ -123,9 +123,7 @@ final class GuestTable {
     }
     return load.diskFull()
         ? new Html("<b class=\"loss\">disk full</b> · ")
-        : Html.when(
-            !load.shortage().isEmpty(),
-            Html.of("<b class=\"stir\" title=\"{}\">slow</b> · ", load.shortage()));
+        : Html.ifAny("<b class=\"stir\" title=\"{}\">slow</b> · ", load.shortage());
   }
 
   private static Html row(GuestLine guest, Html id, Html figures, Html trouble) {
@@ -149,7 +147,7 @@ final class GuestTable {
         state == GuestState.SYNC || state == GuestState.FOREIGN
             ? GuestStateText.title(state)
             : Html.of("{}<strong>{}</strong>", Icons.swatch(state), GuestStateText.title(state)),
-        Html.when(!guest.why().isEmpty(), Html.of(" <span class=\"soft\">{}</span>", guest.why())),
+        Html.ifAny(" <span class=\"soft\">{}</span>", guest.why()),
         next(guest, state));
   }
 

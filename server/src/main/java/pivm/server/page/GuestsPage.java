@@ -79,22 +79,18 @@ public final class GuestsPage {
         : Html.of(
             "<p class=\"words\"><strong>{}</strong>{}</p>",
             CountedNouns.of(nodes.size(), "node"),
-            Html.all(
-                nodes.stream()
-                    .map(node -> Html.of("<a href=\"/nodes/{}\">{}</a>", node, node))
-                    .toList()));
+            Html.each(nodes, node -> Html.of("<a href=\"/nodes/{}\">{}</a>", node, node)));
   }
 
   private static Html others(List<Other> others) {
-    return Html.all(
-        others.stream()
-            .map(one ->
-                Html.of(
-                    "<p class=\"words\"><strong>{}</strong><a href=\"{}\">{}</a></p>",
-                    one.kind(),
-                    one.path(),
-                    one.name()))
-            .toList());
+    return Html.each(
+        others,
+        one ->
+            Html.of(
+                "<p class=\"words\"><strong>{}</strong><a href=\"{}\">{}</a></p>",
+                one.kind(),
+                one.path(),
+                one.name()));
   }
 
   /** Returns the address of the list of just these guests. */
@@ -110,13 +106,12 @@ public final class GuestsPage {
         """,
         SelectionPage.PATH,
         GuestTable.selectable(found, frame),
-        Html.when(
+        Html.onlyIf(
             all > 1,
-            Html.of(
-                "<a href=\"{}?of={}\">Act on all {}</a>",
-                SelectionPage.PATH,
-                found.all().text(),
-                all)));
+            "<a href=\"{}?of={}\">Act on all {}</a>",
+            SelectionPage.PATH,
+            found.all().text(),
+            all));
   }
 
   private static Html turning(SearchResult found) {

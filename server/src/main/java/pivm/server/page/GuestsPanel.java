@@ -53,19 +53,17 @@ final class GuestsPanel {
         <table><thead><tr><th scope="col">Name</th><th scope="col" class="on-desk">State</th><th scope="col" class="if-room">Address</th><th scope="col">CPU</th><th scope="col">Memory</th><th scope="col" class="on-desk">Disk</th><th scope="col">Backup</th><th scope="col" class="on-desk"><span class="hide">Console</span></th></tr></thead>{}</table>{}
         <div class="roster-key">{}<p><i class="mark ct"></i> container <i class="mark"></i> VM</p></div>
         """,
-        Html.all(
-            rows.entrySet().stream()
-                .map(node ->
-                    Html.of(
-                        "<tbody>{}{}</tbody>",
-                        Html.when(grouped, heading(node.getKey())),
-                        Html.all(node.getValue())))
-                .toList()),
-        Html.when(
+        Html.each(
+            rows.entrySet(),
+            node ->
+                Html.of(
+                    "<tbody>{}{}</tbody>",
+                    Html.when(grouped, heading(node.getKey())),
+                    Html.all(node.getValue()))),
+        Html.onlyIf(
             guests.size() < seen.guests().size(),
-            Html.of(
-                "<p class=\"roster-key\"><a href=\"/guests\">{} more</a></p>",
-                NumberText.of(seen.guests().size() - guests.size()))),
+            "<p class=\"roster-key\"><a href=\"/guests\">{} more</a></p>",
+            NumberText.of(seen.guests().size() - guests.size())),
         OverviewPage.balance(seen));
   }
 
@@ -114,13 +112,10 @@ final class GuestsPanel {
     } else if (!one.guest().running()) {
       return Html.of("{}", one.guest().power());
     }
-    return Html.when(
+    return Html.onlyIf(
         one.uptime().isPositive(),
-        Html.of(
-            "<span class=\"soft\">{}</span>",
-            one.uptime().toMinutes() == 0
-                ? "just started"
-                : "up " + SpelledTime.roughly(one.uptime())));
+        "<span class=\"soft\">{}</span>",
+        one.uptime().toMinutes() == 0 ? "just started" : "up " + SpelledTime.roughly(one.uptime()));
   }
 
   private static Html load(GuestUse one, boolean container) {

@@ -52,16 +52,14 @@ public final class HistoryPage {
     HistoryView.Totals totals = seen.totals();
     return Html.of(
         "{}{}Checked {}.",
-        Html.when(
+        Html.onlyIf(
             totals.failed() > 0,
-            Html.of(
-                "<a class=\"loss\" href=\"/history?q=failed\">{} had failures.</a> ",
-                CountedNouns.of(totals.failed(), "run"))),
-        Html.when(
+            "<a class=\"loss\" href=\"/history?q=failed\">{} had failures.</a> ",
+            CountedNouns.of(totals.failed(), "run")),
+        Html.onlyIf(
             totals.unkept() > 0,
-            Html.of(
-                "<b class=\"stir\">{} in the manifests yet.</b> ",
-                CountedNouns.of(totals.unkept(), "isn’t", "aren’t"))),
+            "<b class=\"stir\">{} in the manifests yet.</b> ",
+            CountedNouns.of(totals.unkept(), "isn’t", "aren’t")),
         MomentText.past(seen.checked()));
   }
 
@@ -81,7 +79,7 @@ public final class HistoryPage {
     return Html.of(
         "<a href=\"{}\"{}>{}{} <small>{}</small></a>",
         seen.search().from(source).address(),
-        Html.when(source == seen.search().source(), new Html(" aria-current=\"true\"")),
+        Html.onlyIf(source == seen.search().source(), " aria-current=\"true\""),
         source == null ? Html.NONE : Icons.icon(ChangeFeed.icon(source)),
         name,
         seen.changes().reading() ? "" : NumberText.of(number));
@@ -96,14 +94,12 @@ public final class HistoryPage {
         <form action="/history" role="search" aria-label="Changes"><input type="hidden" name="source" value="{}">{}<input type="search" name="q" value="{}" aria-label="Search the changes" placeholder="Guest, field, value or day"><select name="by" aria-label="By">{}</select><select name="days" aria-label="Since">{}</select><button>Filter</button></form>
         """,
         search.sourceWord(),
-        Html.when(
+        Html.onlyIf(
             search.vmid() != 0,
-            Html.of("<input type=\"hidden\" name=\"vmid\" value=\"{}\">", search.vmid())),
+            "<input type=\"hidden\" name=\"vmid\" value=\"{}\">",
+            search.vmid()),
         search.words(),
-        Html.all(
-            people.stream()
-                .map(one -> option(one, one.isEmpty() ? "by anyone" : one, search.by()))
-                .toList()),
+        Html.each(people, one -> option(one, one.isEmpty() ? "by anyone" : one, search.by())),
         Html.all(
             Stream.of(0, 1, 7, 30, search.days())
                 .distinct()
@@ -119,7 +115,7 @@ public final class HistoryPage {
     return Html.of(
         "<option value=\"{}\"{}>{}</option>",
         value,
-        Html.when(value.equals(chosen), new Html(" selected")),
+        Html.onlyIf(value.equals(chosen), " selected"),
         text);
   }
 

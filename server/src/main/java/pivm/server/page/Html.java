@@ -1,6 +1,7 @@
 package pivm.server.page;
 
 import java.util.Collection;
+import java.util.function.Function;
 import pivm.engine.report.PrintableText;
 
 /**
@@ -48,5 +49,25 @@ public record Html(String markup) {
   /** Returns the HTML if the condition is true; otherwise returns an empty fragment. */
   public static Html when(boolean condition, Html piece) {
     return condition ? piece : NONE;
+  }
+
+  /** Fills a template as {@link #of} does, but only if the condition is true. */
+  public static Html onlyIf(boolean condition, String template, Object... parts) {
+    return condition ? of(template, parts) : NONE;
+  }
+
+  /** Puts a text or a fragment into a template, which is left out if that part is empty. */
+  public static Html ifAny(String template, Object part) {
+    return onlyIf(!part.equals("") && !part.equals(NONE), template, part);
+  }
+
+  /** Renders the items one after the other. */
+  public static <T> Html each(Collection<T> items, Function<? super T, Html> render) {
+    return all(items.stream().map(render).toList());
+  }
+
+  /** Repeats a template for each value. */
+  public static Html repeat(String template, Collection<?> values) {
+    return each(values, value -> of(template, value));
   }
 }

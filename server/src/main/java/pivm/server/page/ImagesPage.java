@@ -43,7 +43,7 @@ public final class ImagesPage {
         ResourceKinds.IMAGES.path(),
         SpelledTime.passed(Duration.ofSeconds(seen.asked())),
         storages(seen.places()),
-        Html.all(seen.places().stream().map(ImagesPage::place).toList()),
+        Html.each(seen.places(), ImagesPage::place),
         Html.all(
             seen.images().stream()
                 .sorted(Comparator.comparing(ImagesPage::isPresent))
@@ -100,7 +100,7 @@ public final class ImagesPage {
         image.newest().equals(image.version()) || image.newest().isEmpty()
             ? Html.NONE
             : Html.of("<small>newest: <strong>{}</strong></small>", image.newest()),
-        Html.all(places.stream().map(place -> cell(image, place)).toList()),
+        Html.each(places, place -> cell(image, place)),
         image.size() == 0 ? "" : SpelledNumbers.roughly(image.size()),
         String.join(", ", image.usedBy()),
         state(image),
@@ -153,11 +153,9 @@ public final class ImagesPage {
                     SpelledNumbers.roughly(image.size()),
                     image.note()))
             .toList();
-    return lines.isEmpty()
-        ? Html.NONE
-        : Html.of(
-            "<section class=\"panel padded\"><h2>Obsolete</h2><ul class=\"list tight\">{}</ul></section>",
-            Html.all(lines));
+    return Html.ifAny(
+        "<section class=\"panel padded\"><h2>Obsolete</h2><ul class=\"list tight\">{}</ul></section>",
+        Html.all(lines));
   }
 
   private static Html fetch(long missing) {

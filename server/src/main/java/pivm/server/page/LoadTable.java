@@ -69,16 +69,13 @@ final class LoadTable {
         flags(HOUR),
         flags(DAY),
         flags(WEEK),
-        Html.all(charts.stream().map(this::row).toList()),
+        Html.each(charts, this::row),
         axis(HOUR, MomentText::clock),
         axis(DAY, MomentText::clock),
         axis(WEEK, at -> MomentText.weekday(LocalDate.ofInstant(at, ZoneId.systemDefault()))),
-        Html.when(
-            !moments.isEmpty(),
-            Html.of(
-                "<ol class=\"load-key\" aria-label=\"Marked on the charts\">{}</ol>",
-                Html.all(
-                    moments.stream().map(one -> Html.of("<li>{}</li>", one.label())).toList()))));
+        Html.ifAny(
+            "<ol class=\"load-key\" aria-label=\"Marked on the charts\">{}</ol>",
+            Html.each(moments, one -> Html.of("<li>{}</li>", one.label()))));
   }
 
   private Html axis(Duration length, Function<Instant, String> text) {
@@ -89,16 +86,15 @@ final class LoadTable {
   }
 
   private Html flags(Duration length) {
-    return Html.when(
+    return Html.onlyIf(
         !moments.isEmpty(),
-        Html.of(
-            "<svg class=\"load-flags\" aria-hidden=\"true\">{}</svg>",
-            within(
-                length,
-                (number, x) ->
-                    Html.of(
-                        "<circle cx=\"{}%\" cy=\"9\" r=\"9\"/><text x=\"{}%\" y=\"13\">{}</text>",
-                        x, x, number))));
+        "<svg class=\"load-flags\" aria-hidden=\"true\">{}</svg>",
+        within(
+            length,
+            (number, x) ->
+                Html.of(
+                    "<circle cx=\"{}%\" cy=\"9\" r=\"9\"/><text x=\"{}%\" y=\"13\">{}</text>",
+                    x, x, number)));
   }
 
   /**
@@ -122,7 +118,7 @@ final class LoadTable {
   private Html row(Chart chart) {
     return Html.of(
         "<tr{}><th scope=\"row\">{}<br><strong>{}</strong> <small>{}</small></th><td>{}</td><td><small class=\"load-scale\">{}</small>{}</td><td>{}</td></tr>",
-        Html.when(chart.unusual(), new Html(" class=\"is-short\"")),
+        Html.onlyIf(chart.unusual(), " class=\"is-short\""),
         chart.title(),
         chart.now(),
         chart.note(),
@@ -171,8 +167,7 @@ final class LoadTable {
         area.append(line, start, line.length()).append('V').append(HEIGHT).append('z');
       }
     }
-    return Html.when(
-        !line.isEmpty(),
-        Html.of("<g class=\"{}\"><path d=\"{}\"/><path d=\"{}\"/></g>", style, area, line));
+    return Html.onlyIf(
+        !line.isEmpty(), "<g class=\"{}\"><path d=\"{}\"/><path d=\"{}\"/></g>", style, area, line);
   }
 }

@@ -32,32 +32,27 @@ public final class MaintenancePage {
     return Html.of(
         "<header class=\"lead\"><h1>{}</h1>{}</header>{}{}{}{}{}{}{}",
         seen.headline().replace('\'', '’'),
-        Html.when(!seen.state().isEmpty(), Html.of("<p>{}.</p>", sentence(seen.state()))),
-        Html.all(
-            seen.obstacles().stream()
-                .map(one -> Html.of("<p class=\"refusal\">{}.</p>", sentence(one)))
-                .toList()),
+        Html.onlyIf(!seen.state().isEmpty(), "<p>{}.</p>", sentence(seen.state())),
+        Html.each(seen.obstacles(), one -> Html.of("<p class=\"refusal\">{}.</p>", sentence(one))),
         scheduled(seen, frame),
         MaintenanceMap.of(seen, stuck),
         Html.when(seen.acts(), form(seen, stuck, frame)),
-        Html.when(
+        Html.onlyIf(
             !seen.returns() && !seen.state().isEmpty(),
-            Html.of(
-                "{}<p class=\"after\"><a href=\"/outages\">What if another node fails now?</a></p>",
-                backButton(seen.node(), !seen.acts()))),
+            "{}<p class=\"after\"><a href=\"/outages\">What if another node fails now?</a></p>",
+            backButton(seen.node(), !seen.acts())),
         routes(seen),
         facts(seen));
   }
 
   private static Html scheduled(MaintenanceView seen, PageFrame frame) {
-    return Html.when(
+    return Html.onlyIf(
         !seen.scheduled().isEmpty(),
-        Html.of(
-            "<form class=\"with-note\" method=\"post\" action=\"/nodes/{}/{}\">{}<strong>{}.</strong><button name=\"do\" value=\"cancel\">Cancel</button></form>",
-            seen.node(),
-            seen.returns() ? "back" : "empty",
-            frame.field(),
-            seen.scheduled()));
+        "<form class=\"with-note\" method=\"post\" action=\"/nodes/{}/{}\">{}<strong>{}.</strong><button name=\"do\" value=\"cancel\">Cancel</button></form>",
+        seen.node(),
+        seen.returns() ? "back" : "empty",
+        frame.field(),
+        seen.scheduled());
   }
 
   /** Bringing a node back into service can only be postponed if a guest would have to restart. */
@@ -65,11 +60,10 @@ public final class MaintenancePage {
     boolean waits =
         !seen.returns()
             || seen.guestMoves().stream().anyMatch(move -> move.restarts() || move.movesInWindow());
-    return Html.when(
+    return Html.onlyIf(
         waits && !seen.window().isEmpty(),
-        Html.of(
-            "<button name=\"do\" value=\"window\">{}</button><small>in the maintenance window</small>",
-            sentence(seen.window())));
+        "<button name=\"do\" value=\"window\">{}</button><small>in the maintenance window</small>",
+        sentence(seen.window()));
   }
 
   /** The button on a node's page. */
@@ -79,13 +73,12 @@ public final class MaintenancePage {
             "{}<p><a href=\"/nodes/{}/empty\">Can it be switched off?</a></p>",
             backButton(node.name(), true),
             node.name())
-        : Html.when(
+        : Html.onlyIf(
             node.online(),
-            Html.of(
-                "<div class=\"with-note after\"><a class=\"button\""
-                    + " href=\"/nodes/{}/empty\">Maintenance</a><small>shows where each guest"
-                    + " goes; changes nothing yet</small></div>",
-                node.name()));
+            "<div class=\"with-note after\"><a class=\"button\""
+                + " href=\"/nodes/{}/empty\">Maintenance</a><small>shows where each guest"
+                + " goes; changes nothing yet</small></div>",
+            node.name());
   }
 
   private static Html backButton(String node, boolean main) {
@@ -149,16 +142,14 @@ public final class MaintenancePage {
                 .filter(GuestMoveView::moves)
                 .map(GuestMoveView::vmid)
                 .toList()),
-        Html.when(
+        Html.onlyIf(
             !items.isEmpty(),
-            Html.of(
-                "<h2>Your choice <span>{}</span></h2><ol class=\"list\">{}</ol>",
-                items.size(),
-                Html.all(items))),
-        Html.when(
+            "<h2>Your choice <span>{}</span></h2><ol class=\"list\">{}</ol>",
+            items.size(),
+            Html.all(items)),
+        Html.onlyIf(
             !seen.returns(),
-            new Html(
-                "<input name=\"reason\" maxlength=\"200\" aria-label=\"Reason\" placeholder=\"Reason (shown to others)\">")),
+            "<input name=\"reason\" maxlength=\"200\" aria-label=\"Reason\" placeholder=\"Reason (shown to others)\">"),
         seen.returns() ? "Bring " + seen.node() + " back now" : "Empty " + seen.node() + " now",
         seen.time(),
         later(seen));
@@ -218,7 +209,7 @@ public final class MaintenancePage {
         "<label><input type=\"radio\" name=\"{}\" value=\"{}\" required{}><span>{}<small>{}</small></span></label>",
         name,
         value,
-        Html.when(checked, new Html(" checked")),
+        Html.onlyIf(checked, " checked"),
         label,
         effect);
   }
@@ -237,13 +228,11 @@ public final class MaintenancePage {
                 route,
                 names(moves, false),
                 names(moves, true))));
-    return Html.when(
-        !rows.isEmpty(),
-        Html.of(
-            "<section class=\"panel padded part\"><h2>Where the guests go</h2><table><thead><tr><th"
-                + " scope=\"col\">Node</th><th scope=\"col\">Move and keep running</th><th"
-                + " scope=\"col\">Restart</th></tr></thead><tbody>{}</tbody></table></section>",
-            Html.all(rows)));
+    return Html.ifAny(
+        "<section class=\"panel padded part\"><h2>Where the guests go</h2><table><thead><tr><th"
+            + " scope=\"col\">Node</th><th scope=\"col\">Move and keep running</th><th"
+            + " scope=\"col\">Restart</th></tr></thead><tbody>{}</tbody></table></section>",
+        Html.all(rows));
   }
 
   private static String names(List<GuestMoveView> moves, boolean restarts) {
@@ -264,12 +253,11 @@ public final class MaintenancePage {
   }
 
   private static Html fact(String title, List<String> lines) {
-    return Html.when(
+    return Html.onlyIf(
         !lines.isEmpty(),
-        Html.of(
-            "<section class=\"panel padded\"><h2>{}</h2>{}</section>",
-            title,
-            Html.all(lines.stream().map(line -> Html.of("<p>{}</p>", line)).toList())));
+        "<section class=\"panel padded\"><h2>{}</h2>{}</section>",
+        title,
+        Html.repeat("<p>{}</p>", lines));
   }
 
   /**

@@ -35,11 +35,9 @@ public final class ManagerList {
         "{}{}{}",
         away == null ? Html.NONE : outage(away, "This list shows what was known before."),
         clusters,
-        Html.when(
-            !rows.isEmpty(),
-            Html.of(
-                "<section class=\"panel padded calm-clusters\"><h2>Managers</h2><table><thead><tr><th scope=\"col\">Manager</th><th scope=\"col\">Clusters that you are logged in to</th></tr></thead><tbody>{}</tbody></table></section>",
-                Html.all(rows))));
+        Html.ifAny(
+            "<section class=\"panel padded calm-clusters\"><h2>Managers</h2><table><thead><tr><th scope=\"col\">Manager</th><th scope=\"col\">Clusters that you are logged in to</th></tr></thead><tbody>{}</tbody></table></section>",
+            Html.all(rows)));
   }
 
   static Html outage(Instant since, String age) {

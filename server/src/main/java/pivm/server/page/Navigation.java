@@ -71,17 +71,16 @@ public record Navigation(List<Section> all) {
   }
 
   private static Html menu(List<Section> more, String path, PageHeader banner) {
-    return Html.when(
+    return Html.onlyIf(
         !more.isEmpty(),
-        Html.of(
-            "<details><summary>{}{}</summary><div class=\"panel\">{}</div></details>",
-            more.stream()
-                .filter(one -> one.path().equals(path))
-                .map(one -> "More: " + one.title())
-                .findFirst()
-                .orElse("More"),
-            Icons.icon("i-down"),
-            links(more, path, banner)));
+        "<details><summary>{}{}</summary><div class=\"panel\">{}</div></details>",
+        more.stream()
+            .filter(one -> one.path().equals(path))
+            .map(one -> "More: " + one.title())
+            .findFirst()
+            .orElse("More"),
+        Icons.icon("i-down"),
+        links(more, path, banner));
   }
 
   private static Html links(List<Section> sections, String path, PageHeader banner) {
@@ -101,15 +100,15 @@ public record Navigation(List<Section> all) {
   }
 
   private static Html questions(PageHeader banner) {
-    return Html.when(
-        banner.questions() > 0, Html.of(" <b title=\"need approval\">{}</b>", banner.questions()));
+    return Html.onlyIf(
+        banner.questions() > 0, " <b title=\"need approval\">{}</b>", banner.questions());
   }
 
   private static Html link(Section target, boolean isCurrent, Html label) {
     return Html.of(
         "<a href=\"{}\"{}>{}</a>",
         target.path(),
-        Html.when(isCurrent, new Html(" aria-current=\"page\"")),
+        Html.onlyIf(isCurrent, " aria-current=\"page\""),
         label);
   }
 }

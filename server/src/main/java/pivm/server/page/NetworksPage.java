@@ -35,11 +35,10 @@ public final class NetworksPage {
         seen.declared()
             ? "Nodes are changed one at a time. You have to confirm the change on each node before the next node is changed."
             : "To manage them with PIVM, declare them in " + ResourceKinds.NETWORK.path() + ".",
-        Html.all(seen.nodes().stream().map(NetworksPage::row).toList()),
-        Html.when(
+        Html.each(seen.nodes(), NetworksPage::row),
+        Html.onlyIf(
             seen.nodes().stream().anyMatch(Node::reverts),
-            new Html(
-                "<p class=\"small soft after\"><strong>Revert</strong> restores the network configuration that was in place before the last confirmed change. A revert also has to be confirmed.</p>")),
+            "<p class=\"small soft after\"><strong>Revert</strong> restores the network configuration that was in place before the last confirmed change. A revert also has to be confirmed.</p>"),
         differ.isEmpty() ? Html.NONE : next(differ));
   }
 
@@ -74,7 +73,7 @@ public final class NetworksPage {
     return Html.of(
         "<tr{}><th scope=\"row\">{}</th><td>{}</td><td>{}</td><td>{}</td><td class=\"do"
             + " slim\">{}</td></tr>",
-        Html.when(open != null, new Html(" class=\"hot\"")),
+        Html.onlyIf(open != null, " class=\"hot\""),
         node.name(),
         String.join(", ", node.interfaces().stream().map(Card::name).toList()),
         String.join(
@@ -114,10 +113,7 @@ public final class NetworksPage {
                 Html.of(
                     "<h3 class=\"after\">{}</h3><ul>{}</ul>",
                     node.name(),
-                    Html.all(
-                        node.differences().stream()
-                            .map(one -> Html.of("<li>{}</li>", one))
-                            .toList())))
+                    Html.repeat("<li>{}</li>", node.differences())))
             .toList();
     return Html.of(
         """
@@ -195,11 +191,9 @@ public final class NetworksPage {
                       "<set attributeName=\"visibility\" to=\"visible\" begin=\"{}s\""
                           + " dur=\"1s\"/>{}",
                       begin,
-                      Html.when(
+                      Html.onlyIf(
                           begin == 0,
-                          new Html(
-                              "<set attributeName=\"visibility\" to=\"hidden\""
-                                  + " begin=\"1s\"/>")))));
+                          "<set attributeName=\"visibility\" to=\"hidden\"" + " begin=\"1s\"/>"))));
     }
     return Html.of(
         "<svg class=\"clock\" viewBox=\"0 0 250 145\" aria-hidden=\"true\">{}</svg>",

@@ -72,7 +72,7 @@ public final class NewGuestPage {
         places("storage", seen.storages()),
         text("disk", "Disk, GiB", "8", new Html(" inputmode=\"numeric\"")),
         places("node", seen.nodes()),
-        Html.all(seen.bridges().stream().map(one -> option("bridge", one, one)).toList()),
+        Html.each(seen.bridges(), one -> option("bridge", one, one)),
         text("vlan", "VLAN", "", new Html(" inputmode=\"numeric\" placeholder=\"none\"")),
         text(
             "address", "IP address", "", new Html(" placeholder=\"DHCP\""), "such as 10.0.0.53/24"),
@@ -98,12 +98,11 @@ public final class NewGuestPage {
         """,
         PASSWORD,
         REPEATED,
-        Html.when(
+        Html.onlyIf(
             !encrypted.isEmpty(),
-            Html.of(
-                "<div class=\"boxes wide-field\"><label class=\"wide-field\"><input type=\"checkbox\" name=\"{}\" value=\"{}\" checked>Use the password that you have typed</label></div>",
-                ENCRYPTED,
-                encrypted)));
+            "<div class=\"boxes wide-field\"><label class=\"wide-field\"><input type=\"checkbox\" name=\"{}\" value=\"{}\" checked>Use the password that you have typed</label></div>",
+            ENCRYPTED,
+            encrypted));
   }
 
   private Html text(String name, String title, String usual, Html more) {
@@ -119,7 +118,7 @@ public final class NewGuestPage {
         name,
         sent.getOrDefault(name, usual),
         more,
-        Html.when(!hint.isEmpty(), Html.of("<small>{}</small>", hint)));
+        Html.ifAny("<small>{}</small>", hint));
   }
 
   private Html group(String title, List<String> volumes) {
@@ -128,10 +127,7 @@ public final class NewGuestPage {
         : Html.of(
             "<optgroup label=\"{}\">{}</optgroup>",
             title,
-            Html.all(
-                volumes.stream()
-                    .map(one -> option("template", one, one.replaceFirst(".*/", "")))
-                    .toList()));
+            Html.each(volumes, one -> option("template", one, one.replaceFirst(".*/", ""))));
   }
 
   private Html places(String name, List<Place> places) {
@@ -147,38 +143,28 @@ public final class NewGuestPage {
     return Html.of(
         "<option value=\"{}\"{}>{}</option>",
         value,
-        Html.when(value.equals(sent.get(field)), new Html(" selected")),
+        Html.onlyIf(value.equals(sent.get(field)), " selected"),
         text);
   }
 
   private Html declared() {
-    return Html.when(
-        !seen.declared().isEmpty(),
-        Html.of(
-            "<optgroup label=\"Declared images, in their newest version\">{}</optgroup>",
-            Html.all(
-                seen.declared().stream()
-                    .map(one ->
-                        option(
-                            "template",
-                            one.sample() + " " + one.name(),
-                            one.name()
-                                + (one.sample().contains(":vztmpl/") ? ", container" : ", VM")))
-                    .toList())));
+    return Html.ifAny(
+        "<optgroup label=\"Declared images, in their newest version\">{}</optgroup>",
+        Html.each(
+            seen.declared(),
+            one ->
+                option(
+                    "template",
+                    one.sample() + " " + one.name(),
+                    one.name() + (one.sample().contains(":vztmpl/") ? ", container" : ", VM"))));
   }
 
   private Html clones() {
-    return Html.when(
-        !seen.sources().isEmpty(),
-        Html.of(
-            "<optgroup label=\"Clones, with their template’s memory, cores, disks and network\">{}</optgroup>",
-            Html.all(
-                seen.sources().stream()
-                    .map(one ->
-                        option(
-                            "template",
-                            one.type() + "/" + one.vmid(),
-                            one.vmid() + " " + one.name()))
-                    .toList())));
+    return Html.ifAny(
+        "<optgroup label=\"Clones, with their template’s memory, cores, disks and network\">{}</optgroup>",
+        Html.each(
+            seen.sources(),
+            one ->
+                option("template", one.type() + "/" + one.vmid(), one.vmid() + " " + one.name())));
   }
 }

@@ -126,10 +126,7 @@ final class NodeMap {
     double tallest = nodes.stream().mapToDouble(NodeMap::drawn).max().orElse(largest);
     return Html.of(
         "<div class=\"cells\">{}</div>",
-        Html.all(
-            ordered(nodes).stream()
-                .map(node -> NodeTexture.found(node, row, tallest, words))
-                .toList()));
+        Html.each(ordered(nodes), node -> NodeTexture.found(node, row, tallest, words)));
   }
 
   /** Sorts nodes naturally: {@code pve-9} before {@code pve-10}. */

@@ -24,10 +24,11 @@ public final class NodePage {
         guests(seen),
         Html.when(seen.maintains(), MaintenancePage.button(node)),
         ActionControls.section(seen.forms()),
-        Html.when(
+        Html.onlyIf(
             node.online(),
-            Html.of(
-                "<p><a href=\"/outages#{}\">What if {} fails?</a></p>", node.name(), node.name())),
+            "<p><a href=\"/outages#{}\">What if {} fails?</a></p>",
+            node.name(),
+            node.name()),
         NodeMap.singleNode(node, seen.guests()));
   }
 
@@ -66,13 +67,12 @@ public final class NodePage {
   /** Guests that need attention are listed first. */
   private static Html guests(NodeDetails seen) {
     List<GuestLine> guests = seen.guests();
-    return Html.when(
+    return Html.onlyIf(
         !guests.isEmpty(),
-        Html.of(
-            "<section class=\"panel padded\"><h2>Guests</h2>{}<p class=\"after\"><a href=\"/guests?q=node:{}\">List all {}</a></p></section>",
-            GuestTable.of(guests.stream().limit(MOST_GUESTS).toList()),
-            seen.node().name(),
-            NumberText.of(guests.size())));
+        "<section class=\"panel padded\"><h2>Guests</h2>{}<p class=\"after\"><a href=\"/guests?q=node:{}\">List all {}</a></p></section>",
+        GuestTable.of(guests.stream().limit(MOST_GUESTS).toList()),
+        seen.node().name(),
+        NumberText.of(guests.size()));
   }
 
   private NodePage() {}

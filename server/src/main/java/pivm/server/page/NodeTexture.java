@@ -138,7 +138,7 @@ final class NodeTexture {
         style.equals(style(GuestState.APPROVAL)) || style.equals(style(GuestState.DIFFERS));
     return Html.of(
         "{}<path class=\"t {}\" d=\"{}\"/>",
-        Html.when(halo, Html.of("<path class=\"t halo\" d=\"{}\"/>", path)),
+        Html.onlyIf(halo, "<path class=\"t halo\" d=\"{}\"/>", path),
         style,
         path);
   }

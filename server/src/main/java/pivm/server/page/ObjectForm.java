@@ -37,11 +37,10 @@ public final class ObjectForm {
             : "Change " + row.subject(seen.name()),
         row.manifest(),
         DatacenterPage.address(row.family().word()),
-        Html.when(
+        Html.onlyIf(
             !adds,
-            Html.of(
-                " · <a href=\"{}\">Who set its values?</a>",
-                ObjectView.address(kind + "/" + seen.name()))),
+            " · <a href=\"{}\">Who set its values?</a>",
+            ObjectView.address(kind + "/" + seen.name())),
         seen.types().isEmpty() || preview.request() != null
             ? preview.beside(DatacenterPage.EDIT, fields)
             : types(kind, seen.types()));
@@ -50,16 +49,15 @@ public final class ObjectForm {
   private static Html types(String kind, List<String> types) {
     return Html.of(
         "<section class=\"part\"><h2>Which type?</h2><p class=\"row\">{}</p></section>",
-        Html.all(
-            types.stream()
-                .map(one ->
-                    Html.of(
-                        "<a class=\"button\" href=\"{}?kind={}&amp;type={}\">{}</a>",
-                        DatacenterPage.EDIT,
-                        kind,
-                        one,
-                        one))
-                .toList()));
+        Html.each(
+            types,
+            one ->
+                Html.of(
+                    "<a class=\"button\" href=\"{}?kind={}&amp;type={}\">{}</a>",
+                    DatacenterPage.EDIT,
+                    kind,
+                    one,
+                    one)));
   }
 
   private ObjectForm() {}

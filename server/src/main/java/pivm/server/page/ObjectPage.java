@@ -21,10 +21,7 @@ public final class ObjectPage {
         "<header class=\"lead\"><h1>The {}{}</h1>{}</header>{}{}",
         seen.title(),
         differs ? " differs from its entry" : "",
-        Html.all(
-            seen.differences().stream()
-                .map(one -> Html.of("<p>An apply would {}</p>", one))
-                .toList()),
+        Html.repeat("<p>An apply would {}</p>", seen.differences()),
         Html.when(differs && seen.answers(), answers(seen, frame)),
         ReasonTables.of(List.of(seen.reasons())));
   }

@@ -16,12 +16,10 @@ public final class OutagesPage {
         """,
         seen.answer(),
         MomentText.past(seen.seen()),
-        Html.all(seen.events().stream().map(OutagesPage::section).toList()),
-        Html.when(
-            !seen.unread().isEmpty(),
-            Html.of(
-                "<section class=\"panel padded\"><h2>Not known</h2><ul class=\"list\">{}</ul></section>",
-                Html.all(seen.unread().stream().map(one -> Html.of("<li>{}</li>", one)).toList()))),
+        Html.each(seen.events(), OutagesPage::section),
+        Html.ifAny(
+            "<section class=\"panel padded\"><h2>Not known</h2><ul class=\"list\">{}</ul></section>",
+            Html.repeat("<li>{}</li>", seen.unread())),
         RebuildSection.of(seen.rebuild()));
   }
 
@@ -30,10 +28,11 @@ public final class OutagesPage {
         "<section id=\"{}\" class=\"panel padded\"><h2>{}</h2>{}<ul class=\"list outcomes\">{}</ul></section>",
         Objects.requireNonNullElse(event.node(), "power-cut"),
         event.headline(),
-        Html.when(
+        Html.onlyIf(
             !event.remarks().isEmpty(),
-            Html.of("<p class=\"soft\">{}</p>", String.join(" ", event.remarks()))),
-        Html.all(event.rows().stream().map(OutagesPage::row).toList()));
+            "<p class=\"soft\">{}</p>",
+            String.join(" ", event.remarks())),
+        Html.each(event.rows(), OutagesPage::row));
   }
 
   private static Html row(OutcomeRow row) {

@@ -69,10 +69,8 @@ public final class OverviewPage {
     return Html.all(
         List.of(
             RecentRun.summary(seen),
-            seen.window().isEmpty()
-                ? Html.NONE
-                : Html.of(
-                    "<section><h2>Next maintenance window</h2><p>{}</p></section>", seen.window()),
+            Html.ifAny(
+                "<section><h2>Next maintenance window</h2><p>{}</p></section>", seen.window()),
             Html.when(seen.facts().forecasts(), outages(seen.facts().outages())),
             facts("Also managed", seen.facts().managed()),
             seen.git() == null ? Html.NONE : hold(seen, frame),
@@ -121,7 +119,7 @@ public final class OverviewPage {
   }
 
   private static Html paragraph(String text) {
-    return text.isEmpty() ? Html.NONE : Html.of("<p>{}</p>", text);
+    return Html.ifAny("<p>{}</p>", text);
   }
 
   /** Explains how an outage affects the data shown on the page. */
@@ -136,19 +134,16 @@ public final class OverviewPage {
   }
 
   private static Html tags(List<Count> tags) {
-    return tags.isEmpty()
-        ? Html.NONE
-        : Html.of(
-            "<nav class=\"words\" aria-label=\"Tags\"><strong>Tags</strong>{}</nav>",
-            Html.all(
-                tags.stream()
-                    .map(tag ->
-                        Html.of(
-                            "<a href=\"/guests?q=tag:{}\">{} <span>{}</span></a>",
-                            GuestsPage.query(tag.word()),
-                            tag.word(),
-                            NumberText.of(tag.number())))
-                    .toList()));
+    return Html.ifAny(
+        "<nav class=\"words\" aria-label=\"Tags\"><strong>Tags</strong>{}</nav>",
+        Html.each(
+            tags,
+            tag ->
+                Html.of(
+                    "<a href=\"/guests?q=tag:{}\">{} <span>{}</span></a>",
+                    GuestsPage.query(tag.word()),
+                    tag.word(),
+                    NumberText.of(tag.number()))));
   }
 
   private static Html outages(List<Fact> outages) {
@@ -170,8 +165,8 @@ public final class OverviewPage {
                         one.subject(),
                         one.sentence()))
             .toList();
-    return Html.when(
-        !facts.isEmpty(), Html.of("<section><h2>{}</h2>{}</section>", title, Html.all(lines)));
+    return Html.onlyIf(
+        !facts.isEmpty(), "<section><h2>{}</h2>{}</section>", title, Html.all(lines));
   }
 
   /** Lets administrators pause all changes, for example to work manually in an emergency. */
@@ -209,8 +204,7 @@ public final class OverviewPage {
             .map(one ->
                 Html.of("<p>Scheduled: <a href=\"/plans/{}\">{}</a></p>", one.id(), one.title()))
             .toList();
-    return Html.when(
-        !lines.isEmpty(), Html.of("<section><h2>Later</h2>{}</section>", Html.all(lines)));
+    return Html.ifAny("<section><h2>Later</h2>{}</section>", Html.all(lines));
   }
 
   private static Html assistants(Assistants now, PageFrame frame) {
@@ -221,7 +215,7 @@ public final class OverviewPage {
         now.may(),
         frame.field(),
         now.stopped() ? "resume" : "stop",
-        Html.when(!now.stopped(), new Html(" class=\"danger\"")),
+        Html.onlyIf(!now.stopped(), " class=\"danger\""),
         now.stopped() ? "Let them continue" : "Stop all assistants");
   }
 

@@ -68,9 +68,7 @@ public record PageFrame(
                 "{}{}", ClusterNotice.above(body, banner), Html.when(banner.simulated(), INVENTED)),
             Icons.LOGO,
             banner.cluster(),
-            Html.when(
-                banner.others(),
-                new Html("<a class=\"others\" href=\"/clusters\">All clusters</a>")),
+            Html.onlyIf(banner.others(), "<a class=\"others\" href=\"/clusters\">All clusters</a>"),
             visitor == null ? Html.NONE : navigation(path, visitor),
             visitor == null ? Html.NONE : new Html(" data-live=\"idle\""),
             Html.of("{}{}", links.sections(path, banner), body))
@@ -108,12 +106,11 @@ public record PageFrame(
         """,
         links.tabs(path, banner),
         Icons.icon("see"),
-        Html.when(
+        Html.onlyIf(
             !banner.proxmox().isEmpty(),
-            Html.of(
-                "<a class=\"to-proxmox\" href=\"{}\" target=\"_blank\" rel=\"noopener\">Proxmox{}</a>",
-                GuestPage.console(banner.proxmox(), this),
-                Icons.icon("i-out"))),
+            "<a class=\"to-proxmox\" href=\"{}\" target=\"_blank\" rel=\"noopener\">Proxmox{}</a>",
+            GuestPage.console(banner.proxmox(), this),
+            Icons.icon("i-out")),
         field(),
         user.user());
   }

@@ -56,15 +56,15 @@ public final class Pages {
         """,
         loginOptions.cluster(),
         account(loginOptions),
-        refusal.isEmpty() ? Html.NONE : Html.of("<p class=\"loss\" role=\"alert\">{}</p>", refusal),
+        Html.ifAny("<p class=\"loss\" role=\"alert\">{}</p>", refusal),
         to,
         user,
         here.size() < 2
             ? Html.NONE
             : Html.of(
                 "<label for=\"r\">Realm</label><select id=\"r\" name=\"realm\">{}</select>",
-                Html.all(here.stream().map(Pages::realm).toList())),
-        Html.when(code, new Html(" required autofocus")),
+                Html.each(here, Pages::realm)),
+        Html.onlyIf(code, " required autofocus"),
         Html.all(
             loginOptions.realms().stream()
                 .filter(Realm::openId)
@@ -112,7 +112,7 @@ public final class Pages {
     return Html.of(
         "<header class=\"lead\"><h1>{}</h1>{}<p><a href=\"/\">Back to the overview</a></p></header>",
         sentence,
-        next.isEmpty() ? Html.NONE : Html.of("<p>{}</p>", next));
+        Html.ifAny("<p>{}</p>", next));
   }
 
   private Pages() {}

@@ -51,17 +51,15 @@ final class PlanForm {
         plan.request().isAll()
             ? "Nothing else is changed."
             : "Only the changes listed here are made.",
-        Html.when(
+        Html.onlyIf(
             declines,
-            Html.of(
-                "<div class=\"with-note\"><small>changes nothing</small><button form=\"decline\""
-                    + " name=\"question\" value=\"\">{}</button></div>",
-                may.size() == 1 ? "Decline" : may.size() == 2 ? "Decline both" : "Decline all")),
-        Html.when(
+            "<div class=\"with-note\"><small>changes nothing</small><button form=\"decline\""
+                + " name=\"question\" value=\"\">{}</button></div>",
+            may.size() == 1 ? "Decline" : may.size() == 2 ? "Decline both" : "Decline all"),
+        Html.onlyIf(
             declines,
-            Html.of(
-                "<form id=\"decline\" method=\"post\" action=\"/decline\">{}</form>",
-                frame.field())));
+            "<form id=\"decline\" method=\"post\" action=\"/decline\">{}</form>",
+            frame.field()));
   }
 
   /**
@@ -126,13 +124,12 @@ final class PlanForm {
     return Html.of(
         "{}{}",
         answer,
-        Html.when(
+        Html.onlyIf(
             declines,
-            Html.of(
-                "<p class=\"slim no\"><button form=\"decline\" name=\"question\" value=\"{}\""
-                    + " aria-label=\"Decline: {}\">Decline</button></p>",
-                question.id(),
-                question.text())));
+            "<p class=\"slim no\"><button form=\"decline\" name=\"question\" value=\"{}\""
+                + " aria-label=\"Decline: {}\">Decline</button></p>",
+            question.id(),
+            question.text()));
   }
 
   /** True if the user has just ticked the guests, and is only asked whether to disturb them. */

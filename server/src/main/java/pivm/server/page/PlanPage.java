@@ -67,7 +67,7 @@ public final class PlanPage {
         consequences(plan.consequences(), ConnectionFigure.ofPlan(plan.connections())),
         RootEffectList.of(plan.asRoot()),
         Html.all(parts),
-        Html.all(plan.noteSections().stream().map(PlanPage::noteSection).toList()),
+        Html.each(plan.noteSections(), PlanPage::noteSection),
         buttonOnly ? PlanForm.applyButton(plan, frame) : ActionControls.trial(plan.trial()),
         seen == null || plan.commit() == null ? Html.NONE : manual(seen),
         seen == null ? Html.NONE : map(plan, seen),
@@ -91,8 +91,7 @@ public final class PlanPage {
     String refusal = filled.refusal().isEmpty() ? edit.obstacle() : filled.refusal();
     return Html.all(
         List.of(
-            Html.when(
-                !refusal.isEmpty(), Html.of("<p class=\"refusal\" role=\"alert\">{}</p>", refusal)),
+            Html.ifAny("<p class=\"refusal\" role=\"alert\">{}</p>", refusal),
             consequences(plan.consequences(), ConnectionFigure.ofPlan(plan.connections())),
             RootEffectList.of(plan.asRoot()),
             plan.parts().isEmpty()
@@ -108,12 +107,11 @@ public final class PlanPage {
             Html.when(
                 !plan.id().isEmpty() && plan.questions().isEmpty(),
                 PlanForm.applyButton(plan, frame)),
-            Html.when(
+            Html.onlyIf(
                 !edit.lines().isEmpty() && plan.request().edit() != null,
-                Html.of(
-                    "<details class=\"after\"{}><summary>Changes in the manifests</summary>{}</details>",
-                    Html.when(plan.parts().isEmpty(), new Html(" open")),
-                    DraftPreview.diff(edit.lines())))));
+                "<details class=\"after\"{}><summary>Changes in the manifests</summary>{}</details>",
+                Html.onlyIf(plan.parts().isEmpty(), " open"),
+                DraftPreview.diff(edit.lines()))));
   }
 
   /** An outage or a refused commit comes before what the last good reading says. */
@@ -287,10 +285,9 @@ public final class PlanPage {
         tone.equals("loses") ? "loss" : tone.equals("stirs") ? "stir" : "",
         line.predicate(),
         line.place(),
-        line.what().isEmpty() ? Html.NONE : Html.of("<p class=\"field\">{}</p>", line.what()),
-        Html.all(row.rooms().stream().map(PlanPage::room).toList()),
-        Html.all(
-            line.notes().stream().map(note -> Html.of("<p class=\"soft\">{}</p>", note)).toList()),
+        Html.ifAny("<p class=\"field\">{}</p>", line.what()),
+        Html.each(row.rooms(), PlanPage::room),
+        Html.repeat("<p class=\"soft\">{}</p>", line.notes()),
         commits(plan, line),
         reply);
   }
@@ -301,17 +298,16 @@ public final class PlanPage {
   }
 
   private static Html consequences(List<ConsequenceLine> lines, Html picture) {
-    return Html.all(
-        ConsequenceLine.byTitle(lines).entrySet().stream()
-            .map(section ->
-                Html.of(
-                    "<section class=\"panel padded part\"><h2>{}</h2>{}<ul class=\"list\">{}</ul></section>",
-                    section.getKey(),
-                    Html.when(
-                        section.getValue().getFirst().section() == Consequence.Section.CONNECTIONS,
-                        picture),
-                    Html.all(section.getValue().stream().map(PlanPage::consequence).toList())))
-            .toList());
+    return Html.each(
+        ConsequenceLine.byTitle(lines).entrySet(),
+        section ->
+            Html.of(
+                "<section class=\"panel padded part\"><h2>{}</h2>{}<ul class=\"list\">{}</ul></section>",
+                section.getKey(),
+                Html.when(
+                    section.getValue().getFirst().section() == Consequence.Section.CONNECTIONS,
+                    picture),
+                Html.each(section.getValue(), PlanPage::consequence)));
   }
 
   private static Html consequence(ConsequenceLine line) {
@@ -335,7 +331,7 @@ public final class PlanPage {
     return Html.of(
         "<section class=\"panel padded part\"><h2>{}</h2><ul class=\"list\">{}</ul></section>",
         section.title(),
-        Html.all(section.lines().stream().map(line -> Html.of("<li>{}</li>", line)).toList()));
+        Html.repeat("<li>{}</li>", section.lines()));
   }
 
   private static Html room(Room room) {
@@ -357,7 +353,7 @@ public final class PlanPage {
                 + " after\">{}</ul></section>",
             seen.drifts().size() == 1 ? "This guest stays" : "These guests stay",
             seen.drifts().size() == 1 ? "it is" : "they are",
-            Html.all(seen.drifts().stream().map(PlanPage::manual).toList()));
+            Html.each(seen.drifts(), PlanPage::manual));
   }
 
   private static Html manual(Drift one) {
@@ -455,7 +451,7 @@ public final class PlanPage {
         Icons.pin(number, tone(line.sign())),
         line.names(),
         line.place(),
-        line.what().isEmpty() ? Html.NONE : Html.of("<p>{}</p>", line.what()),
+        Html.ifAny("<p>{}</p>", line.what()),
         Html.all(notes),
         word(line));
   }

@@ -40,11 +40,10 @@ public final class ProposalPage {
             ? Html.of(
                 "<div class=\"preview\">{}</div>{}",
                 PlanPage.ofEdit(plan, frame, FormValues.NOTHING),
-                Html.when(
+                Html.onlyIf(
                     line.page().matches("https?://\\S+"),
-                    Html.of(
-                        "<p><a href=\"{}\" rel=\"noopener\">Go to the pull request</a></p>",
-                        line.page())))
+                    "<p><a href=\"{}\" rel=\"noopener\">Go to the pull request</a></p>",
+                    line.page()))
             : Html.of(
                 "<section class=\"panel padded\"><h2>After the merge</h2><p>{}</p>{}</section><section class=\"panel padded\"><h2>Merge it</h2>{}{}</section>",
                 line.plan(),
@@ -53,14 +52,13 @@ public final class ProposalPage {
                     : DraftPreview.problems(changes),
                 merging(line),
                 ActionControls.obstacle(seen.mergeObstacle())),
-        Html.when(
+        Html.onlyIf(
             seen.mayDiscard(),
-            Html.of(
-                "<form class=\"with-note\" method=\"post\" action=\"/discard\">{}{}{}<button>Discard</button><small>{}</small></form>",
-                frame.field(),
-                FieldInputs.hidden("with", seen.head()),
-                FieldInputs.hidden("of", line.id()),
-                line.page().isEmpty() ? "Deletes its branch." : "Closes its pull request.")),
+            "<form class=\"with-note\" method=\"post\" action=\"/discard\">{}{}{}<button>Discard</button><small>{}</small></form>",
+            frame.field(),
+            FieldInputs.hidden("with", seen.head()),
+            FieldInputs.hidden("of", line.id()),
+            line.page().isEmpty() ? "Deletes its branch." : "Closes its pull request."),
         DraftPreview.diff(changes.lines()),
         ActionControls.obstacle(seen.omitted()));
   }
@@ -77,14 +75,13 @@ public final class ProposalPage {
           new Html("<p class=\"loss\">Conflicts with changes that were merged since</p>");
       case UNKNOWN -> new Html("<p class=\"soft\">Not checked for conflicts</p>");
       case CLEAN ->
-          Html.all(
-              line.rivals().stream()
-                  .map(one ->
-                      Html.of(
-                          "<p class=\"stir\">Conflicts with <a href=\"/proposals/{}\">{}</a></p>",
-                          one.id(),
-                          one.title()))
-                  .toList());
+          Html.each(
+              line.rivals(),
+              one ->
+                  Html.of(
+                      "<p class=\"stir\">Conflicts with <a href=\"/proposals/{}\">{}</a></p>",
+                      one.id(),
+                      one.title()));
     };
   }
 

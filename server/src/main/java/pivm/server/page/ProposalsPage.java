@@ -21,14 +21,10 @@ public final class ProposalsPage {
             : "To propose and review changes, connect a git repository by running: pivm gitops"
                 + " enable",
         Html.when(seen.mayCreate(), NewGuestPage.button()),
-        seen.problem().isEmpty()
-            ? Html.NONE
-            : Html.of("<p class=\"loss\" role=\"alert\">{}</p>", seen.problem()),
-        open.isEmpty()
-            ? Html.NONE
-            : Html.of(
-                "<ul class=\"panel padded list proposals\">{}</ul>",
-                Html.all(open.stream().map(ProposalsPage::line).toList())));
+        Html.ifAny("<p class=\"loss\" role=\"alert\">{}</p>", seen.problem()),
+        Html.ifAny(
+            "<ul class=\"panel padded list proposals\">{}</ul>",
+            Html.each(open, ProposalsPage::line)));
   }
 
   private static String title(ProposalsView seen) {

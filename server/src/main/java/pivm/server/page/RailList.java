@@ -11,17 +11,15 @@ final class RailList {
     List<Html> open = new ArrayList<>();
     List<Html> passed = new ArrayList<>();
     rails.forEach(one -> (one.state() == RailCheck.State.PASSED ? passed : open).add(rail(one)));
-    return Html.when(
+    return Html.onlyIf(
         !rails.isEmpty(),
-        Html.of(
-            "<section class=\"panel padded rails\"><h2>Safety rails</h2>{}{}</section>",
-            Html.when(!open.isEmpty(), Html.of("<ul>{}</ul>", Html.all(open))),
-            Html.when(
-                !passed.isEmpty(),
-                Html.of(
-                    "<details><summary>{} passed</summary><ul>{}</ul></details>",
-                    NumberText.of(passed.size(), "rail"),
-                    Html.all(passed)))));
+        "<section class=\"panel padded rails\"><h2>Safety rails</h2>{}{}</section>",
+        Html.ifAny("<ul>{}</ul>", Html.all(open)),
+        Html.onlyIf(
+            !passed.isEmpty(),
+            "<details><summary>{} passed</summary><ul>{}</ul></details>",
+            NumberText.of(passed.size(), "rail"),
+            Html.all(passed)));
   }
 
   private static Html rail(RailCheck check) {

@@ -44,8 +44,7 @@ record ReasonCell(GuestView seen, String source, Field field, @Nullable FieldRea
           change != null
               ? manual(change)
               : run != null ? Html.of("set by {}", run(run)) : new Html("not set by a PIVM run"),
-          Html.when(
-              !why.place().isEmpty(), Html.of("<small>{}: {}{}</small>", source, declared, people)),
+          Html.onlyIf(!why.place().isEmpty(), "<small>{}: {}{}</small>", source, declared, people),
           change != null && run != null
               ? Html.of("<small>before: {}</small>", run(run))
               : Html.NONE);
@@ -63,7 +62,7 @@ record ReasonCell(GuestView seen, String source, Field field, @Nullable FieldRea
         run == null
             ? new Html("<span class=\"soft\">not set by a PIVM run</span>")
             : Html.of("set by {}", run(run)),
-        Html.when(isInherited, Html.of("<small>{}</small>", declared)));
+        Html.onlyIf(isInherited, "<small>{}</small>", declared));
   }
 
   /** Returns when the field got its current value; empty if it isn't known. */

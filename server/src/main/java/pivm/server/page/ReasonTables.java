@@ -9,18 +9,15 @@ final class ReasonTables {
   private static final int UNFOLDED = 6;
 
   static Html of(List<ReasonTable> tables) {
-    return Html.all(
-        tables.stream()
-            .map(one ->
-                Html.of(
-                    "<section class=\"panel padded\"><h2>{}</h2>{}{}</section>",
-                    one.title(),
-                    FoldedList.of(
-                        "list reasons",
-                        one.rows().stream().map(ReasonTables::row).toList(),
-                        UNFOLDED),
-                    small(one.notes())))
-            .toList());
+    return Html.each(
+        tables,
+        one ->
+            Html.of(
+                "<section class=\"panel padded\"><h2>{}</h2>{}{}</section>",
+                one.title(),
+                FoldedList.of(
+                    "list reasons", one.rows().stream().map(ReasonTables::row).toList(), UNFOLDED),
+                small(one.notes())));
   }
 
   static Html ofGuest(GuestAccess access, int vmid) {
@@ -40,8 +37,7 @@ final class ReasonTables {
   }
 
   private static Html small(List<String> lines) {
-    return Html.all(
-        lines.stream().map(one -> Html.of("<p class=\"small soft\">{}</p>", one)).toList());
+    return Html.repeat("<p class=\"small soft\">{}</p>", lines);
   }
 
   private ReasonTables() {}

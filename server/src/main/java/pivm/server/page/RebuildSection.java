@@ -26,9 +26,9 @@ final class RebuildSection {
         """,
         report.headline(),
         MomentText.past(view.seen()),
-        Html.all(report.sections().stream().map(RebuildSection::section).toList()),
+        Html.each(report.sections(), RebuildSection::section),
         report.time(),
-        Html.all(report.steps().stream().map(RebuildSection::step).toList()));
+        Html.each(report.steps(), RebuildSection::step));
   }
 
   private static Html section(RebuildReport.Section section) {
@@ -36,21 +36,15 @@ final class RebuildSection {
         "<li><strong>{} {}</strong><div>{}</div></li>",
         Html.when(section.alarming(), Icons.icon("no", "stir")),
         section.title(),
-        Html.all(
-            section.rows().stream()
-                .map(row ->
-                    Html.of("<p>{}<small class=\"soft\">{}</small></p>", row.subject(), row.text()))
-                .toList()));
+        Html.each(
+            section.rows(),
+            row ->
+                Html.of("<p>{}<small class=\"soft\">{}</small></p>", row.subject(), row.text())));
   }
 
   private static Html step(RebuildForecast.ManualStep step) {
     return Html.of(
-        "<li>{}{}</li>",
-        step.text(),
-        Html.all(
-            step.commands().stream()
-                .map(command -> Html.of("<br><code>{}</code>", command))
-                .toList()));
+        "<li>{}{}</li>", step.text(), Html.repeat("<br><code>{}</code>", step.commands()));
   }
 
   private RebuildSection() {}

@@ -10,9 +10,10 @@ import pivm.server.service.RunView;
 final class RecentRun {
   /** Summarizes the last run, unless a timeline is shown. */
   static Html summary(Overview seen) {
-    return Html.when(
+    return Html.onlyIf(
         !showsRun(seen) && seen.last() != null,
-        Html.of("<section><h2>Last run</h2><p>{}</p></section>", last(seen.last())));
+        "<section><h2>Last run</h2><p>{}</p></section>",
+        last(seen.last()));
   }
 
   /** A finished run is only shown if no other process has started a run since. */

@@ -39,21 +39,16 @@ public final class RehearsalPage {
         seen.others() == 0 ? "" : CountedNouns.of(seen.others(), "other guest") + " came back. ",
         result.vmid(),
         seen.name(),
-        Html.of(
-            "{}{}",
-            advice(result),
-            Html.all(seen.lacking().stream().map(disk -> lacking(disk, seen)).toList())),
-        Html.when(
+        Html.of("{}{}", advice(result), Html.each(seen.lacking(), disk -> lacking(disk, seen))),
+        Html.onlyIf(
             !result.output().isEmpty(),
-            Html.of(
-                "<h3>Last output</h3><pre tabindex=\"0\">{}</pre>",
-                String.join("\n", result.output()))),
+            "<h3>Last output</h3><pre tabindex=\"0\">{}</pre>",
+            String.join("\n", result.output())),
         Html.all(steps(seen)),
-        Html.when(
+        Html.onlyIf(
             seen.mayRepeat(),
-            Html.of(
-                "<p class=\"with-note row after slim\"><a class=\"button\" href=\"{}\">Rehearse again</a><small>uses the latest backup</small></p>",
-                PageRequestForm.address(new PageRequest(Action.REHEARSE, result.vmid())))));
+            "<p class=\"with-note row after slim\"><a class=\"button\" href=\"{}\">Rehearse again</a><small>uses the latest backup</small></p>",
+            PageRequestForm.address(new PageRequest(Action.REHEARSE, result.vmid()))));
   }
 
   /** A record without its copy only shows whether the copy was restored. */
@@ -111,12 +106,11 @@ public final class RehearsalPage {
               "Its backup option is now enabled, so it will be included in the next backup.";
           case UNKNOWN -> "The copy ran without this disk’s data.";
         },
-        Html.when(
+        Html.onlyIf(
             disk.mayInclude(),
-            Html.of(
-                "<p class=\"with-note\"><a class=\"button main\" href=\"/guests/{}/edit\">Edit the entry</a><small>Add <code>backup=1</code> to {}. This opens a proposal.</small></p>",
-                seen.result().vmid(),
-                disk.key())));
+            "<p class=\"with-note\"><a class=\"button main\" href=\"/guests/{}/edit\">Edit the entry</a><small>Add <code>backup=1</code> to {}. This opens a proposal.</small></p>",
+            seen.result().vmid(),
+            disk.key()));
   }
 
   private static List<Html> steps(RehearsalView seen) {

@@ -17,9 +17,8 @@ final class RestorePointText {
             ? "taken by PIVM before " + OwnSnapshot.Label.of(point.note()).purpose().words()
             : point.note();
     Html note =
-        Html.when(
-            !words.isEmpty() && !words.equals(guest),
-            Html.of("<br><span class=\"soft\">{}</span>", words));
+        Html.onlyIf(
+            !words.isEmpty() && !words.equals(guest), "<br><span class=\"soft\">{}</span>", words);
     return point.snapshot()
         ? Html.of("{}{}{}", point.name(), time.isEmpty() ? "" : ", " + time, note)
         : Html.of(

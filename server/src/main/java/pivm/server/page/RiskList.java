@@ -34,19 +34,19 @@ final class RiskList {
             "At risk",
             rows(facts.dangers().stream().skip(facts.broken()).limit(MOST), false),
             SHOWN),
-        Html.when(more > 0, Html.of("<p class=\"unread\">{} more aren’t listed.</p>", more)),
-        Html.when(
+        Html.onlyIf(more > 0, "<p class=\"unread\">{} more aren’t listed.</p>", more),
+        Html.onlyIf(
             !facts.unchecked().isEmpty(),
-            Html.of("<p class=\"unread\">{}</p>", String.join(" ", facts.unchecked()))));
+            "<p class=\"unread\">{}</p>",
+            String.join(" ", facts.unchecked())));
   }
 
   private static Html section(String title, List<Html> rows, int shown) {
-    return Html.when(
+    return Html.onlyIf(
         !rows.isEmpty(),
-        Html.of(
-            "<section class=\"troubles\"><h2 class=\"hide\">{}</h2>{}</section>",
-            title,
-            FoldedList.of("", rows, shown)));
+        "<section class=\"troubles\"><h2 class=\"hide\">{}</h2>{}</section>",
+        title,
+        FoldedList.of("", rows, shown));
   }
 
   private static List<Html> rows(Stream<Overview.Fact> facts, boolean broken) {
@@ -88,17 +88,17 @@ final class RiskList {
             fact.path(),
             fact.subject(),
             fact.sentence(),
-            Html.when(
+            Html.onlyIf(
                 fact.path().startsWith(TaskLog.PATH) && !fact.remedies().isEmpty(),
-                Html.of(" <a href=\"{}\">Log</a>", fact.path())))
+                " <a href=\"{}\">Log</a>",
+                fact.path()))
         : Html.of("<p><a href=\"{}\">{}</a>: {}</p>", fact.path(), fact.subject(), fact.sentence());
   }
 
   static Html buttons(List<Remedy> remedies) {
-    return Html.all(
-        remedies.stream()
-            .map(one -> Html.of("<a class=\"button\" href=\"{}\">{}</a>", one.path(), one.label()))
-            .toList());
+    return Html.each(
+        remedies,
+        one -> Html.of("<a class=\"button\" href=\"{}\">{}</a>", one.path(), one.label()));
   }
 
   /** Draws a sign around a point. */

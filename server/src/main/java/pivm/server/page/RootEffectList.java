@@ -6,38 +6,27 @@ import pivm.engine.report.root.RootEffect;
 /** What a plan does as root. Nothing is folded away, because root approves all of it. */
 final class RootEffectList {
   static Html of(List<RootEffect> effects) {
-    return Html.when(
+    return Html.onlyIf(
         !effects.isEmpty(),
-        Html.of(
-            "<section class=\"panel padded part as-root\"><h2>{}</h2><ul class=\"list\">{}</ul></section>",
-            RootEffect.HEADING,
-            Html.all(effects.stream().map(RootEffectList::effect).toList())));
+        "<section class=\"panel padded part as-root\"><h2>{}</h2><ul class=\"list\">{}</ul></section>",
+        RootEffect.HEADING,
+        Html.each(effects, RootEffectList::effect));
   }
 
   private static Html effect(RootEffect effect) {
     return Html.of(
         "<li><p><strong>{}</strong></p>{}{}</li>",
         effect.title(),
-        Html.when(
-            !effect.values().isEmpty(),
-            Html.of(
-                "<pre>{}</pre>",
-                Html.all(
-                    effect.values().stream()
-                        .map(one -> Html.of("<code>{}</code>", one))
-                        .toList()))),
-        Html.all(effect.texts().stream().map(RootEffectList::text).toList()));
+        Html.ifAny("<pre>{}</pre>", Html.repeat("<code>{}</code>", effect.values())),
+        Html.each(effect.texts(), RootEffectList::text));
   }
 
   private static Html text(RootEffect.Text text) {
     return Html.of(
         "<p class=\"small soft\">{}</p>{}",
         text.title(),
-        Html.when(
-            !text.lines().isEmpty(),
-            Html.of(
-                "<pre class=\"numbered\">{}</pre>",
-                Html.all(text.lines().stream().map(RootEffectList::line).toList()))));
+        Html.ifAny(
+            "<pre class=\"numbered\">{}</pre>", Html.each(text.lines(), RootEffectList::line)));
   }
 
   private static Html line(RootEffect.Line line) {

@@ -63,7 +63,7 @@ public final class RuleForm {
             Html.of(
                 "{}{}",
                 FieldInputs.hidden("what", "rule"),
-                Html.all(fields.stream().map(new FieldInputs(preview.sent())::plain).toList()))));
+                Html.each(fields, new FieldInputs(preview.sent())::plain))));
   }
 
   private static List<Choice> first(String nothing, List<Choice> others) {

@@ -62,15 +62,14 @@ final class RuleLists {
   }
 
   private static Html button(FirewallView.Rules list, String edit, String text, String object) {
-    return Html.when(
+    return Html.onlyIf(
         list.mayChange(),
-        Html.of(
-            "<button name=\"{}\" value=\"{}\" aria-label=\"{}: {}\">{}</button>",
-            RuleForm.EDIT,
-            edit,
-            text,
-            object,
-            text));
+        "<button name=\"{}\" value=\"{}\" aria-label=\"{}: {}\">{}</button>",
+        RuleForm.EDIT,
+        edit,
+        text,
+        object,
+        text);
   }
 
   /** Returns nothing for a rule that says more than who and which port. */

@@ -46,7 +46,7 @@ public final class RunPage {
         actions(run),
         waiting(run, frame),
         run.steps().isEmpty() ? Html.NONE : StepTimeline.of(run),
-        Html.all(run.notes().stream().map(RunPage::note).toList()),
+        Html.each(run.notes(), RunPage::note),
         run.running() ? "In progress" : open.isEmpty() ? "Done" : "Not done",
         open.isEmpty()
             ? new Html(
@@ -58,9 +58,7 @@ public final class RunPage {
             : Html.all(open),
         guests(run.steps()),
         run.running() ? stop(run, frame) : Html.NONE,
-        Html.when(
-            !run.id().isEmpty(),
-            Html.of("<p class=\"small soft after\">Run <code>{}</code></p>", run.id())));
+        Html.ifAny("<p class=\"small soft after\">Run <code>{}</code></p>", run.id()));
   }
 
   /** Says what the run is for and how it ended. A list of changes is too long for a title. */
@@ -101,9 +99,10 @@ public final class RunPage {
       String node = start.drain().node();
       return Html.of(
           "<p class=\"with-note\">{}<a class=\"button\" href=\"/nodes/{}/back\">Bring the guests back</a></p>",
-          Html.when(
+          Html.onlyIf(
               !start.drain().returns(),
-              Html.of("<a class=\"button\" href=\"/nodes/{}/empty\">Go on</a> ", node)),
+              "<a class=\"button\" href=\"/nodes/{}/empty\">Go on</a> ",
+              node),
           node);
     }
     if (start != null && start.undoneBy() != null) {
@@ -127,26 +126,24 @@ public final class RunPage {
         note.name(),
         note.text().substring(0, end),
         note.text().substring(end),
-        Html.when(
+        Html.onlyIf(
             note.text().contains("pivm guest restore " + note.vmid()),
-            Html.of(" or <a href=\"/guests/{}\">restore it here</a>", note.vmid())));
+            " or <a href=\"/guests/{}\">restore it here</a>",
+            note.vmid()));
   }
 
   private static Html waiting(RunView run, PageFrame frame) {
-    return Html.when(
-        !run.waiting().isEmpty(),
-        Html.of(
-            "<section class=\"panel padded\"><h2>Waiting for the run in progress</h2>{}</section>",
-            Html.all(
-                run.waiting().stream()
-                    .map(one ->
-                        Html.of(
-                            "<form class=\"side\" method=\"post\" action=\"/stop\">{}<p><strong>{}</strong>, approved by {}</p><button name=\"waiting\" value=\"{}\">Cancel</button></form>",
-                            frame.field(),
-                            one.what(),
-                            one.by(),
-                            one.id()))
-                    .toList())));
+    return Html.ifAny(
+        "<section class=\"panel padded\"><h2>Waiting for the run in progress</h2>{}</section>",
+        Html.each(
+            run.waiting(),
+            one ->
+                Html.of(
+                    "<form class=\"side\" method=\"post\" action=\"/stop\">{}<p><strong>{}</strong>, approved by {}</p><button name=\"waiting\" value=\"{}\">Cancel</button></form>",
+                    frame.field(),
+                    one.what(),
+                    one.by(),
+                    one.id())));
   }
 
   private static Html stop(RunView run, PageFrame frame) {

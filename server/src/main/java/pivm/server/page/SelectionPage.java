@@ -27,9 +27,9 @@ public final class SelectionPage {
         seen.forms().isEmpty() && seen.jobs().isEmpty()
             ? "No action is available to you."
             : "Each button shows its plan first.",
-        Html.all(seen.forms().stream().map(form -> row(seen, form)).toList()),
+        Html.each(seen.forms(), form -> row(seen, form)),
         Html.when(!seen.jobs().isEmpty(), jobs(seen, frame)),
-        Html.all(seen.obstacles().stream().map(ActionControls::obstacle).toList()));
+        Html.each(seen.obstacles(), ActionControls::obstacle));
   }
 
   private static Html row(SelectionView seen, ActionForm form) {
@@ -40,7 +40,7 @@ public final class SelectionPage {
         form.action().word(),
         form.object(),
         scope(seen, GuestSelection.parse(form.object())),
-        Html.all(form.fields().stream().map(ActionControls::field).toList()),
+        Html.each(form.fields(), ActionControls::field),
         form.action().title());
   }
 
@@ -52,10 +52,7 @@ public final class SelectionPage {
         PATH,
         jobFields(seen.editable(), frame),
         scope(seen, seen.editable()),
-        Html.all(
-            seen.jobs().stream()
-                .map(job -> Html.of("<option value=\"{}\">{}</option>", job, job))
-                .toList()));
+        Html.each(seen.jobs(), job -> Html.of("<option value=\"{}\">{}</option>", job, job)));
   }
 
   /** The hidden fields of a form that adds guests to the backup job in its field {@code job}. */

@@ -24,11 +24,8 @@ public final class TablePage {
             ? new Html("<p>None was found.</p>")
             : Html.of(
                 "<table class=\"listing\"><thead><tr>{}</tr></thead><tbody>{}</tbody></table>",
-                Html.all(
-                    columns.stream()
-                        .map(one -> Html.of("<th scope=\"col\">{}</th>", one))
-                        .toList()),
-                Html.all(rows.stream().map(TablePage::row).toList())),
+                Html.repeat("<th scope=\"col\">{}</th>", columns),
+                Html.each(rows, TablePage::row)),
         notes(notes));
   }
 
@@ -40,8 +37,7 @@ public final class TablePage {
   }
 
   static Html notes(List<String> notes) {
-    return Html.all(
-        notes.stream().map(one -> Html.of("<p class=\"small soft\">{}</p>", one)).toList());
+    return Html.repeat("<p class=\"small soft\">{}</p>", notes);
   }
 
   private TablePage() {}

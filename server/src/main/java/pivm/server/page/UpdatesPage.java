@@ -36,14 +36,13 @@ public final class UpdatesPage {
         <section class="panel padded"><h2>Packages on hold</h2><p>{}</p></section><section class="panel padded"><h2>Waiting in guests</h2>{}</section></aside></div>
         """,
         title(seen.nodes()),
-        Html.all(seen.nodes().stream().map(UpdatesPage::node).toList()),
+        Html.each(seen.nodes(), UpdatesPage::node),
         ActionControls.obstacle(seen.obstacle()),
-        Html.when(
+        Html.onlyIf(
             seen.nodesToo(),
-            Html.of(
-                "<p class=\"with-note\"><a class=\"button\" href=\"{}\">Update nodes"
-                    + " now</a><small>Refreshes the package lists, shows what would restart, and asks for your approval before updating.</small></p>",
-                PageRequestForm.address(new PageRequest(Action.UPDATE_NODES, "", "")))),
+            "<p class=\"with-note\"><a class=\"button\" href=\"{}\">Update nodes"
+                + " now</a><small>Refreshes the package lists, shows what would restart, and asks for your approval before updating.</small></p>",
+            PageRequestForm.address(new PageRequest(Action.UPDATE_NODES, "", ""))),
         seen.guests().isEmpty()
             ? "Guests"
             : "Last guest updates: "
@@ -52,12 +51,11 @@ public final class UpdatesPage {
                 + seen.guests().size()
                 + " updated successfully",
         results(seen.guests()),
-        Html.when(
+        Html.onlyIf(
             seen.containersToo(),
-            Html.of(
-                "<p class=\"with-note after\"><a class=\"button\" href=\"{}\">Update"
-                    + " containers now</a><small>Lists the containers first. PIVM takes a snapshot of each container before updating it.</small></p>",
-                PageRequestForm.address(new PageRequest(Action.UPDATE_CONTAINERS, "", "")))),
+            "<p class=\"with-note after\"><a class=\"button\" href=\"{}\">Update"
+                + " containers now</a><small>Lists the containers first. PIVM takes a snapshot of each container before updating it.</small></p>",
+            PageRequestForm.address(new PageRequest(Action.UPDATE_CONTAINERS, "", ""))),
         next(seen.nodesNext()),
         next(seen.containersNext()),
         seen.held().isEmpty() ? "none" : String.join(", ", seen.held()),
@@ -93,10 +91,9 @@ public final class UpdatesPage {
         node.known()
             ? packages.isEmpty() ? "Up to date" : CountedNouns.of(packages.size(), "package")
             : "Proxmox didn’t report the pending packages",
-        Html.when(
-            node.kernel(),
-            new Html("<p><strong class=\"stir\">Restarts</strong> for a new kernel</p>")),
-        which.isEmpty() ? Html.NONE : Html.of("<p class=\"small soft\">{}</p>", which),
+        Html.onlyIf(
+            node.kernel(), "<p><strong class=\"stir\">Restarts</strong> for a new kernel</p>"),
+        Html.ifAny("<p class=\"small soft\">{}</p>", which),
         node.at() == null
             ? "Never updated by PIVM"
             : "Last update " + MomentText.past(node.at()) + ": " + node.last());
@@ -106,9 +103,7 @@ public final class UpdatesPage {
     if (all.isEmpty()) {
       return new Html("<p class=\"soft\">PIVM hasn’t updated any guests yet.</p>");
     }
-    return Html.of(
-        "<ul class=\"list after\">{}</ul>",
-        Html.all(all.stream().map(UpdatesPage::result).toList()));
+    return Html.of("<ul class=\"list after\">{}</ul>", Html.each(all, UpdatesPage::result));
   }
 
   private static Html result(LastUpdate one) {

@@ -36,7 +36,7 @@ final class VitalsPanel {
     return Html.of(
         "<div class=\"vitals panel{}\">{}<div class=\"upkeep\">{}{}{}</div></div>",
         several ? " several" : "",
-        Html.all(seen.nodes().stream().map(node -> node(node, several)).toList()),
+        Html.each(seen.nodes(), node -> node(node, several)),
         backups(seen.backups()),
         updates(seen.updates()),
         Html.when(!seen.shared().isEmpty(), storages("Shared storage", seen.shared())));
@@ -50,10 +50,9 @@ final class VitalsPanel {
         """,
         node.isAway() ? " is-away" : "",
         node.name(),
-        Html.when(
-            several,
-            Html.of("<h2 class=\"host-name\">{} <small>{}</small></h2>", link, node.state())),
-        Html.when(!several, Html.of(" <small>{}, {}</small>", link, node.state())),
+        Html.onlyIf(
+            several, "<h2 class=\"host-name\">{} <small>{}</small></h2>", link, node.state()),
+        Html.onlyIf(!several, " <small>{}, {}</small>", link, node.state()),
         amount(
             node.cpu(), node.threads() == 0 ? "" : "of " + NumberText.of(node.threads(), "thread")),
         day(node.day()),
@@ -68,7 +67,7 @@ final class VitalsPanel {
             "<p class=\"amount\"><b>{} %</b> {}{}</p>",
             UseBar.percent(use.share()),
             whole,
-            Html.when(use.high(), new Html(" <strong class=\"stir\">high</strong>")));
+            Html.onlyIf(use.high(), " <strong class=\"stir\">high</strong>"));
   }
 
   /** Times without a record stay blank. */
@@ -210,8 +209,7 @@ final class VitalsPanel {
         "<p class=\"amount\"><b>{}</b> {}</p>{}<p class=\"ends\">{}{}</p>",
         packages,
         packages == 1 ? "package" : "packages",
-        Html.when(
-            packages > 0, new Html("<a class=\"button\" href=\"/updates\">Review updates</a>")),
+        Html.onlyIf(packages > 0, "<a class=\"button\" href=\"/updates\">Review updates</a>"),
         nodes.stream().anyMatch(NodeUpdates::kernel) ? "With a new kernel. " : "",
         unknown == 0 ? "" : "Unknown on " + NumberText.of(unknown, "node") + ".");
   }

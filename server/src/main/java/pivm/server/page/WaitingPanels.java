@@ -21,11 +21,9 @@ final class WaitingPanels {
   static Html waits(Overview seen) {
     List<Html> waits = asked(seen);
     seen.waits().forEach(one -> waits.add(wait(one)));
-    return Html.when(
-        !waits.isEmpty(),
-        Html.of(
-            "<section class=\"panel\"><header><h2>Waiting</h2></header><ul>{}</ul></section>",
-            Html.all(waits)));
+    return Html.ifAny(
+        "<section class=\"panel\"><header><h2>Waiting</h2></header><ul>{}</ul></section>",
+        Html.all(waits));
   }
 
   /** Lists the assistants' plans that need an answer. */

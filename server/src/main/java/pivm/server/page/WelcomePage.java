@@ -61,7 +61,7 @@ final class WelcomePage {
                 + " value=\"import\">Import {}</button><a class=\"button\""
                 + " href=\"/guests?state=foreign\">Choose guests</a></form>",
             frame.field(),
-            Html.when(progress.proposals() == 0, new Html(" class=\"main\"")),
+            Html.onlyIf(progress.proposals() == 0, " class=\"main\""),
             progress.guests() == 1 ? "it" : "all " + NumberText.of(progress.guests())));
   }
 

@@ -40,7 +40,7 @@ public record PageRequest(Action action, String object, String detail) {
             Json.object()
                 .put("kind", edit.kind().name())
                 .put("vmid", edit.vmid())
-                .put("fields", Json.array(edit.fields().stream().map(Json::of).toList()))
+                .put("fields", Json.texts(edit.fields()))
                 .put("title", edit.title())
                 .put("object", edit.object())
                 .build()));

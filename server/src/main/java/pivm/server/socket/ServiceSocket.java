@@ -137,7 +137,7 @@ public final class ServiceSocket implements AutoCloseable {
     String name = asked.text("call", "");
     Map<String, ?> all = services.get();
     if (name.equals(WireFormat.NAMES)) {
-      return Json.array(all.keySet().stream().<Json>map(Json::of).toList());
+      return Json.texts(all.keySet());
     }
     Object service = all.get(asked.text("of", ""));
     if (service == null) {
