@@ -21,7 +21,7 @@ class GivenIdTest {
 
   private int take(Instant now, Duration kept) {
     return new ReservedVmids(new FileStore(folder))
-        .take(new NextIdRange(100, 1000), Set.of(101), now, kept);
+        .take(new NextIdRange(100, 1000, _ -> true), Set.of(101), now, kept);
   }
 
   /** It may take users days to merge a proposal. */

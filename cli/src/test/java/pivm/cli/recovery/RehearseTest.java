@@ -74,6 +74,17 @@ class RehearseTest {
   }
 
   @Test
+  void eachCopyGetsAVmidThatTheDatacenterAllows() throws IOException {
+    done("guest", "backup", "100", "--yes");
+    simulation
+        .cluster()
+        .change(all -> all.options().put("next-id", "upper=400,unique=1,enforce=1"));
+    pivm = InProcess.in(folder).with(InProcess.onNode(simulation, folder));
+    assertThat(done("rehearse", "100", "--yes")).contains("1 of 1 came back");
+    assertThat(done("rehearse", "100", "--yes")).contains("1 of 1 came back");
+  }
+
+  @Test
   void aCopyIsNeitherForeignNorImportedNorPatchedNorMistakenForItsOriginal() {
     simulation
         .cluster()

@@ -51,7 +51,7 @@ public final class DiskReach {
     if (storage == null
         || !storage.usableOn(node)
         || !storage.lists(owner, node)
-        || !storage.content().contains(listedAs(inventory.guest(owner)))
+        || !storage.allows(listedAs(inventory.guest(owner)))
         || !inventory.rights().reachesDisks(storage.id(), owner)) {
       return false;
     }

@@ -23,7 +23,7 @@ class ObjectMistakesTest {
           datacenter-options | 'mac_prefix': '01:02' | must be even
           datacenter-options | 'crs': 'ha-auto-rebalance-margin=5' | requires the part 'ha-auto-rebalance'
           node-options | 'id': '*', 'timezone': 'Vienna' | Europe/Vienna
-          node-dns | 'id': '*', 'search': 'a.example b.example' | one domain
+          node-dns | 'id': '*', 'search': 'a.example,b.example' | a space between
           node-dns | 'id': '*', 'dns1': null, 'dns2': '::1' | renumber
           node-dns | 'id': '*', 'dns1': '0::1', 'dns2': '::1' | same as dns1
           hosts-entries | 'id': '*/FD00:0::1', 'names': 'a'}, {'id': '*/fd00::1', 'names': 'a' | declared twice

@@ -100,7 +100,8 @@ final class HostingReading {
             lost(guests),
             iommu,
             usb,
-            known.paths());
+            known.paths(),
+            known.refusedVmids());
     return new InventoryDetails(proxmox, with(facts, features).withCluster(cluster))
         .withHardware(nodes);
   }
@@ -123,7 +124,8 @@ final class HostingReading {
             known.lost(),
             iommu,
             known.usb(),
-            known.paths());
+            known.paths(),
+            known.refusedVmids());
     return new InventoryDetails(proxmox, with(facts, needs.features())).withHardware(nodes);
   }
 
@@ -256,7 +258,7 @@ final class HostingReading {
    */
   private boolean mayList(Storage storage, StartNeeds.Item item) {
     return item.sort() == StartNeeds.Kind.ISO
-        || (storage.content().contains(item.content())
+        || (storage.allows(item.content())
             && inventory.rights().has("/storage/" + storage.id(), "Datastore.Allocate"));
   }
 

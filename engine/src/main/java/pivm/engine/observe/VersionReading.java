@@ -23,7 +23,7 @@ public final class VersionReading {
     return observer instanceof FilesystemObserver ? inventory : completed(proxmox, inventory);
   }
 
-  static Inventory completed(Proxmox proxmox, Inventory inventory) {
+  public static Inventory completed(Proxmox proxmox, Inventory inventory) {
     var versions = new HashMap<>(inventory.hosting().versions());
     List<UnreadPart> unread = new CopyOnWriteArrayList<>();
     versions.putAll(

@@ -7,6 +7,7 @@ import pivm.engine.model.identity.GuestTasks;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.IdentityReader;
 import pivm.engine.observe.SavedConfig;
+import pivm.engine.observe.VersionReading;
 import pivm.engine.rails.restore.IntendedRestore;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
@@ -24,7 +25,8 @@ public record ClusterBackups(Proxmox proxmox, NodeShell shell)
 
   @Override
   public Inventory withHosting(Inventory inventory, IntendedRestore restore) {
-    return SavedConfig.withHosting(proxmox, inventory, restore.needs(), restore.node());
+    Inventory read = SavedConfig.withHosting(proxmox, inventory, restore.needs(), restore.node());
+    return restore.meetsOtherUid() ? VersionReading.completed(proxmox, read) : read;
   }
 
   @Override

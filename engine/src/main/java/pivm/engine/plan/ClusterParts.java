@@ -47,6 +47,7 @@ import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.observe.GuestRoles;
+import pivm.engine.observe.VmidPolicy;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.observe.preflight.ThisMachine;
@@ -206,7 +207,10 @@ public final class ClusterParts {
         images.ofContainers(
             seen ->
                 RecoveryRequests.unusedVmids(
-                    ContainerImageOperation.FIRST_TEMPORARY_VMID, declared, seen),
+                    VmidPolicy.of(connection.proxmox())
+                        .temporary(ContainerImageOperation.FIRST_TEMPORARY_VMID),
+                    declared,
+                    seen),
             declared::guests);
     workers.put(ContainerImageOperation.KIND, containerImages);
     workers.put(VolumeDeletion.KIND, new VolumeWorker());

@@ -33,6 +33,7 @@ import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.CreationTimes;
+import pivm.engine.observe.VmidPolicy;
 import pivm.engine.plan.pipeline.Pipeline;
 import pivm.engine.plan.pipeline.PipelineContext;
 import pivm.engine.plan.result.PlanRenewal;
@@ -197,7 +198,8 @@ public record RehearsalPlanning(
         created,
         settings,
         trials,
-        new ClusterBackups(context.proxmox(), context.shell()));
+        new ClusterBackups(context.proxmox(), context.shell()),
+        VmidPolicy.of(context.proxmox()));
   }
 
   private PreparedPlan preparePlan(

@@ -58,7 +58,7 @@ final class Survivors {
     inventory = observer.details(seen, allStorages(seen));
     backupStorages.addAll(expected);
     for (Storage storage : inventory.storages().values()) {
-      if (storage.enabled() && storage.content().contains("backup")) {
+      if (storage.enabled() && storage.allows("backup")) {
         backupStorages.add(storage.id());
       }
       storage.volumes().values().stream()
@@ -145,8 +145,8 @@ final class Survivors {
     Storage storage = inventory.storage(id);
     return storage != null
         && !choices.storages().containsKey(id)
-        && storage.content().contains("rootdir")
-        && !storage.content().contains("images")
+        && storage.allows("rootdir")
+        && !storage.allows("images")
         && hidden.computeIfAbsent(
             "/nodes/" + node + "/storage/" + id + "/content/" + volume, this::exists);
   }

@@ -131,6 +131,9 @@ public final class Api {
     if (match.template().endsWith("/config")) {
       known.keySet().removeAll(cluster.newerKeys());
     }
+    if (named != null && !named.isBefore("9.3") && match.template().endsWith("/lxc")) {
+      known.remove("allow-identity-mismatch");
+    }
     var errors = Checker.check(table, method, known);
     if (!errors.isEmpty()) {
       throw ApiError.parameters(ofVariant(match.template(), known.get("type"), errors));

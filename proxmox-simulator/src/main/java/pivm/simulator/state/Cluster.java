@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.config.Digests;
 import pivm.simulator.config.GuestConfig;
@@ -47,6 +48,7 @@ public final class Cluster {
   private final List<Note> notes = new ArrayList<>();
   private final List<Runnable> listeners = new ArrayList<>();
   private final Set<String> newerKeys = new TreeSet<>();
+  private final Set<Integer> usedVmids = new TreeSet<>();
   private final Replication replication;
   private QuorumDevice quorumDevice = QuorumDevice.NONE;
   private boolean quorumLost;
@@ -324,6 +326,7 @@ public final class Cluster {
 
   public void removeGuest(Guest guest) {
     guests.remove(guest.vmid());
+    usedVmids.add(guest.vmid());
     firewall.remove(guest.vmid());
     pools.values().forEach(pool -> pool.guests().remove(guest.vmid()));
     changed();
@@ -364,6 +367,41 @@ public final class Cluster {
               + guest.node()
               + "'");
     }
+    String refusal = vmidRefusal(vmid);
+    if (refusal != null) {
+      throw ApiError.die(prefix + refusal);
+    }
+  }
+
+  /** True if the datacenter's {@code next-id} tells Proxmox not to suggest a free VMID again. */
+  public boolean skipsVmid(int vmid) {
+    return optionPart("next-id", "unique", 0) == 1 && usedVmids.contains(vmid);
+  }
+
+  /** Returns why no new guest may have a free VMID (pve-guest-common, GuestID.pm); else null. */
+  public @Nullable String vmidRefusal(int vmid) {
+    long lower = optionPart("next-id", "lower", 100);
+    long upper = optionPart("next-id", "upper", 1_000_000);
+    if (optionPart("next-id", "enforce", 0) == 0) {
+      return null;
+    } else if (vmid < lower || vmid >= upper) {
+      return "guest ID %d is %s of the next-id range"
+          .formatted(
+              vmid,
+              vmid < lower
+                  ? "below the lower boundary " + lower
+                  : "not below the upper boundary " + upper);
+    }
+    return skipsVmid(vmid) ? "guest ID " + vmid + " was used before" : null;
+  }
+
+  /** Returns a number from a datacenter option that is a property string. */
+  public long optionPart(String option, String part, long otherwise) {
+    return Stream.of(options.getOrDefault(option, "").split(",", -1))
+        .filter(one -> one.startsWith(part + "="))
+        .mapToLong(one -> Long.parseLong(one.substring(part.length() + 1)))
+        .findFirst()
+        .orElse(otherwise);
   }
 
   /** Returns the pools that contain a guest or storage. A storage may be in several. */

@@ -164,7 +164,11 @@ public final class Storage {
   }
 
   public boolean allows(String contentType) {
-    return content().contains(contentType);
+    return content().contains(contentType)
+        || content()
+            .contains(
+                Map.of("images", "vm-vol", "rootdir", "ct-vol")
+                    .getOrDefault(contentType, contentType));
   }
 
   /**

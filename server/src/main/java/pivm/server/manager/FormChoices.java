@@ -56,7 +56,7 @@ record FormChoices(ClusterCache cache, AccessRights rights) {
     return orNone("storages").stream()
         .filter(one ->
             Stream.ofNullable(inventory().storages().get(one.value()))
-                .anyMatch(storage -> storage.content().contains(content)))
+                .anyMatch(storage -> storage.allows(content)))
         .toList();
   }
 

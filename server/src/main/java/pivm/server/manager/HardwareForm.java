@@ -34,7 +34,7 @@ record HardwareForm(ObservedGuest guest, FormChoices choices) {
     List<Choice> storages =
         choices.inventory().storages().values().stream()
             .filter(one -> one.onNode(guest.node()))
-            .filter(one -> one.content().contains(isContainer() ? "rootdir" : "images"))
+            .filter(one -> one.allows(isContainer() ? "rootdir" : "images"))
             .filter(one -> choices.rights().has("/storage/" + one.id(), "Datastore.Audit"))
             .map(one -> new Choice(one.id(), one.id() + free(one)))
             .toList();

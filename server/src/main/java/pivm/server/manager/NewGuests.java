@@ -113,7 +113,7 @@ final class NewGuests {
   private static List<Place> storages(Inventory seen, AccessRights rights) {
     return seen.storages().values().stream()
         .filter(Storage::enabled)
-        .filter(one -> one.content().contains("rootdir") || one.content().contains("images"))
+        .filter(one -> one.holdsGuests())
         .filter(one -> seesStorage(rights, one.id()))
         .map(one -> new Place(one.id(), StorageSpace.mostFree(one).orElse(0)))
         .sorted(MOST_FREE_FIRST)

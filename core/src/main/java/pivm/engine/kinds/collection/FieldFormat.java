@@ -84,7 +84,9 @@ public record FieldFormat(
   private static final String STORAGE_ID = "[a-zA-Z][a-zA-Z0-9._-]*[a-zA-Z0-9]";
   private static final String PATH = "/[^;()].*";
   private static final List<String> CONTENT =
-      List.of("backup", "images", "import", "iso", "none", "rootdir", "snippets", "vztmpl");
+      List.of(
+          "backup,ct-vol,images,import,iso,none,rootdir,snippets,vm-state,vm-vol,vztmpl"
+              .split(","));
   private static final List<String> VARIABLES = List.of("cluster", "guestname", "node", "vmid");
   private static final List<String> WEEKDAYS =
       List.of("sun", "mon", "tue", "wed", "thu", "fri", "sat", "sun");

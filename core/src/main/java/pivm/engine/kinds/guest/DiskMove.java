@@ -51,8 +51,7 @@ public record DiskMove(ObservedGuest guest, String key, String target) {
   /** Returns the storages that can hold the guest's disks on its node. */
   public static List<Storage> storages(ObservedGuest guest, Inventory inventory) {
     return inventory.storages().values().stream()
-        .filter(
-            storage -> storage.usableOn(guest.node()) && storage.content().contains(content(guest)))
+        .filter(storage -> storage.usableOn(guest.node()) && storage.allows(content(guest)))
         .toList();
   }
 

@@ -112,6 +112,11 @@ public record GuestIdentity(
     return comma < 0 ? parts.length() : comma;
   }
 
+  /** Returns Proxmox's own mark of a guest, which it sets from 9.2.33 on; empty without one. */
+  public static String uid(@Nullable GuestConfig config) {
+    return config == null ? "" : part(config.value("meta"), "uid=");
+  }
+
   /** True if a change of this config key may change the UUID or a MAC address. */
   public static boolean dependsOn(String key) {
     return key.equals("smbios1") || key.startsWith("net");

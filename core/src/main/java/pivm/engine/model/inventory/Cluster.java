@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.ClusterStatus;
+import pivm.proxmox.schema.ProxmoxVersion;
 
 /**
  * Cluster-wide facts.
@@ -73,6 +74,12 @@ public record Cluster(
   /** Returns the HA rules, as far as they are known. */
   public SortedMap<String, HaRule> haRules() {
     return ha.orElse(Collections.emptySortedMap());
+  }
+
+  /** True if the connected node is known to have an earlier version. */
+  public boolean isBefore(ProxmoxVersion other) {
+    ProxmoxVersion own = ProxmoxVersion.parse(version);
+    return own != null && own.isBefore(other);
   }
 
   public boolean isOutOfService(String node) {

@@ -29,6 +29,8 @@ import pivm.proxmox.schema.ProxmoxVersion;
  *     their storage is shared
  * @param iommu by node, whether it can pass PCI devices to VMs; missing if not read
  * @param usb by node, the ids and ports of its USB devices; missing if not read
+ * @param refusedVmids those of a plan's new guests that the datacenter's {@code next-id} forbids,
+ *     each with what that option allows
  */
 public record HostingFacts(
     ClusterVotes votes,
@@ -43,7 +45,8 @@ public record HostingFacts(
     Set<VolumeName> lost,
     Map<String, Boolean> iommu,
     Map<String, Set<String>> usb,
-    PathFacts paths) {
+    PathFacts paths,
+    Map<Integer, String> refusedVmids) {
 
   /** Names the status of HA's manager among the unread facts. */
   public static final String HA_STATE = "state of HA";
@@ -62,7 +65,8 @@ public record HostingFacts(
           Set.of(),
           Map.of(),
           Map.of(),
-          PathFacts.NONE);
+          PathFacts.NONE,
+          Map.of());
 
   public HostingFacts {
     files = Map.copyOf(files);
@@ -202,6 +206,10 @@ public record HostingFacts(
     return changed(copy -> copy.sharers = found);
   }
 
+  public HostingFacts withRefusedVmids(Map<Integer, String> found) {
+    return changed(copy -> copy.refusedVmids = found);
+  }
+
   public HostingFacts withPaths(PathFacts read) {
     return changed(copy -> copy.paths = read);
   }
@@ -260,7 +268,8 @@ public record HostingFacts(
         copy.lost,
         copy.iommu,
         copy.usb,
-        copy.paths);
+        copy.paths,
+        copy.refusedVmids);
   }
 
   private final class Copy {
@@ -277,5 +286,6 @@ public record HostingFacts(
     Map<String, Boolean> iommu = iommu();
     Map<String, Set<String>> usb = usb();
     PathFacts paths = paths();
+    Map<Integer, String> refusedVmids = refusedVmids();
   }
 }

@@ -29,9 +29,7 @@ final class InactiveStorages {
         .filter(guest ->
             inventory.storages().values().stream()
                 .anyMatch(storage ->
-                    isInactive(storage, guest.node(), inventory)
-                        && (storage.content().contains("images")
-                            || storage.content().contains("rootdir"))))
+                    isInactive(storage, guest.node(), inventory) && storage.holdsGuests()))
         .toList();
   }
 

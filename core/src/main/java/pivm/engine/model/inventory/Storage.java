@@ -175,6 +175,20 @@ public record Storage(
     return type.equals("pbs");
   }
 
+  /**
+   * True if it takes a content type. For guests' disks, the narrower {@code vm-vol} and {@code
+   * ct-vol} do too (pve-storage, {@code content_allows} in Common.pm).
+   */
+  public boolean allows(String kind) {
+    return content.contains(kind)
+        || (kind.equals("images") && content.contains("vm-vol"))
+        || (kind.equals("rootdir") && content.contains("ct-vol"));
+  }
+
+  public boolean holdsGuests() {
+    return allows("images") || allows("rootdir");
+  }
+
   public boolean onNode(String node) {
     return enabled && (nodes.isEmpty() || nodes.contains(node));
   }

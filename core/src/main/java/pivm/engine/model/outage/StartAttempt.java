@@ -199,7 +199,7 @@ final class StartAttempt {
     // A start only checks the content type for images (pve-container, __mountpoint_mount in
     // LXC.pm).
     boolean checked = disksArrive || !item.subvolume();
-    if (checked && !storage.content().isEmpty() && !storage.content().contains(content)) {
+    if (checked && !storage.content().isEmpty() && !storage.allows(content)) {
       fails(
           Cause.STORAGE,
           item.key(),

@@ -72,7 +72,7 @@ final class JobOptions {
     Storage storage = id.find() ? inventory.storage(id.group(1)) : null;
     return storage != null
         && storage.usableOn(node)
-        && storage.content().contains("images")
+        && storage.allows("images")
         && BackupStorages.mayWrite(storage, inventory);
   }
 

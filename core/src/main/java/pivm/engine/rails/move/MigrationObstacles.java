@@ -142,9 +142,7 @@ public final class MigrationObstacles {
               key,
               key + " contains " + volume + ", and " + target + " has no storage " + storage,
               empty(key)));
-    } else if (volume.contains(":iso/")
-        && !on.content().isEmpty()
-        && !on.content().contains("iso")) {
+    } else if (volume.contains(":iso/") && !on.content().isEmpty() && !on.allows("iso")) {
       found.add(
           new MigrationObstacle(
               key,
@@ -243,7 +241,7 @@ public final class MigrationObstacles {
     String why =
         !on.onNode(target)
             ? "and " + target + " has no storage " + storage
-            : !on.content().contains(content)
+            : !on.allows(content)
                 ? "which doesn't allow the content type " + content
                 : !on.shared()
                         && !on.usableOn(target)

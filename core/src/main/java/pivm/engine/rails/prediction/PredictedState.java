@@ -87,6 +87,7 @@ public final class PredictedState {
           "restore",
           "force",
           "live-restore",
+          "allow-identity-mismatch",
           "ignore-unpack-errors");
 
   private final Inventory before;

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.identity.GuestIdentity;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
@@ -22,6 +23,7 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
+import pivm.proxmox.schema.ProxmoxVersion;
 
 /**
  * A restore that someone might make. {@link #check} is the one answer to the question whether it
@@ -49,8 +51,35 @@ public record IntendedRestore(
     COPY
   }
 
+  /** The parameter that lets a backup overwrite a guest with another {@link GuestIdentity#uid}. */
+  public static final String OTHER_UID = "allow-identity-mismatch";
+
+  private static final ProxmoxVersion HAS_UIDS = new ProxmoxVersion(9, 2, 33);
+
   public IntendedRestore {
     storages = Map.copyOf(storages);
+  }
+
+  /**
+   * True if the backup has a {@code uid}, and overwrites a guest with another one, or with none.
+   */
+  public boolean meetsOtherUid() {
+    String uid = GuestIdentity.uid(saved);
+    return manner == Manner.OVERWRITE && !uid.isEmpty() && !uid.equals(presentUid());
+  }
+
+  /**
+   * True if Proxmox demands {@link #OTHER_UID} (pve-guest-common, GuestIdentity.pm), which older
+   * nodes refuse. A newer node gives a guest without a {@code uid} one with its safety backup.
+   */
+  public boolean needsOtherUid(Inventory inventory) {
+    ProxmoxVersion version = inventory.hosting().versions().get(node);
+    return meetsOtherUid()
+        && (version == null ? !presentUid().isEmpty() : !version.isBefore(HAS_UIDS));
+  }
+
+  private String presentUid() {
+    return GuestIdentity.uid(replaced == null ? null : replaced.config());
   }
 
   /** Describes the restore of a guest that is gone, with its disks on their former storages. */

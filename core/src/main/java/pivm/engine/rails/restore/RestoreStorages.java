@@ -130,7 +130,7 @@ record RestoreStorages(IntendedRestore restore, Inventory inventory) {
       return none + (storage.enabled() ? " (it is limited to other nodes)" : " (it is disabled)");
     }
     String content = type == GuestType.QEMU ? "images" : "rootdir";
-    if (!storage.content().contains(content)) {
+    if (!storage.allows(content)) {
       return none + " (it doesn't allow the content type " + content + ")";
     }
     Storage.Use use = storage.use().get(node);

@@ -148,9 +148,7 @@ public final class DiskReachRail implements RailRule {
   }
 
   private static boolean lacksRootdir(@Nullable Storage storage) {
-    return storage != null
-        && !storage.content().isEmpty()
-        && !storage.content().contains("rootdir");
+    return storage != null && !storage.content().isEmpty() && !storage.allows("rootdir");
   }
 
   /**

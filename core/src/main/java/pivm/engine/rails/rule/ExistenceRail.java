@@ -108,6 +108,17 @@ public final class ExistenceRail implements RailRule {
                   + (taken.template() ? ", a template" : ""))
           .advising(Advice.inline(". Use another VMID, or " + adopt, adopt));
     }
+    String allowed = before.inventory().hosting().refusedVmids().get(step.vmid());
+    if (allowed != null) {
+      boolean restores = step.operation() instanceof Operation.Create create && create.restores();
+      return blocked(
+              step, "Proxmox won't create " + step.vmid() + ": the datacenter's next-id " + allowed)
+          .advising(
+              (restores
+                      ? "restore it as a new guest with --as next"
+                      : "make a new guest with a VMID from pivm next-id")
+                  + ", or turn off enforce in that option");
+    }
     String claim = before.inventory().cluster().claims().get(step.vmid());
     if (claim != null && !returnsToItsJobs(step, before)) {
       return blocked(step, step.vmid() + " is not free: " + claim + " refers to it")
@@ -159,7 +170,7 @@ public final class ExistenceRail implements RailRule {
     int checked = 0;
     List<String> unchecked = new ArrayList<>();
     for (Storage storage : before.inventory().storages().values()) {
-      if (!storage.onNode(node) || !holdsGuests(storage)) {
+      if (!storage.onNode(node) || !storage.holdsGuests()) {
         continue;
       }
       SortedMap<String, Storage.Volume> volumes = volumes(storage, node);
@@ -202,10 +213,6 @@ public final class ExistenceRail implements RailRule {
   private static Verdict allowed(Step step, String state, boolean unused) {
     return Verdict.allowed(Rail.EXISTENCE, step.id(), step.vmid() + " is " + state)
         .with(new VerdictDetail.NewVmid(state, unused));
-  }
-
-  private static boolean holdsGuests(Storage storage) {
-    return storage.content().contains("images") || storage.content().contains("rootdir");
   }
 
   private static @Nullable SortedMap<String, Storage.Volume> volumes(Storage storage, String node) {

@@ -3,6 +3,7 @@ package pivm.engine.rails.rule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -11,6 +12,7 @@ import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ContainerImageOperation;
@@ -31,6 +33,7 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
+import pivm.proxmox.schema.ProxmoxVersion;
 
 /**
  * The privileges that a step needs: its operation's own, and those that depend on the cluster. For
@@ -42,6 +45,9 @@ final class OperationPrivileges {
   private static final String SPACE = "Datastore.AllocateSpace";
 
   private static final String SEE_MEMORY = "see its memory";
+
+  /** With qemu-server 9.2.16 and pve-container 6.1.21. */
+  private static final ProxmoxVersion CHECKS_POWER = new ProxmoxVersion(9, 2, 29);
 
   private OperationPrivileges() {}
 
@@ -66,6 +72,12 @@ final class OperationPrivileges {
             .forEach(disk ->
                 all.add(RequiredPrivileges.toUse(disk.storage(), "hand over a disk there")));
       }
+      case Operation.Rollback rollback when changesPower(rollback, before) -> {
+        all.addAll(rollback.facts().privileges());
+        all.add(
+            RequiredPrivileges.on(
+                "/vms/" + step.vmid(), "stop or start it by a rollback", "VM.PowerMgmt"));
+      }
       case Operation.Call call -> all.addAll(call.facts().privileges());
       case FirewallOperation rules when rules.scope().level() == FirewallScope.Level.VNET ->
           all.add(rules.inZone(zone(rules.scope().id(), before)));
@@ -86,6 +98,16 @@ final class OperationPrivileges {
     return all;
   }
 
+  /** A rollback leaves a guest stopped, unless the snapshot has its memory. */
+  private static boolean changesPower(Operation.Rollback rollback, ProjectedCluster before) {
+    ObservedGuest guest = before.predicted(rollback.vmid());
+    return guest != null
+        && !before.inventory().cluster().isBefore(CHECKS_POWER)
+        && guest.running()
+            != Objects.requireNonNullElse(guest.snapshots(), List.<Snapshot>of()).stream()
+                .anyMatch(one -> one.name().equals(rollback.name()) && one.withMemory());
+  }
+
   /**
    * Adds privileges that the review needs; without them, Proxmox silently omits objects from lists.
    */
@@ -101,9 +123,7 @@ final class OperationPrivileges {
       return;
     }
     for (Storage storage : before.inventory().storages().values()) {
-      boolean guests =
-          storage.content().contains("images") || storage.content().contains("rootdir");
-      if (guests && storage.onNode(target)) {
+      if (storage.holdsGuests() && storage.onNode(target)) {
         all.add(
             RequiredPrivileges.on(
                 "/storage/" + storage.id(), "see left-over volumes", "Datastore.Audit", SPACE));

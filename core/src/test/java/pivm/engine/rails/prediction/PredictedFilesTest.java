@@ -54,7 +54,8 @@ class PredictedFilesTest {
             Set.of(),
             Map.of(),
             Map.of(),
-            PathFacts.NONE);
+            PathFacts.NONE,
+            Map.of());
     var world = new World().node("a", 8, 1).node("b", 8, 1).storage("isos", "dir", shared, "iso");
     var step = new Step("image", World.set(), image, "a", ChangeEffect.NONE, 0, World.set());
     return PredictedState.after(world.inventory().withHosting(listed), List.of(step), World.NOW)

@@ -16,6 +16,7 @@ import pivm.engine.observe.AccessReader;
 import pivm.engine.observe.NodeDefaultsReading;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.VersionReading;
+import pivm.engine.observe.VmidPolicy;
 import pivm.engine.observe.backupserver.BackupServers;
 import pivm.engine.rails.consequence.AccessComparison;
 import pivm.engine.rails.consequence.ConsequenceNeeds;
@@ -59,6 +60,7 @@ final class ConsequenceFacts {
       inventory = observer.details(inventory, needs.backups());
     }
     inventory = BackupFacts.completed(context.proxmox(), steps, inventory);
+    inventory = VmidPolicy.completed(context.proxmox(), steps, inventory);
     PlanningNeeds replicas = needs.replicas();
     if (!replicas.isEmpty()) {
       inventory = observer.details(inventory, replicas);

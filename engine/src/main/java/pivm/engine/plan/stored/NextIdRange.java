@@ -7,39 +7,28 @@ import pivm.engine.PivmException;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingSource;
 import pivm.engine.model.settings.Settings;
-import pivm.proxmox.ApiCall;
+import pivm.engine.observe.VmidPolicy;
 import pivm.proxmox.Proxmox;
-import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.json.Json;
 
 /**
  * The VMIDs from which PIVM chooses one for a new guest.
  *
  * @param upper exclusive, as in {@code nextid} (pve-manager, PVE/API2/Cluster.pm)
  */
-public record NextIdRange(int lower, int upper) {
+public record NextIdRange(int lower, int upper, IntPredicate accepted) {
   private static final int END = 1_000_000_000;
 
   /** Returns the datacenter's {@code next-id} range, unless the settings name a first VMID. */
   public static NextIdRange of(Settings settings, Proxmox proxmox) {
-    int first = settings.integer(SettingKeys.FIRST_VMID);
-    if (!(settings.source(SettingKeys.FIRST_VMID) instanceof SettingSource.Default)) {
-      return new NextIdRange(first, END);
-    }
-    try {
-      Json.Obj range =
-          proxmox.call(ApiCall.get("/cluster/options")).asObject().get("next-id").asObject();
-      return new NextIdRange(
-          (int) range.integer("lower", first), (int) range.integer("upper", END));
-    } catch (ProxmoxException unread) {
-      // A copy of the cluster's files has no API.
-      return new NextIdRange(first, END);
-    }
+    VmidPolicy policy = VmidPolicy.of(proxmox);
+    return settings.source(SettingKeys.FIRST_VMID) instanceof SettingSource.Default
+        ? new NextIdRange(policy.first(), policy.upper(END), policy::accepts)
+        : new NextIdRange(settings.integer(SettingKeys.FIRST_VMID), END, policy::accepts);
   }
 
   /** Returns the range for a VMID that no guest keeps, so that a full one stops no recovery. */
   public NextIdRange endless() {
-    return new NextIdRange(lower, END);
+    return new NextIdRange(lower, END, accepted);
   }
 
   /**
@@ -47,7 +36,7 @@ public record NextIdRange(int lower, int upper) {
    */
   public int lowest(IntPredicate free) {
     return IntStream.range(lower, upper)
-        .filter(free)
+        .filter(free.and(accepted))
         .findFirst()
         .orElseThrow(() ->
             new PivmException(

@@ -30,6 +30,8 @@ import pivm.proxmox.https.HttpsSettings;
  */
 public final class LoginSetup {
   private static final String LIMITED = "login-";
+  private static final String FORBIDDEN =
+      "the datacenter's token policy allows no token with a user's own privileges";
 
   private final Workspace workspace;
   private final LoginFiles files;
@@ -87,14 +89,20 @@ public final class LoginSetup {
     AccessRights rights = LoginRemoval.rights(proxmox, person);
     boolean widens = privileges.stream().anyMatch(PivmRole.OPTIONAL::containsKey);
     boolean works = works(login.node(workspace), files, login.token());
+    // A token with privilege separation doesn't have its user's privileges.
+    boolean forbidden =
+        access.policy().separates() && !works(login.node(workspace), files, login.personalToken());
     if (mayCreateLimited(rights)) {
       if (!works || widens) {
         createLimited(privileges, widens, works);
       }
-    } else if (widens || (!personal && !works)) {
+    } else if (widens || ((!personal || forbidden) && !works)) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
-          "Nothing was changed: " + person + " may not change users, roles and permissions.");
+          "Nothing was changed: "
+              + person
+              + " may not change users, roles and permissions"
+              + (forbidden ? ", and " + FORBIDDEN + "." : "."));
     } else if (!works) {
       login =
           login
@@ -104,15 +112,14 @@ public final class LoginSetup {
     boolean weaker =
         login.token() != null
             && !PivmRole.PRIVILEGES.stream().allMatch(one -> rights.has("/", one));
-    if (personal && weaker) {
+    if (personal && (weaker || forbidden)) {
       workspace.remark(
           "note: your commands use the role "
               + PivmRole.NAME
               + ", since "
-              + person
-              + " lacks some of its privileges.");
+              + (forbidden ? FORBIDDEN + "." : person + " lacks some of its privileges."));
     }
-    if (personal && !weaker) {
+    if (personal && !weaker && !forbidden) {
       createPersonal();
     } else {
       save(login.withTokens(login.token(), null));
@@ -170,7 +177,7 @@ public final class LoginSetup {
     }
     installer.carryOut(plan, _ -> {});
     if (!works) {
-      files.writeSecret(Objects.requireNonNull(token.secret()));
+      keep(token.name(), Objects.requireNonNull(token.secret()));
       save(login.withTokens(token.name(), login.personalToken()));
     }
   }
@@ -179,9 +186,19 @@ public final class LoginSetup {
     String id = person + "!" + AccessNames.PERSONAL_TOKEN + machine();
     note(id);
     if (!id.equals(login.personalToken()) || !works(login.node(workspace), files, id)) {
-      files.writeSecret(access.newPersonalToken(id, "made by pivm login; pivm logout removes it"));
+      keep(id, access.newToken(id, false, "made by pivm login; pivm logout removes it"));
     }
     save(login.withTokens(login.token(), id));
+  }
+
+  private void keep(String id, String secret) throws IOException {
+    files.writeSecret(secret);
+    TokenPolicy policy = access.policy();
+    if (policy.end() != null) {
+      workspace.remark(
+          policy.withExpiry("note: the token " + id + " is new")
+              + ". After that, pivm login replaces it.");
+    }
   }
 
   private void removeEarlierTokens() throws IOException {

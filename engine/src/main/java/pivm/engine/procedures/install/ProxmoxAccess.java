@@ -1,5 +1,6 @@
 package pivm.engine.procedures.install;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -64,9 +65,8 @@ public final class ProxmoxAccess {
     return grants;
   }
 
-  /** Returns Proxmox's answer, which for a token has the secret. */
-  Json create(ClusterCollection row, String id, String field, String value) {
-    return proxmox.call(row.call(ApiCall.Method.POST, id).with(field, value));
+  void create(ClusterCollection row, String id, String field, String value) {
+    proxmox.call(row.call(ApiCall.Method.POST, id).with(field, value));
   }
 
   void remove(ClusterCollection row, String id) {
@@ -100,24 +100,27 @@ public final class ProxmoxAccess {
     return reader().object(AccessRows.TOKENS, id) != null;
   }
 
-  /**
-   * Replaces a token with one that has no permissions of its own, and returns {@code ID=SECRET}.
-   */
-  String newToken(String id, boolean separated) {
-    removeToken(id);
-    return credentials(id, create(AccessRows.TOKENS, id, "privsep", separated ? "1" : "0"));
+  TokenPolicy policy() {
+    return TokenPolicy.of(proxmox);
   }
 
-  /** Replaces a token with one that may do whatever its user may, and returns {@code ID=SECRET}. */
-  String newPersonalToken(String id, String comment) {
+  /**
+   * Replaces a token, and returns {@code ID=SECRET}. The policy is read first, so that the old
+   * token doesn't go for one that is refused.
+   *
+   * @param separated true for one without permissions, even if the policy doesn't demand that
+   * @param comment may be empty
+   */
+  String newToken(String id, boolean separated, String comment) {
+    TokenPolicy policy = policy();
+    Instant end = policy.end();
+    ApiCall call =
+        AccessRows.TOKENS
+            .call(ApiCall.Method.POST, id)
+            .with("privsep", separated || policy.separates());
+    call = end == null ? call : call.with("expire", end.getEpochSecond());
     removeToken(id);
-    return credentials(
-        id,
-        proxmox.call(
-            AccessRows.TOKENS
-                .call(ApiCall.Method.POST, id)
-                .with("privsep", false)
-                .with("comment", comment)));
+    return credentials(id, proxmox.call(comment.isEmpty() ? call : call.with("comment", comment)));
   }
 
   /** Replaces only a token's secret, and returns {@code ID=SECRET}. */

@@ -89,10 +89,12 @@ public final class ShownTokenPart implements InstallPart {
   @Override
   public Inspection inspect() {
     if (!access.tokens(user).contains(token)) {
-      return new Inspection(State.MISSING, "with the roles " + role + " and " + other + " on /");
+      return new Inspection(
+          State.MISSING,
+          access.policy().withExpiry("with the roles " + role + " and " + other + " on /"));
     }
     return renew
-        ? new Inspection(State.OTHER, "the old secret stops working")
+        ? new Inspection(State.OTHER, access.policy().withExpiry("the old secret stops working"))
         : new Inspection(
             State.BARRED,
             "it already exists, and its secret can't be shown again; use --new-token to replace the token");
@@ -105,7 +107,7 @@ public final class ShownTokenPart implements InstallPart {
     ProxmoxAccess.attempt(
         "the token " + name() + " can't be created",
         () -> {
-          String created = access.newToken(name(), true);
+          String created = access.newToken(name(), true, "");
           if (modifies) {
             // The user may be an administrator, who has no limit of its own.
             limit.grant();

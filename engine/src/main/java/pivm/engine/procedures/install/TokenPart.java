@@ -64,17 +64,17 @@ public final class TokenPart implements InstallPart {
   public Inspection inspect() throws IOException {
     boolean exists = access.tokens(user).contains(token);
     if (!exists) {
-      return Inspection.of(State.MISSING);
+      return new Inspection(State.MISSING, access.policy().withExpiry(""));
     }
     if (hasSecret()) {
       return renew
-          ? new Inspection(State.OTHER, "a new token was requested")
+          ? new Inspection(State.OTHER, access.policy().withExpiry("a new token was requested"))
           : Inspection.of(State.THERE);
     }
     SetupRecord.Entry known = setupRecord.find(this);
     boolean neverUsed = known != null && known.progress() == SetupRecord.Progress.MAKING;
     return renew || neverUsed
-        ? new Inspection(State.OTHER, "its secret is lost")
+        ? new Inspection(State.OTHER, access.policy().withExpiry("its secret is lost"))
         : new Inspection(
             State.BARRED,
             "it exists, and "
@@ -90,7 +90,15 @@ public final class TokenPart implements InstallPart {
   public void make() throws IOException {
     ProxmoxAccess.attempt(
         "the token " + name() + " can't be created",
-        () -> keep(access.newToken(name(), false) + "\n"));
+        () -> {
+          String secret = access.newToken(name(), false, "");
+          if (access.policy().separates()) {
+            access.grants().stream()
+                .filter(grant -> grant.principal().equals(user))
+                .forEach(grant -> access.grant(name(), grant.path(), grant.role()));
+          }
+          keep(secret + "\n");
+        });
   }
 
   private void keep(String text) {

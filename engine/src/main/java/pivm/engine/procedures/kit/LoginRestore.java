@@ -113,10 +113,7 @@ final class LoginRestore {
       String id = token.get(1);
       // Each node's setup creates a token of its own, and stores the secret on that node.
       boolean ofSetup = kit.has(KitFiles.NODES + id.replaceFirst(".*!pivm-", "") + "/etc/hostname");
-      if (!ofSetup && isRestored(id)) {
-        if (!existing.contains(id)) {
-          create(token);
-        }
+      if (!ofSetup && isRestored(id) && (existing.contains(id) || create(token))) {
         restored.add(id);
       }
     }
@@ -125,8 +122,9 @@ final class LoginRestore {
 
   /**
    * @param token the fields of {@code token:ID:EXPIRE:PRIVSEP:COMMENT}
+   * @return false if the datacenter's token policy refuses it, since it is older than that
    */
-  private void create(List<String> token) throws IOException, InterruptedException {
+  private boolean create(List<String> token) throws IOException, InterruptedException {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -142,10 +140,13 @@ final class LoginRestore {
     }
     NodeShell.Result result =
         script.shell().run(script.node(), new NodeShell.Task(command, null, Duration.ofMinutes(1)));
-    if (!result.ok()) {
+    if (!result.ok() && result.errors().contains("token policy")) {
+      left.add("The token " + token.get(1) + " wasn't restored: " + result.errors().strip() + ".");
+    } else if (!result.ok()) {
       throw new IOException(
           "the token " + token.get(1) + " can't be created: " + result.errors().strip());
     }
+    return result.ok();
   }
 
   private static Map<String, List<String>> entries(String userFile, String type) {

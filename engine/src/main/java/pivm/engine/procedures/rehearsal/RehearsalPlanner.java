@@ -33,6 +33,7 @@ import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
+import pivm.engine.observe.VmidPolicy;
 import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
@@ -58,6 +59,7 @@ public final class RehearsalPlanner {
   private final List<String> remarks = new ArrayList<>();
   private final List<Placement> placed = new ArrayList<>();
   private final Map<Integer, @Nullable GuestConfig> savedConfigs = new HashMap<>();
+  private final VmidPolicy vmidPolicy;
   private int nextCopy;
 
   /**
@@ -71,15 +73,17 @@ public final class RehearsalPlanner {
       Map<Integer, Instant> creationTimes,
       RehearsalSettings settings,
       Map<Integer, RehearsalOperation.Trial> trials,
-      RestorePlanner.BackupConfigReader reader) {
+      RestorePlanner.BackupConfigReader reader,
+      VmidPolicy vmidPolicy) {
     this.reader = reader;
+    this.vmidPolicy = vmidPolicy;
     this.trials = trials;
     this.desired = desired;
     this.seen = seen;
     this.creationTimes = creationTimes;
     this.settings = settings;
     this.order = StartOrder.of(desired);
-    this.nextCopy = settings.firstVmid();
+    this.nextCopy = vmidPolicy.temporary(settings.firstVmid());
   }
 
   /**
@@ -383,7 +387,8 @@ public final class RehearsalPlanner {
       ObservedGuest guest, boolean needed, RehearsalOperation.@Nullable Trial trial) {
     while (seen.guest(nextCopy) != null
         || desired.guest(nextCopy) != null
-        || seen.cluster().claims().containsKey(nextCopy)) {
+        || seen.cluster().claims().containsKey(nextCopy)
+        || !vmidPolicy.accepts(nextCopy)) {
       nextCopy++;
     }
     DesiredGuest entry = desired.guest(guest.vmid());

@@ -2,6 +2,7 @@ package pivm.simulator.api.access;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Router;
@@ -68,7 +69,7 @@ final class TokenApi {
         new Token(
             call.cluster().random().uuid(),
             !"0".equals(call.get("privsep")),
-            call.number("expire", 0),
+            permittedExpiry(call),
             UserApi.stored(call.get("comment")));
     user.tokens().put(id, token);
     call.cluster().changed();
@@ -80,6 +81,26 @@ final class TokenApi {
         .put("full-tokenid", user.id() + "!" + id)
         .put("info", info)
         .put("value", token.secret());
+  }
+
+  /** Applies the datacenter's {@code token-policy} (pve-access-control, AccessControl.pm). */
+  private static long permittedExpiry(Call call) {
+    ToLongFunction<String> policy = part -> call.cluster().optionPart("token-policy", part, 0);
+    long lifetime = policy.applyAsLong("max-lifetime");
+    long latest = lifetime == 0 ? Long.MAX_VALUE : call.cluster().time().seconds() + lifetime;
+    long expire = call.number("expire", 0);
+    if (expire == 0 && lifetime > 0 && policy.applyAsLong("default-to-max-lifetime") == 1) {
+      expire = latest;
+    }
+    if (expire == 0 && (lifetime > 0 || policy.applyAsLong("require-expiry") == 1)) {
+      throw ApiError.die("the datacenter token policy requires an expiration date");
+    } else if (expire > latest) {
+      throw ApiError.die("the expiration date exceeds the maximum of the datacenter token policy");
+    } else if ("0".equals(call.get("privsep"))
+        && policy.applyAsLong("require-privilege-separation") == 1) {
+      throw ApiError.die("the datacenter token policy requires privilege separation");
+    }
+    return expire;
   }
 
   private static Doc update(Call call) {

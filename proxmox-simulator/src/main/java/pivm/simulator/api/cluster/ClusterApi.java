@@ -148,12 +148,19 @@ public final class ClusterApi {
     var wanted = call.get("vmid");
     if (wanted != null) {
       if (call.cluster().findGuest(Integer.parseInt(wanted)) != null) {
-        throw ApiError.parameter("vmid", "VM " + wanted + " already exists");
+        boolean older = call.cluster().nodes().stream().anyMatch(node -> node.isBefore("9.3"));
+        throw ApiError.parameter(
+            "vmid",
+            (older ? "VM %s already exists" : "guest ID %s is already in use").formatted(wanted));
+      }
+      String refusal = call.cluster().vmidRefusal(Integer.parseInt(wanted));
+      if (refusal != null) {
+        throw ApiError.parameter("vmid", refusal);
       }
       return wanted;
     }
-    int id = 100;
-    while (call.cluster().findGuest(id) != null) {
+    int id = (int) call.cluster().optionPart("next-id", "lower", 100);
+    while (call.cluster().findGuest(id) != null || call.cluster().skipsVmid(id)) {
       id++;
     }
     return Integer.toString(id);

@@ -47,7 +47,7 @@ final class OptionsApi {
     call.cluster().options().forEach((name, value) -> doc.put(name, shown(name, value)));
     if (!call.permissions().may("/", "Sys.Audit")) {
       List.copyOf(doc.names()).stream()
-          .filter(name -> !name.matches("console|tag-style|allowed-tags"))
+          .filter(name -> !name.matches("console|tag-style|token-policy|allowed-tags"))
           .forEach(doc::remove);
     }
     return doc;
@@ -63,6 +63,13 @@ final class OptionsApi {
     }
     if (name.equals("registered-tags")) {
       return List.of(value.split(";"));
+    }
+    // The table is of 9.2, which lacks these.
+    if (name.equals("token-policy")
+        || (name.equals("next-id") && value.matches(".*(unique|enforce).*"))) {
+      var parts = new Doc();
+      Call.list(value).forEach(one -> parts.put(one.split("=", 2)[0], one.split("=", 2)[1]));
+      return parts;
     }
     if (!OBJECTS.contains(name)) {
       return value;

@@ -42,6 +42,7 @@ final class LxcCreation {
   private final boolean start;
   private final boolean unique;
   private final boolean haManaged;
+  private final boolean otherUid;
   private final boolean unprivileged;
   private final boolean unprivilegedGiven;
   private final String archive;
@@ -65,6 +66,7 @@ final class LxcCreation {
     haManaged = call.takeFlag("ha-managed");
     restore = call.takeFlag("restore");
     force = call.takeFlag("force");
+    otherUid = call.takeFlag("allow-identity-mismatch");
     unprivilegedGiven = call.has("unprivileged");
     unprivileged = unprivilegedGiven ? call.takeFlag("unprivileged") : !restore;
     archive = call.need("ostemplate");
@@ -209,6 +211,7 @@ final class LxcCreation {
       } else if (mounts.isEmpty()) {
         mounts.put("rootfs", storage + ":4");
       }
+      identify(guest, config);
       removes[0] = true;
       for (var entry : mounts.entrySet()) {
         String value =
@@ -262,6 +265,20 @@ final class LxcCreation {
           }
           finish(t, guest);
         });
+  }
+
+  /** From 9.3 on, a container keeps its first {@code uid} (pve-guest-common, GuestIdentity.pm). */
+  private void identify(Guest guest, GuestConfig config) {
+    if (cluster.node(node).isBefore("9.3")) {
+      return;
+    }
+    String own = guest.config().get("meta");
+    String saved = config.get("meta");
+    if (own != null && saved != null && !own.equals(saved) && !otherUid) {
+      throw ApiError.die("backup belongs to another guest - use 'allow-identity-mismatch'");
+    }
+    config.put(
+        "meta", own != null ? own : saved != null ? saved : "uid=" + cluster.random().uuid());
   }
 
   private Volume source(Task task) {

@@ -101,7 +101,10 @@ public final class NodeApi {
       if (value == null || value.isEmpty() || value.equals("0.0.0.0") || dns.containsValue(value)) {
         continue;
       }
-      dns.put(name.equals("search") ? name : "dns" + ++servers, value.strip().split("\\s", 2)[0]);
+      boolean whole = name.equals("search") && !call.cluster().node(call.node()).isBefore("9.3");
+      dns.put(
+          name.equals("search") ? name : "dns" + ++servers,
+          whole ? value : value.strip().split("\\s", 2)[0]);
     }
     return null;
   }

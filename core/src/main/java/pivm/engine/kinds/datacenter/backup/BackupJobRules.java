@@ -184,7 +184,7 @@ final class BackupJobRules implements CollectionRules {
         review.risk("let its backups fail while {} is disabled", "storage " + id);
       } else if (node != null && !storage.onNode(node)) {
         review.risk("let its backups fail while " + node + " lacks {}", "storage " + id);
-      } else if (!storage.content().contains(content)) {
+      } else if (!storage.allows(content)) {
         review.risk(
             "let its backups fail while {} doesn't allow the content type " + content,
             "storage " + id);
@@ -204,7 +204,7 @@ final class BackupJobRules implements CollectionRules {
         change.written().get("storage") instanceof Setting.Value(String id)
             ? facts.inventory().storage(id)
             : null;
-    if (storage != null && !storage.content().contains("backup")) {
+    if (storage != null && !storage.allows("backup")) {
       review.block("storage " + storage.id() + " doesn't allow the content type backup");
     }
     if (change.before().containsKey("dumpdir") && !facts.inventory().rights().everything()) {

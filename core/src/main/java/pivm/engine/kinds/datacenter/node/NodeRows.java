@@ -63,8 +63,8 @@ public final class NodeRows {
           .format(
               "search",
               FieldFormat.matching(
-                  "(?!0$)[\\w.-]+",
-                  "one domain, such as example.org (Proxmox only reads back the first of several)"))
+                  "(?!0$)[\\w.-]+( [\\w.-]+)*+",
+                  "domains with a space between them, such as example.org"))
           .format("dns1", DnsRules.SERVER)
           .format("dns2", DnsRules.SERVER)
           .format("dns3", DnsRules.SERVER)

@@ -30,6 +30,10 @@ public final class OptionRows {
               "max_workers",
               "Guests that a node starts, stops or moves at once in bulk actions and HA")
           .field("next-id", "Range of the VMIDs for new guests: lower=1000,upper=2000")
+          .ownField(
+              "token-policy",
+              ValueKind.TEXT,
+              "Rules for new API tokens: max-lifetime=SECONDS,require-privilege-separation=1")
           .field("mac_prefix", "Start of generated MAC addresses")
           // A problem with the schema's own pattern would quote the credentials.
           .ownField(
@@ -58,6 +62,7 @@ public final class OptionRows {
           .format("migration", OptionFormats.TRANSFER)
           .format("replication", OptionFormats.TRANSFER)
           .parts("ha", "shutdown_policy")
+          .parts("token-policy", "")
           .format("next-id", OptionFormats.VMID_RANGE)
           .format("mac_prefix", OptionFormats.MAC_PREFIX)
           .unsetMeans("mac_prefix", OptionsShape.USUAL_PREFIX)

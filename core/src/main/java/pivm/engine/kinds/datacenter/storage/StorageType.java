@@ -72,6 +72,16 @@ record StorageType(ObjectType object, List<String> content, List<String> formats
     return ALL.stream().filter(one -> one.object.name().equals(name)).findFirst().orElse(null);
   }
 
+  /** True if it can hold a content type, or a part of one that Proxmox knows from 9.2.29 on. */
+  boolean holds(String kind) {
+    return content.contains(
+        switch (kind) {
+          case "ct-vol" -> "rootdir";
+          case "vm-vol", "vm-state" -> "images";
+          default -> kind;
+        });
+  }
+
   /** Returns its content if none is given. */
   String usualContent() {
     return StorageDefinition.usualContent(object.name());

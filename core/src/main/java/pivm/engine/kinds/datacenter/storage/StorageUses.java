@@ -86,7 +86,7 @@ record StorageUses(String id) {
   }
 
   private static boolean holds(@Nullable Storage storage, String content, String node) {
-    return storage != null && storage.onNode(node) && storage.content().contains(content);
+    return storage != null && storage.onNode(node) && storage.allows(content);
   }
 
   private Stream<String> on(@Nullable String storage, String content) {

@@ -85,7 +85,7 @@ final class StorageValues {
 
   private static @Nullable String content(StorageType type, Set<String> content) {
     for (String one : content) {
-      if (!type.content().contains(one)) {
+      if (!type.holds(one)) {
         return unsupported(type, one);
       }
     }

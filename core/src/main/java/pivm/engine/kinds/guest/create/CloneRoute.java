@@ -53,7 +53,7 @@ record CloneRoute(@Nullable String storage, @Nullable String format, Operation.M
     // The order doesn't depend on the amounts of free space, so that plans stay the same.
     return inventory.storages().values().stream()
         .filter(one -> !one.shared() && one.usableOn(source.node()))
-        .filter(one -> one.content().contains(type == GuestType.QEMU ? "images" : "rootdir"))
+        .filter(one -> one.allows(type == GuestType.QEMU ? "images" : "rootdir"))
         .filter(one ->
             new DiskFormats(inventory).allows(one.id(), sent, true)
                 && StorageChange.sends(one, sent, last))

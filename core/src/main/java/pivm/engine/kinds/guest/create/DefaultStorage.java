@@ -17,7 +17,6 @@ import pivm.proxmox.GuestType;
  */
 public final class DefaultStorage {
   private static final Set<String> SUITABLE = Set.of("lvmthin", "zfspool", "rbd", "btrfs");
-  private static final Set<String> DISKS = Set.of("images", "rootdir");
 
   /**
    * Returns the suitable storages, best first. They are ranked by the number of nodes they are
@@ -26,7 +25,7 @@ public final class DefaultStorage {
   public static List<String> suggestions(Inventory inventory) {
     return inventory.storages().values().stream()
         .filter(storage -> storage.enabled() && SUITABLE.contains(storage.type()))
-        .filter(storage -> storage.content().containsAll(DISKS))
+        .filter(storage -> storage.allows("images") && storage.allows("rootdir"))
         .sorted(
             Comparator.<Storage>comparingLong(storage -> -nodes(inventory, storage))
                 .thenComparing(storage -> !storage.shared())
@@ -46,7 +45,7 @@ public final class DefaultStorage {
     String content = guest.type() == GuestType.LXC ? "rootdir" : "images";
     return inventory.storages().values().stream()
         .filter(storage -> SUITABLE.contains(storage.type()))
-        .filter(storage -> storage.content().contains(content))
+        .filter(storage -> storage.allows(content))
         .filter(storage ->
             inventory.nodes().values().stream()
                 .filter(node -> node.online() && storage.usableOn(node.name()))
@@ -69,8 +68,7 @@ public final class DefaultStorage {
    */
   public static List<String> possible(Inventory inventory) {
     return inventory.storages().values().stream()
-        .filter(
-            storage -> storage.enabled() && storage.content().stream().anyMatch(DISKS::contains))
+        .filter(storage -> storage.enabled() && storage.holdsGuests())
         .map(Storage::id)
         .toList();
   }

@@ -206,7 +206,7 @@ final class RefusedCalls {
       return;
     }
     String content = type == GuestType.QEMU ? "images" : "rootdir";
-    if (!storage.content().isEmpty() && !storage.content().contains(content)) {
+    if (!storage.content().isEmpty() && !storage.allows(content)) {
       problems.add(start + "doesn't allow the content type " + content);
     }
 

@@ -57,7 +57,7 @@ final class StorageChecks {
     String content = guest.type() == GuestType.LXC ? "rootdir" : "images";
     if (storage == null) {
       problems.put(name, missing(name, id, content));
-    } else if (disk.makesVolume() && !storage.content().contains(content)) {
+    } else if (disk.makesVolume() && !storage.allows(content)) {
       problems.put(
           name,
           name
@@ -163,7 +163,7 @@ final class StorageChecks {
   private String alternatives(String content) {
     String able =
         inventory.storages().values().stream()
-            .filter(storage -> storage.enabled() && storage.content().contains(content))
+            .filter(storage -> storage.enabled() && storage.allows(content))
             .map(storage -> storage.id() + free(storage))
             .collect(Collectors.joining(", "));
     return able.isEmpty() ? "no visible storage allows them" : "storages that allow them: " + able;

@@ -192,6 +192,9 @@ public record RestorePlanner(
             overwrite ? IntendedRestore.Manner.OVERWRITE : IntendedRestore.Manner.CREATE,
             kept.replaced());
     Inventory hosting = reader.withHosting(inventory, restore);
+    if (restore.needsOtherUid(hosting)) {
+      disks = disks.with(Map.of(IntendedRestore.OTHER_UID, Setting.of("1")));
+    }
     DesiredGuest entry = desired.guest(vmid);
     boolean byRoot =
         needsRoot

@@ -19,7 +19,8 @@ public final class NetworkFields {
   private static final FieldShape.Pattern SUBNET =
       new FieldShape.Pattern(IP + "/\\d{1,3}", "an address with its prefix: 10.20.0.11/24");
   private static final FieldShape.Pattern NAME =
-      new FieldShape.Pattern("[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?", "a DNS name");
+      new FieldShape.Pattern(
+          "[A-Za-z0-9]([A-Za-z0-9. -]*[A-Za-z0-9])?", "a DNS name, or several with spaces");
 
   public static final SchemaFields INTERFACE_FIELDS =
       new SchemaFields()

@@ -31,6 +31,7 @@ import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.GuestLocation;
+import pivm.engine.observe.VmidPolicy;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
@@ -38,8 +39,6 @@ import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.engine.run.workers.image.BoundedParallel;
 import pivm.engine.store.Store;
-import pivm.proxmox.ApiCall;
-import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.Upid;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.GuestConfig;
@@ -245,25 +244,13 @@ public final class ContainerImages implements OperationWorker {
     return WorkEnd.done("it has the image " + work.image().brief());
   }
 
-  /** Only Proxmox knows the VMIDs of guests that the user may not see. */
   private int spare(WorkContext context) {
     Inventory seen = context.observer().outline();
+    VmidPolicy policy = VmidPolicy.of(context.proxmox());
     return unused
         .apply(seen)
-        .filter(vmid -> taken.add(vmid) && isFree(vmid, context))
+        .filter(vmid -> taken.add(vmid) && policy.isFree(vmid))
         .findFirst()
         .orElseThrow();
-  }
-
-  private static boolean isFree(int vmid, WorkContext context) {
-    try {
-      context.proxmox().call(ApiCall.get("/cluster/nextid").with("vmid", vmid));
-      return true;
-    } catch (ProxmoxException refused) {
-      if (String.valueOf(refused.getMessage()).contains("already exists")) {
-        return false;
-      }
-      throw refused;
-    }
   }
 }
