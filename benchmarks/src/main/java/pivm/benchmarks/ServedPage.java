@@ -147,9 +147,14 @@ final class ServedPage implements AutoCloseable {
 
   /**
    * Returns the calls and the CPU time of one page, with the readings that it starts in the
-   * background. What all pages share has been read by then, for the list of guests.
+   * background. A hold first empties the cache of what earlier pages have read, and the list of
+   * guests fills it with what all pages share.
    */
   SizeReport.Work work(String path) throws IOException, InterruptedException {
+    String form = holdForm();
+    untilQuiet("/guests");
+    post("/hold", form);
+    post("/release", form);
     for (int i = 0; i < RENEWALS; i++) {
       if (untilQuiet("/guests").calls() == 0) {
         return untilQuiet(path);
@@ -203,12 +208,10 @@ final class ServedPage implements AutoCloseable {
    * shown afterwards.
    */
   AfterChange afterChange(String path) throws IOException, InterruptedException {
-    String token = page("/").replaceFirst("(?s).*?name=\"token\" value=\"([^\"]+)\".*", "$1");
+    String form = holdForm();
     List<AfterChange> all = new ArrayList<>();
     for (int i = 0; i < CHANGES; i++) {
-      post(
-          i % 2 == 0 ? "/hold" : "/release",
-          "of=100&with=4h&token=" + URLEncoder.encode(token, StandardCharsets.UTF_8));
+      post(i % 2 == 0 ? "/hold" : "/release", form);
       double busy = busy();
       long began = System.nanoTime();
       String page = page(path);
@@ -226,6 +229,11 @@ final class ServedPage implements AutoCloseable {
         Rows.median(all.stream().map(AfterChange::shown).toList()),
         Rows.median(all.stream().map(AfterChange::current).toList()),
         Rows.median(all.stream().map(AfterChange::processor).toList()));
+  }
+
+  private String holdForm() throws IOException, InterruptedException {
+    String token = page("/").replaceFirst("(?s).*?name=\"token\" value=\"([^\"]+)\".*", "$1");
+    return "of=100&with=4h&token=" + URLEncoder.encode(token, StandardCharsets.UTF_8);
   }
 
   private String page(String path) throws IOException, InterruptedException {

@@ -40,7 +40,7 @@ final class SizeReport {
   private static final List<String> ABOUT_ALL =
       List.of("preflight ct100", "plan", "status", "guest list", "history", "list_guests {}");
 
-  /** Each is opened once, and must make no more calls in a large cluster either. */
+  /** They have no limit, since the server's probe of the cluster may add a call to any of them. */
   private static final List<String> PAGES = List.of("/guests/100", "/guests/100/edit", "/history");
 
   /**
@@ -75,7 +75,7 @@ final class SizeReport {
                 all.stream()
                     .map(one -> one.calls() + " in " + Rows.milliseconds(one.busy()))
                     .collect(Collectors.joining(", "))),
-            ABOUT_ALL.contains(request) ? "" : "1 ×",
+            ABOUT_ONE_GUEST.contains(request) ? "1 ×" : "",
             ""));
     row(
         "an undo's CPU time relative to its change, with 30, 300 and 3,000 guests",
