@@ -13,7 +13,6 @@ import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.operation.ObjectOperation;
@@ -72,8 +71,7 @@ public record FoundValues(SortedSet<String> hashes) {
   /** The run's own shutdown applies pending values, and changes the guest's state in HA. */
   private static void afterStop(Plan plan, Inventory seen, Change change, Set<String> hashes) {
     Integer vmid = change.vmid();
-    ObservedGuest guest = vmid == null ? null : seen.guest(vmid);
-    GuestConfig config = guest == null ? null : guest.config();
+    GuestConfig config = vmid == null ? null : seen.config(vmid);
     if (config == null
         || plan.steps().stream()
             .noneMatch(
@@ -107,8 +105,7 @@ public record FoundValues(SortedSet<String> hashes) {
   /** The boot order that Proxmox makes of the run's own call isn't somebody else's change. */
   private static List<String> bootOrders(Plan plan, Inventory seen, Change change) {
     Integer vmid = change.vmid();
-    ObservedGuest guest = vmid == null ? null : seen.guest(vmid);
-    GuestConfig config = guest == null ? null : guest.config();
+    GuestConfig config = vmid == null ? null : seen.config(vmid);
     String present = config == null ? null : config.value(BootDevices.KEY);
     if (present == null) {
       return List.of();
@@ -168,8 +165,7 @@ public record FoundValues(SortedSet<String> hashes) {
     String present = value(change, field.path(), added ? "+" + field.to() : field.from());
     String key = FieldSelection.key(field.path());
     Integer vmid = change.vmid();
-    ObservedGuest guest = vmid == null ? null : seen.guest(vmid);
-    GuestConfig config = guest == null ? null : guest.config();
+    GuestConfig config = vmid == null ? null : seen.config(vmid);
     if (config == null
         || !config.pending().containsKey(key)
         || plan.steps().stream()

@@ -114,23 +114,16 @@ public record LastStart(List<NodeTask> tasks, Duration clockOffset) {
     GuestRunChanges done = RunChanges.of(run).guests().get(vmid);
     return (done != null
             && (done.made() || done.destroyed() || done.fields().containsKey("snapshot")))
-        || run.steps().stream().anyMatch(step -> step.vmid() == vmid && OwedStart.hasStarted(step));
+        || run.stepsOf(vmid).anyMatch(step -> OwedStart.hasStarted(step));
   }
 
   private static List<FieldChange> settings(int vmid, Run run) {
-    List<String> steps =
-        run.steps().stream()
-            .filter(step -> step.vmid() == vmid && step.mayHaveEffect())
-            .filter(step ->
-                step.operation() instanceof Operation.Configure
-                    || step.operation() instanceof GuestFileOperation.SetRawLines)
-            .map(Run.StepRecord::step)
-            .toList();
-    return run.records().stream()
-        .flatMap(one ->
-            one instanceof JournalRecord.Changing changing && steps.contains(changing.step())
-                ? changing.fields().stream()
-                : Stream.empty())
+    return run.fields(
+            vmid,
+            step ->
+                step.mayHaveEffect()
+                    && (step.operation() instanceof Operation.Configure
+                        || step.operation() instanceof GuestFileOperation.SetRawLines))
         .filter(field -> !HARMLESS.contains(field.path()))
         .toList();
   }

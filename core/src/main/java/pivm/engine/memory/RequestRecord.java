@@ -401,16 +401,8 @@ public record RequestRecord(
     if (attempt == null) {
       return done;
     }
-    List<String> steps =
-        attempt.steps().stream()
-            .filter(step -> step.vmid() == done.vmid())
-            .map(Run.StepRecord::step)
-            .toList();
-    return attempt.records().stream()
-        .flatMap(one ->
-            one instanceof JournalRecord.Changing changing && steps.contains(changing.step())
-                ? changing.fields().stream()
-                : Stream.empty())
+    return attempt
+        .fields(done.vmid(), _ -> true)
         .filter(field -> field.path().equals(BootDevices.KEY))
         .filter(field -> !BootDevices.of(field.from()).containsAll(BootDevices.of(field.to())))
         .findFirst()

@@ -124,9 +124,7 @@ public record RestoreProgress(Owed owed, UnfinishedRestore begun, Iterable<Run> 
 
   /** Returns the steps of the guest that its run has begun. */
   private List<Run.StepRecord> steps() {
-    return owed.run().steps().stream()
-        .filter(step -> step.vmid() == begun.vmid() && !step.intents().isEmpty())
-        .toList();
+    return owed.run().stepsOf(begun.vmid()).filter(step -> !step.intents().isEmpty()).toList();
   }
 
   /** Says how far it got, and what to do. */
@@ -179,8 +177,8 @@ public record RestoreProgress(Owed owed, UnfinishedRestore begun, Iterable<Run> 
           && (start.plan().equals(begun.plan()) || start.at().isBefore(begun.since()))) {
         return false;
       }
-      if (run.steps().stream()
-          .filter(step -> step.vmid() == begun.vmid() && !step.intents().isEmpty())
+      if (run.stepsOf(begun.vmid())
+          .filter(step -> !step.intents().isEmpty())
           .filter(step -> step.ended("done"))
           .map(RestoreProgress::operation)
           .anyMatch(

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -243,6 +245,19 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
       }
     }
     return List.copyOf(steps.values());
+  }
+
+  /** Returns the steps that affect a guest. */
+  public Stream<StepRecord> stepsOf(int vmid) {
+    return steps().stream().filter(step -> step.vmid() == vmid);
+  }
+
+  /** Returns the fields that some of a guest's steps were about to change, in their order. */
+  Stream<FieldChange> fields(int vmid, Predicate<StepRecord> which) {
+    List<String> steps = stepsOf(vmid).filter(which).map(StepRecord::step).toList();
+    return records(JournalRecord.Changing.class).stream()
+        .filter(one -> steps.contains(one.step()))
+        .flatMap(one -> one.fields().stream());
   }
 
   /** Returns the plan's steps; none if they weren't recorded, as on another node. */

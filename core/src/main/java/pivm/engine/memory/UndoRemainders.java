@@ -58,10 +58,9 @@ public final class UndoRemainders {
         String run =
             record.forward().stream()
                 .filter(some ->
-                    some.steps().stream()
+                    some.stepsOf(work.vmid())
                         .anyMatch(step ->
-                            step.vmid() == work.vmid()
-                                && step.mayHaveEffect()
+                            step.mayHaveEffect()
                                 && step.operation() instanceof PatchOperation.Upgrading))
                 .findFirst()
                 .orElseThrow()

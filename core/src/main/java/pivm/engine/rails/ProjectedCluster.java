@@ -198,7 +198,7 @@ public final class ProjectedCluster {
    * @param finding the rest of a sentence that starts with the step's {@link #subject}
    */
   public Verdict blocked(Rail rail, Step step, String finding) {
-    return Verdict.blocked(rail, step.id(), subject(step), finding);
+    return rail.blocks(step, subject(step), finding);
   }
 
   /** Returns the memory that the steps reviewed so far allocate on a node, in bytes. */
@@ -381,7 +381,7 @@ public final class ProjectedCluster {
 
   /** Returns true if the plan restores the step's guest from a backup. */
   public boolean isRestored(Step step) {
-    return plan().steps().stream().anyMatch(one -> one.restores() && one.vmid() == step.vmid());
+    return plan().stepsOf(step.vmid()).anyMatch(Step::restores);
   }
 
   /** Returns the permissions after the steps reviewed so far; null if they weren't read. */

@@ -2,6 +2,8 @@ package pivm.engine.rails;
 
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.Advice;
+import pivm.engine.model.plan.Step;
 
 /** The safety rails, in the order in which a review shows them. */
 public enum Rail {
@@ -80,5 +82,36 @@ public enum Rail {
    */
   public boolean defers() {
     return defers;
+  }
+
+  /**
+   * @param step null for the whole plan, here and below
+   */
+  public Verdict allows(@Nullable Step step, String message) {
+    return verdict(step, Verdict.Result.ALLOWED, "", message);
+  }
+
+  /** Allows a step, with a warning that starts with its object. */
+  public Verdict warns(Step step, String subject, String finding) {
+    return verdict(step, Verdict.Result.ALLOWED, subject, finding).with(new VerdictDetail.Caveat());
+  }
+
+  public Verdict asks(@Nullable Step step, String message) {
+    return verdict(step, Verdict.Result.CONFIRM, "", message);
+  }
+
+  public Verdict blocks(@Nullable Step step, String message) {
+    return verdict(step, Verdict.Result.BLOCKED, "", message);
+  }
+
+  /** Variant for a message that starts with the blocked object. */
+  public Verdict blocks(Step step, String subject, String finding) {
+    return verdict(step, Verdict.Result.BLOCKED, subject, finding);
+  }
+
+  private Verdict verdict(
+      @Nullable Step step, Verdict.Result result, String subject, String finding) {
+    String id = step == null ? null : step.id();
+    return new Verdict(this, id, result, subject, finding, Advice.NONE, null, null);
   }
 }

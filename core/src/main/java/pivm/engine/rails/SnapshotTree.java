@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 
 /** The order of a guest's snapshots. Each snapshot names the one that it was taken after. */
@@ -13,6 +14,12 @@ public final class SnapshotTree {
 
   public static @Nullable Snapshot named(@Nullable String name, List<Snapshot> all) {
     return all.stream().filter(one -> one.name().equals(name)).findFirst().orElse(null);
+  }
+
+  /** Returns null also if there is no guest, or if its snapshots weren't read. */
+  public static @Nullable Snapshot of(@Nullable ObservedGuest guest, String name) {
+    List<Snapshot> all = guest == null ? null : guest.snapshots();
+    return all == null ? null : named(name, all);
   }
 
   /** Returns the snapshots that this one builds on, nearest first. */

@@ -45,36 +45,6 @@ public record Verdict(
     }
   }
 
-  public static Verdict allowed(Rail rail, @Nullable String step, String message) {
-    return new Verdict(rail, step, Result.ALLOWED, message);
-  }
-
-  /** Allows a step, with a warning that starts with its object. */
-  public static Verdict caveat(Rail rail, String step, String subject, String finding) {
-    return new Verdict(
-        rail,
-        step,
-        Result.ALLOWED,
-        subject,
-        finding,
-        Advice.NONE,
-        new VerdictDetail.Caveat(),
-        null);
-  }
-
-  public static Verdict confirm(Rail rail, @Nullable String step, String message) {
-    return new Verdict(rail, step, Result.CONFIRM, message);
-  }
-
-  public static Verdict blocked(Rail rail, @Nullable String step, String message) {
-    return new Verdict(rail, step, Result.BLOCKED, message);
-  }
-
-  /** Variant for a message that starts with the blocked object. */
-  public static Verdict blocked(Rail rail, String step, String subject, String finding) {
-    return new Verdict(rail, step, Result.BLOCKED, subject, finding, Advice.NONE, null, null);
-  }
-
   public Verdict with(VerdictDetail facts) {
     return new Verdict(rail, step, result, subject, finding, advice, facts, approver);
   }

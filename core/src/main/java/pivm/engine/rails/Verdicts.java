@@ -9,7 +9,11 @@ import org.jspecify.annotations.Nullable;
 /** Compares verdicts. */
 public final class Verdicts {
 
-  private record Key(Rail rail, @Nullable String step) {}
+  private record Key(Rail rail, @Nullable String step) {
+    Key(Verdict verdict) {
+      this(verdict.rail(), verdict.step());
+    }
+  }
 
   private Verdicts() {}
 
@@ -19,17 +23,10 @@ public final class Verdicts {
    */
   public static List<Verdict> worse(Collection<Verdict> before, Collection<Verdict> now) {
     Map<Key, Verdict.Result> known = new HashMap<>();
-    for (Verdict verdict : before) {
-      known.merge(new Key(verdict.rail(), verdict.step()), verdict.result(), Verdicts::worseOf);
-    }
+    before.forEach(one -> known.merge(new Key(one), one.result(), Verdicts::worseOf));
     return now.stream()
-        .filter(verdict ->
-            verdict
-                    .result()
-                    .compareTo(
-                        known.getOrDefault(
-                            new Key(verdict.rail(), verdict.step()), Verdict.Result.ALLOWED))
-                > 0)
+        .filter(one ->
+            one.result().compareTo(known.getOrDefault(new Key(one), Verdict.Result.ALLOWED)) > 0)
         .toList();
   }
 

@@ -264,7 +264,7 @@ public record AccessAnswer(
         .put("complete", unknown.isEmpty())
         .put("unknown", unknown.isEmpty() ? null : unknown)
         .put("grant", grant.isEmpty() ? null : grant)
-        .put("holders", Json.array(rows.stream().map(this::json).toList()))
+        .put("holders", Json.array(rows, this::json))
         .put("notes", Json.texts(notes))
         .build();
   }
@@ -284,7 +284,7 @@ public record AccessAnswer(
                 ? Json.Null.NULL
                 : Json.texts(objects.paths(one.objects())))
         .put("reason", one.reason())
-        .put("entries", Json.array(one.entries().stream().map(AccessEntry::json).toList()))
+        .put("entries", Json.array(one.entries(), AccessEntry::json))
         .build();
   }
 

@@ -25,7 +25,7 @@ public final class BackupJson {
   }
 
   private static Json vmids(List<GuestBackup> guests) {
-    return Json.array(guests.stream().map(one -> Json.of(one.guest().vmid())).toList());
+    return Json.array(guests, one -> Json.of(one.guest().vmid()));
   }
 
   public static Json.Obj of(GuestBackup guest) {

@@ -222,10 +222,7 @@ public final class OthersText {
       case Json.Str(String text) -> Json.of(change.apply(field, text));
       // A list of notes is PIVM's own.
       case Json.Arr list ->
-          Json.array(
-              list.elements().stream()
-                  .map(one -> rewrite(one, isField(field) ? "" : field, change))
-                  .toList());
+          Json.array(list.elements(), one -> rewrite(one, isField(field) ? "" : field, change));
       case Json.Obj object -> {
         Json.Builder changed = Json.object();
         object

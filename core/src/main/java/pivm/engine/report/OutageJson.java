@@ -18,7 +18,7 @@ public final class OutageJson {
         .put("quorate", quorate == null ? Json.Null.NULL : Json.of(quorate))
         .put("fenced", Json.texts(outage.fenced()))
         .put("estimated", Json.of(outage.estimated()))
-        .put("guests", Json.array(outage.guests().stream().map(OutageJson::guest).toList()))
+        .put("guests", Json.array(outage.guests(), OutageJson::guest))
         .build();
   }
 

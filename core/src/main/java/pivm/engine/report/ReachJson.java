@@ -18,7 +18,7 @@ public final class ReachJson {
   public static Json.Obj of(ReachAnswer answer) {
     return Json.object()
         .put("answer", answer.word())
-        .put("connections", Json.array(answer.lines().stream().map(ReachJson::line).toList()))
+        .put("connections", Json.array(answer.lines(), ReachJson::line))
         .put("notes", Json.texts(answer.notes()))
         .build();
   }
@@ -38,7 +38,7 @@ public final class ReachJson {
     ConnectionChange.End members = end.members();
     return Json.object()
         .put("name", end.words())
-        .put("guests", Json.array(members.vmids().stream().map(Json::of).toList()))
+        .put("guests", Json.array(members.vmids(), Json::of))
         .put("nodes", Json.texts(members.nodes()))
         .put(
             "addresses",

@@ -36,7 +36,7 @@ public final class RebuildJson {
         .put("node", orNull(forecast.node()))
         .put("summary", summary(forecast))
         .put("blockers", remarks(forecast.blockers()))
-        .put("guests", Json.array(forecast.guests().stream().map(RebuildJson::guest).toList()))
+        .put("guests", Json.array(forecast.guests(), RebuildJson::guest))
         .put("undeclared", remarks(forecast.undeclared()))
         .put("systems", remarks(forecast.systems()))
         .put("assumed", remarks(forecast.assumed()))
@@ -44,23 +44,21 @@ public final class RebuildJson {
         .put(
             "steps",
             Json.array(
-                forecast.steps().stream()
-                    .map(step ->
-                        Json.object()
-                            .put("message", step.text())
-                            .put("commands", Json.texts(step.commands()))
-                            .build())
-                    .toList()))
+                forecast.steps(),
+                step ->
+                    Json.object()
+                        .put("message", step.text())
+                        .put("commands", Json.texts(step.commands()))
+                        .build()))
         .put(
             "unknown",
             Json.array(
-                forecast.unread().stream()
-                    .map(one ->
-                        Json.object()
-                            .put("subject", one.subject())
-                            .put("reason", one.reason())
-                            .build())
-                    .toList()))
+                forecast.unread(),
+                one ->
+                    Json.object()
+                        .put("subject", one.subject())
+                        .put("reason", one.reason())
+                        .build()))
         .build();
   }
 
@@ -98,10 +96,8 @@ public final class RebuildJson {
 
   private static Json remarks(List<Remark> remarks) {
     return Json.array(
-        remarks.stream()
-            .map(one ->
-                Json.object().put("subject", one.subject()).put("message", one.text()).build())
-            .toList());
+        remarks,
+        one -> Json.object().put("subject", one.subject()).put("message", one.text()).build());
   }
 
   private static Json orNull(@Nullable Object value) {

@@ -190,9 +190,7 @@ public final class SameReasons {
   /** Lists the guests that were left out, each with its reason. */
   public static Json.Arr json(SortedMap<Integer, String> left) {
     return Json.array(
-        left.entrySet().stream()
-            .<Json>map(one ->
-                Json.object().put("vmid", one.getKey()).put("reason", one.getValue()).build())
-            .toList());
+        left.entrySet(),
+        one -> Json.object().put("vmid", one.getKey()).put("reason", one.getValue()).build());
   }
 }

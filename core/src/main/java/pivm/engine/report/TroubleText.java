@@ -97,7 +97,7 @@ public record TroubleText(DateText dates) {
   }
 
   public static Json json(List<ClusterHealth.Risk> risks) {
-    return Json.array(risks.stream().map(TroubleText::json).toList());
+    return Json.array(risks, TroubleText::json);
   }
 
   private static Json json(ClusterHealth.Risk risk) {
@@ -114,10 +114,7 @@ public record TroubleText(DateText dates) {
                 : new Json.Num(String.format(Locale.ROOT, "%.3f", risk.share())))
         .put("message", risk.message())
         .put("broken", risk.cause().isBroken())
-        .put(
-            "guests",
-            Json.array(
-                risk.guests().stream().<Json>map(vmid -> Json.of(vmid.longValue())).toList()))
+        .put("guests", Json.array(risk.guests(), vmid -> Json.of(vmid.longValue())))
         .putIfPresent("task", task == null ? null : task.upid().text())
         .putIfPresent("change", before == null ? null : before.id())
         .putIfPresent(

@@ -3,6 +3,7 @@ package pivm.engine.text;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Formats numbers for messages. */
@@ -92,6 +93,10 @@ public final class SpelledNumbers {
     return all.size() < 2
         ? String.join("", all)
         : String.join(", ", all.subList(0, all.size() - 1)) + " and " + all.getLast();
+  }
+
+  public static <T> String list(Collection<T> things, Function<? super T, String> name) {
+    return list(things.stream().map(name).toList());
   }
 
   /** Names the first few, and counts the rest: {@code a, b and 3 more}. */

@@ -10,10 +10,10 @@ class VerdictsTest {
 
   @Test
   void onlyWhatGotWorseCounts() {
-    Verdict allowed = Verdict.allowed(Rail.RAM, "210/start", "fits");
-    Verdict asked = Verdict.confirm(Rail.RAM, "210/start", "nearly full");
-    Verdict blocked = Verdict.blocked(Rail.RAM, "210/start", "full");
-    Verdict other = Verdict.confirm(Rail.RAM, "211/start", "nearly full");
+    Verdict allowed = new Verdict(Rail.RAM, "210/start", Verdict.Result.ALLOWED, "fits");
+    Verdict asked = new Verdict(Rail.RAM, "210/start", Verdict.Result.CONFIRM, "nearly full");
+    Verdict blocked = new Verdict(Rail.RAM, "210/start", Verdict.Result.BLOCKED, "full");
+    Verdict other = new Verdict(Rail.RAM, "211/start", Verdict.Result.CONFIRM, "nearly full");
 
     assertThat(Verdicts.worse(List.of(asked, allowed), List.of(asked, allowed))).isEmpty();
     assertThat(Verdicts.worse(List.of(allowed, asked), List.of(asked))).isEmpty();

@@ -91,7 +91,8 @@ public final class Plans {
       String name = "lxc " + (100 + i) + " web-0" + i;
       plan.change(name, "pve-1", ChangeAction.START, field("power", "stopped", "running"));
       plan.step(name, "pve-1", StepState.BLOCKED, new Operation.Start(GuestType.LXC, 100 + i));
-      plan.verdicts.add(Verdict.blocked(rail, plan.last(), finding).advising(advice[i]));
+      plan.verdicts.add(
+          new Verdict(rail, plan.last(), Verdict.Result.BLOCKED, finding).advising(advice[i]));
     }
     return plan.report(advice.length);
   }
@@ -234,7 +235,8 @@ public final class Plans {
     String message = what + " " + subject + (remark.isEmpty() ? "" : " (" + remark + ")");
     var detail =
         new VerdictDetail.Disruption(List.of(), remark.isEmpty() ? List.of() : List.of(remark));
-    verdicts.add(Verdict.confirm(Rail.DESTRUCTIVE, last(), message).with(detail));
+    verdicts.add(
+        new Verdict(Rail.DESTRUCTIVE, last(), Verdict.Result.CONFIRM, message).with(detail));
     questions.add(
         Described.question(
             "ab12cd3" + questions.size(),

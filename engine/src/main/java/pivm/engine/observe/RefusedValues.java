@@ -237,9 +237,8 @@ public final class RefusedValues {
             call, _ -> ClusterAnswers.tolerate(proxmox, call, key, unread, Json::objects));
     unread.forEach(part ->
         verdicts.add(
-            Verdict.caveat(
-                Rail.PLAN,
-                step.id(),
+            Rail.PLAN.warns(
+                step,
                 subject(step),
                 "may not get its " + key + ", which can't be checked: " + part.reason())));
     return rows;
@@ -247,7 +246,8 @@ public final class RefusedValues {
 
   private void block(Step step, String key, String reason, String advice) {
     verdicts.add(
-        Verdict.blocked(Rail.PLAN, step.id(), subject(step), "can't get its " + key + ": " + reason)
+        Rail.PLAN
+            .blocks(step, subject(step), "can't get its " + key + ": " + reason)
             .advising(advice));
   }
 

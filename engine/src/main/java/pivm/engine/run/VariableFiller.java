@@ -75,11 +75,8 @@ public record VariableFiller(Proxmox proxmox, SecretReader secrets) {
                   .forEach((name, reference) -> read(step.vmid(), name, reference));
             } catch (SecretUnavailable missing) {
               verdicts.add(
-                  Verdict.blocked(
-                      Rail.DESTRUCTIVE,
-                      end.id(),
-                      "lxc " + step.vmid(),
-                      "can't be re-created: " + missing.getMessage()));
+                  Rail.DESTRUCTIVE.blocks(
+                      end, "lxc " + step.vmid(), "can't be re-created: " + missing.getMessage()));
             }
           }
         }

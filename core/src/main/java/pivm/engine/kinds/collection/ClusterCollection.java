@@ -79,6 +79,8 @@ public final class ClusterCollection {
   final Map<String, ApiTable.Parameter> ownFields = new TreeMap<>();
   final Map<String, CollectionField.Form> forms = new TreeMap<>();
   final Map<String, String> unset = new TreeMap<>();
+  final Set<String> outcomes = new TreeSet<>();
+  private Set<String> alternatives = Set.of();
   boolean unicode;
   private List<IdPart> idParts = List.of();
   private final Map<String, List<String>> offered = new HashMap<>();
@@ -169,12 +171,9 @@ public final class ClusterCollection {
                 "(?!/|~|(.*/)?\\.\\./).+", "a path inside the manifest folder, such as host/motd"))
         .ownField(DeclaredContent.TEXT, ValueKind.TEXT, "A short text, instead of source")
         .prose(DeclaredContent.TEXT, FieldFormat.ANY)
-        .ownField(
+        .ownText(
             DeclaredContent.VERSION,
-            ValueKind.TEXT,
-            "Content that the node has or once had, instead of source or text; an undo sets it")
-        .format(
-            DeclaredContent.VERSION,
+            "Content that the node has or once had, instead of source or text; an undo sets it",
             FieldFormat.matching("[0-9a-f]{16}", "the 16 characters that a plan shows"));
   }
 
@@ -221,6 +220,16 @@ public final class ClusterCollection {
     return field(name, description);
   }
 
+  /** Defines such a field for a text. */
+  public ClusterCollection ownText(String name, String description, FieldFormat format) {
+    return ownField(name, ValueKind.TEXT, description).format(name, format);
+  }
+
+  /** Defines such a field for a flag that is on while it isn't set. */
+  public ClusterCollection ownFlagOn(String name, String description) {
+    return ownField(name, ValueKind.BOOLEAN, description).unsetMeans(name, "1");
+  }
+
   /** Corrects the form that a field's parameter suggests. */
   public ClusterCollection form(String name, CollectionField.Form form) {
     forms.put(name, form);
@@ -262,6 +271,22 @@ public final class ClusterCollection {
   public ClusterCollection changesByItself(String... names) {
     changesByItself.addAll(List.of(names));
     return this;
+  }
+
+  /** Names a field that only tells whether the others have taken effect, so nobody has set it. */
+  public ClusterCollection outcome(String name) {
+    outcomes.add(name);
+    return this;
+  }
+
+  /** Lists fields that depend on each other, so that setting one of them changes the others. */
+  public ClusterCollection alternatives(String... names) {
+    alternatives = Set.of(names);
+    return this;
+  }
+
+  public Set<String> alternatives() {
+    return alternatives;
   }
 
   /** Lists members that Proxmox returns, but that aren't part of an object's configuration. */
@@ -307,6 +332,15 @@ public final class ClusterCollection {
   public ClusterCollection field(String name, String description) {
     descriptions.put(name, description);
     return this;
+  }
+
+  public ClusterCollection field(String name, String description, FieldFormat format) {
+    return field(name, description).format(name, format);
+  }
+
+  /** Describes a field that holds one line of free text. */
+  public ClusterCollection comment(String name, String description) {
+    return field(name, description).prose(name, FieldFormat.COMMENT);
   }
 
   /** Marks a secret that Proxmox never shows; see {@link SecretField}. */
@@ -396,6 +430,11 @@ public final class ClusterCollection {
     return this;
   }
 
+  /** Adds a type; see {@link ObjectType#of}. */
+  public ClusterCollection withType(String name, String fields) {
+    return types(List.of(ObjectType.of(name, fields)));
+  }
+
   /** Sets the format of a field for which the API's schema names none. */
   public ClusterCollection format(String name, FieldFormat format) {
     formats.put(name, format);
@@ -433,6 +472,11 @@ public final class ClusterCollection {
   public ClusterCollection needed(String... names) {
     needed.addAll(List.of(names));
     return this;
+  }
+
+  /** Lists fields that a new object needs, and that can't be unset. */
+  public ClusterCollection required(String... names) {
+    return needed(names).alwaysSet(names);
   }
 
   /** Lists parameters that aren't fields, such as outdated spellings of other parameters. */

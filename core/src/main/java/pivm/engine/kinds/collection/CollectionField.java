@@ -417,9 +417,7 @@ public record CollectionField(
     return switch (form) {
       case FLAG -> Json.of(value.equals("1"));
       case WHOLE -> number(value);
-      case SET ->
-          Json.array(
-              words(value).stream().map(word -> isVmids() ? number(word) : Json.of(word)).toList());
+      case SET -> Json.array(words(value), word -> isVmids() ? number(word) : Json.of(word));
       case LINES -> Json.array(value.lines().map(Json::of).toList());
       case TEXT, PROSE, PARTS, SECRET -> Json.of(value);
     };

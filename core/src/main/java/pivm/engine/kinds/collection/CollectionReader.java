@@ -344,8 +344,7 @@ public final class CollectionReader {
 
   private static Json json(JsonTree value) {
     return switch (value) {
-      case JsonTree.Arr list ->
-          Json.array(list.elements().stream().map(CollectionReader::json).toList());
+      case JsonTree.Arr list -> Json.array(list.elements(), CollectionReader::json);
       case JsonTree.Obj object -> {
         Json.Builder members = Json.object();
         object.members().stream()

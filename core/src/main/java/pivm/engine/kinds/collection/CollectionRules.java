@@ -2,8 +2,8 @@ package pivm.engine.kinds.collection;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
@@ -134,14 +134,14 @@ public interface CollectionRules {
    */
   default SortedMap<String, DesiredObject> complete(
       SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
-    return declared;
+    var entries = new TreeMap<>(declared);
+    entries.replaceAll((_, entry) -> complete(entry, facts));
+    return entries;
   }
 
-  /**
-   * Returns the fields that depend on each other, so that setting one of them changes the others.
-   */
-  default Set<String> alternatives() {
-    return Set.of();
+  /** The same for one entry that depends on no other. */
+  default DesiredObject complete(DesiredObject entry, ObjectFacts facts) {
+    return entry;
   }
 
   /** Checks a change, once during planning and again right before the change is made. */
@@ -258,12 +258,5 @@ public interface CollectionRules {
   /** Says why a declared object can't be used, which no step or reboot mends; null if it can. */
   default @Nullable String trouble(String id, ObjectFacts facts) {
     return null;
-  }
-
-  /**
-   * True for a field that only tells whether the others have taken effect, so nobody has set it.
-   */
-  default boolean isOutcome(String field) {
-    return false;
   }
 }

@@ -35,7 +35,7 @@ public record DesiredObject(
     if (fields.isEmpty()) {
       return this;
     }
-    Set<String> together = row.rules().alternatives();
+    Set<String> together = row.alternatives();
     var rest = new TreeMap<>(settings);
     rest.keySet()
         .removeIf(name ->

@@ -202,6 +202,14 @@ public final class ObjectFacts {
     return steps.stream().filter(step -> wanted.test(step.operation())).map(Step::id).toList();
   }
 
+  /** Returns the same among the changes to a collection's objects. */
+  public List<String> writes(ClusterCollection of, Predicate<ObjectOperation> wanted) {
+    return steps(one ->
+        one instanceof ObjectOperation write
+            && write.kind().equals(of.kind())
+            && wanted.test(write));
+  }
+
   /** Returns the same among one guest's steps. */
   public List<String> steps(int vmid, Predicate<Operation> wanted) {
     return stepsOf(vmid).stream()

@@ -1,6 +1,7 @@
 package pivm.engine.kinds.collection;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -66,6 +67,10 @@ public record ObjectReview(
     if (!risks.contains(risk)) {
       risks.add(risk);
     }
+  }
+
+  public void waitFor(Collection<String> steps) {
+    after.addAll(steps);
   }
 
   /**

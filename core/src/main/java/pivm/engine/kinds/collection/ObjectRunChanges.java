@@ -95,6 +95,14 @@ public record ObjectRunChanges(
 
   /** Describes something of the object that an undo doesn't restore. */
   public List<UndoRemainder> lost(String what, String way) {
-    return List.of(new UndoRemainder(subject(), what, way));
+    return List.of(remainder(what, way));
+  }
+
+  public List<UndoRemainder> lostIfRemoved(String what, String way) {
+    return removed() ? lost(what, way) : List.of();
+  }
+
+  public UndoRemainder remainder(String what, String way) {
+    return new UndoRemainder(subject(), what, way);
   }
 }

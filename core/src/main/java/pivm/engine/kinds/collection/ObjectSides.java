@@ -80,7 +80,7 @@ final class ObjectSides {
 
   private void fields(DesiredObject entry, SortedMap<String, String> seen, ObjectValues values) {
     row.fields().keySet().stream().filter(name -> isUnread(entry, name)).forEach(values::unread);
-    entry.settings().keySet().stream().filter(row.rules()::isOutcome).forEach(values::own);
+    entry.settings().keySet().stream().filter(row.outcomes::contains).forEach(values::own);
     entry
         .settings()
         .forEach((name, setting) -> {

@@ -272,7 +272,7 @@ public final class ObjectUndo {
     }
     remains.addAll(secrets.ofChange(now, !remains.isEmpty()));
     // Reverting a field must not turn on a flag that goes with it.
-    row.rules().alternatives().stream()
+    row.alternatives().stream()
         .filter(name -> "0".equals(now.get(name)))
         .forEach(name -> settings.putIfAbsent(name, Setting.of("0")));
     if (!edits.isEmpty()) {
@@ -361,7 +361,7 @@ public final class ObjectUndo {
   }
 
   private void remain(String description, String remedy) {
-    remains.add(new UndoRemainder(done.subject(), description, remedy));
+    remains.add(done.remainder(description, remedy));
   }
 
   /** Returns the state that the undo should restore; null if the object is left unchanged. */

@@ -6,7 +6,6 @@ import java.util.TreeSet;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.schema.NearestName;
-import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.reference.Link;
 import pivm.proxmox.ProxmoxException;
@@ -75,7 +74,7 @@ record ReferenceCheck(ClusterCollection row, ObjectFacts facts, ObjectReview rev
       }
       return;
     }
-    review.after().addAll(facts.stepsNaming(other, link, id));
+    review.waitFor(facts.stepsNaming(other, link, id));
     if (link.onRemoval() != Link.OnRemoval.TAKES_ALONG || !link.required()) {
       return;
     }
@@ -101,12 +100,12 @@ record ReferenceCheck(ClusterCollection row, ObjectFacts facts, ObjectReview rev
         .forEach((user, fields) -> {
           if (link.names().in(user, fields).contains(id)) {
             review.blockUnless(
-                facts.steps(one ->
-                    one instanceof ObjectOperation write
-                        && write.kind().equals(other.kind())
-                        && write.id().equals(user)
-                        && (write.action() == ChangeAction.DESTROY
-                            || !other.uses(row, user, write.fields(fields)).contains(id))),
+                facts.writes(
+                    other,
+                    write ->
+                        write.id().equals(user)
+                            && (write.action() == ChangeAction.DESTROY
+                                || !other.uses(row, user, write.fields(fields)).contains(id))),
                 other.subject(user) + " uses it");
           }
         });

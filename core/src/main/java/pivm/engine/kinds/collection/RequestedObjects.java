@@ -180,7 +180,7 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
   private FieldSelection requested(DesiredObject entry, Map<String, String> seen) {
     FieldSelection requested =
         asked(entry.id()).withoutWithdrawn(declared(entry), actual(entry, seen));
-    Set<String> together = row.rules().alternatives();
+    Set<String> together = row.alternatives();
     return together.stream().anyMatch(requested::has)
         ? requested.and(FieldSelection.of(together))
         : requested;

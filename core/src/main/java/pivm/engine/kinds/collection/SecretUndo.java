@@ -75,14 +75,12 @@ record SecretUndo(ObjectRunChanges done) {
                   ? "to delete it, run: "
                   : SecretField.manualRemoval(name) + ", then run: ")
               + commands("set", fields);
-      return new UndoRemainder(
-          done.subject(),
+      return done.remainder(
           name + " is not reverted, because an undo deletes no secrets" + kept,
           fieldsStay ? "keep it, because the fields that stay may need it" : removal);
     }
     fields.add(name + FROM_FILE);
-    return new UndoRemainder(
-        done.subject(),
+    return done.remainder(
         name + " is not reverted, because secrets aren't stored in the history" + kept,
         (secret.form().shows() == SecretForm.Shown.NOTHING
                 ? "if there was an earlier secret, put it"
@@ -111,8 +109,7 @@ record SecretUndo(ObjectRunChanges done) {
                     ? value.replace("\n", CollectionEditor.NEXT_LINE)
                     : value)));
     missing.forEach(name -> fields.add(name + FROM_FILE));
-    return new UndoRemainder(
-        done.subject(),
+    return done.remainder(
         "it can't be restored, because its secret isn't stored in the history or in its entry",
         "put each secret into a file (leave out any that it didn't have), then run: "
             + commands("add", fields));

@@ -45,11 +45,7 @@ public final class RollbackValues {
 
   /** Returns none if the run hasn't recorded them. */
   public static List<FieldChange> of(Run run, int vmid) {
-    List<String> steps =
-        run.steps().stream()
-            .filter(step -> step.vmid() == vmid)
-            .map(step -> step.step() + RECORD)
-            .toList();
+    List<String> steps = run.stepsOf(vmid).map(step -> step.step() + RECORD).toList();
     for (JournalRecord one : run.records()) {
       if (one instanceof JournalRecord.Changing changing && steps.contains(changing.step())) {
         return changing.fields();

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,14 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
   public static List<GuestDisk> of(ObservedGuest guest) {
     GuestConfig config = guest.config();
     return config == null ? List.of() : of(config);
+  }
+
+  public static List<GuestDisk> of(ObservedGuest guest, Predicate<GuestDisk> which) {
+    return of(guest).stream().filter(which).toList();
+  }
+
+  public static List<String> keys(ObservedGuest guest, Predicate<GuestDisk> which) {
+    return of(guest, which).stream().map(GuestDisk::key).toList();
   }
 
   /**

@@ -55,7 +55,7 @@ public record BackupSize(SpaceNeed need, String text) {
             : ", and up to "
                 + SpelledNumbers.size(added.most())
                 + " for "
-                + SpelledNumbers.list(lacking.stream().map(GuestDisk::key).toList());
+                + SpelledNumbers.list(lacking, GuestDisk::key);
     if (target.isBackupServer() && last.id().startsWith(target.id() + ":")) {
       // Proxmox doesn't tell how much the last one added.
       return new BackupSize(
@@ -95,15 +95,13 @@ public record BackupSize(SpaceNeed need, String text) {
     }
     List<String> held =
         GuestDisk.of(saved).stream().filter(GuestDisk::inBackup).map(GuestDisk::key).toList();
-    return GuestDisk.of(guest).stream()
-        .filter(disk -> disk.inBackup() && !held.contains(disk.key()))
-        .toList();
+    return GuestDisk.of(guest, disk -> disk.inBackup() && !held.contains(disk.key()));
   }
 
   private static BackupSize upperLimit(
       BackupPurpose purpose, ObservedGuest guest, Inventory inventory) {
     SpaceNeed sum = SpaceNeed.exactly(0);
-    for (GuestDisk disk : GuestDisk.of(guest).stream().filter(GuestDisk::inBackup).toList()) {
+    for (GuestDisk disk : GuestDisk.of(guest, GuestDisk::inBackup)) {
       SpaceNeed data = data(new DiskData(guest, disk, inventory));
       if (data == null) {
         return UNKNOWN;

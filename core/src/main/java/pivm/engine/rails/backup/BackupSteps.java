@@ -170,8 +170,7 @@ final class BackupSteps {
   }
 
   private String notCovered() {
-    List<String> keys =
-        GuestDisk.of(guest).stream().filter(disk -> !disk.inBackup()).map(GuestDisk::key).toList();
+    List<String> keys = GuestDisk.keys(guest, disk -> !disk.inBackup());
     return keys.isEmpty() || changes.stream().noneMatch(CopyPurpose::installs)
         ? ""
         : "; the backup doesn't contain " + SpelledNumbers.list(keys);

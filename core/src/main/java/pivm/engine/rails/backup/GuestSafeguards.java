@@ -111,12 +111,12 @@ public final class GuestSafeguards {
   }
 
   void allowed(Step step, String message) {
-    verdicts.add(Verdict.allowed(Rail.SNAPSHOT, step.id(), message));
+    verdicts.add(Rail.SNAPSHOT.allows(step, message));
   }
 
   /** Allows a change without a snapshot. */
   void allowed(Step step, String message, VerdictDetail.Protection instead) {
-    verdicts.add(Verdict.allowed(Rail.SNAPSHOT, step.id(), message).with(instead));
+    verdicts.add(Rail.SNAPSHOT.allows(step, message).with(instead));
   }
 
   /**
@@ -152,11 +152,11 @@ public final class GuestSafeguards {
 
   /** Asks for approval to change the guest without taking a snapshot. */
   void confirm(Step step, String message, VerdictDetail.Protection instead) {
-    verdicts.add(Verdict.confirm(Rail.SNAPSHOT, step.id(), message).with(instead));
+    verdicts.add(Rail.SNAPSHOT.asks(step, message).with(instead));
   }
 
   void confirm(Step step, String message) {
-    verdicts.add(Verdict.confirm(Rail.SNAPSHOT, step.id(), message));
+    verdicts.add(Rail.SNAPSHOT.asks(step, message));
   }
 
   void blocked(Step step, String finding, Advice advice) {
@@ -164,7 +164,7 @@ public final class GuestSafeguards {
   }
 
   void blocked(Step step, String subject, String finding, Advice advice) {
-    verdicts.add(Verdict.blocked(Rail.SNAPSHOT, step.id(), subject, finding).advising(advice));
+    verdicts.add(Rail.SNAPSHOT.blocks(step, subject, finding).advising(advice));
   }
 
   static SortedSet<String> ids(List<Step> steps) {

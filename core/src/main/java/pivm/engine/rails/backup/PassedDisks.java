@@ -25,9 +25,8 @@ public final class PassedDisks {
   /** Returns the passed disks in a guest's backups if they are too large together, or else none. */
   static List<GuestDisk> tooLarge(ObservedGuest guest) {
     List<GuestDisk> passed =
-        GuestDisk.of(guest).stream()
-            .filter(disk -> guest.type() == GuestType.QEMU && disk.isPath() && disk.inBackup())
-            .toList();
+        GuestDisk.of(
+            guest, disk -> guest.type() == GuestType.QEMU && disk.isPath() && disk.inBackup());
     long bytes =
         passed.stream()
             .mapToLong(disk -> Objects.requireNonNullElse(BackupSize.nominal(disk), MOST + 1))

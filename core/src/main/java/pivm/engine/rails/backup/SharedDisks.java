@@ -229,7 +229,7 @@ public record SharedDisks(ObservedGuest guest, Inventory inventory) {
 
   /** Variant that is told which of the other guests run. */
   public @Nullable Sharing inUse(Predicate<GuestDisk> which, Predicate<ObservedGuest> runs) {
-    return openedBy(runs, GuestDisk.of(guest).stream().filter(which).toList());
+    return openedBy(runs, GuestDisk.of(guest, which));
   }
 
   /** Variant for the images that a snapshot's deletion writes to, also those detached since. */

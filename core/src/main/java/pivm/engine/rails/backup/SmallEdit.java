@@ -88,30 +88,23 @@ public final class SmallEdit {
    * Tags and the description are notes about a guest; it runs the same whatever they say.
    */
   boolean proceedsUnprotected(GuestSafeguards safeguards, String why) {
+    String only;
     if (changes.stream().allMatch(this::onlySelectsDisks)) {
-      safeguards.allowed(
-          changes.getFirst(),
-          vmid
-              + " gets no snapshot: "
-              + why
-              + ", only the choice of disks for its backups changes, and pivm undo restores that",
-          new Protection(Substitute.NOT_NEEDED, ""));
-      return true;
-    }
-    if (!small
-        || !changes.stream()
-            .allMatch(
-                step -> NOTES.containsAll(SnapshotRail.touched(step.operation(), List.of())))) {
+      only = "the choice of disks for its backups changes, and pivm undo restores that";
+    } else if (small && changes.stream().allMatch(SmallEdit::onlyChangesNotes)) {
+      only = "its tags or description change, and pivm undo restores those";
+    } else {
       return proceedsAsDeclared(safeguards, why);
     }
     safeguards.allowed(
         changes.getFirst(),
-        vmid
-            + " gets no snapshot: "
-            + why
-            + ", only its tags or description change, and pivm undo restores those",
+        vmid + " gets no snapshot: " + why + ", only " + only,
         new Protection(Substitute.NOT_NEEDED, ""));
     return true;
+  }
+
+  private static boolean onlyChangesNotes(Step step) {
+    return NOTES.containsAll(SnapshotRail.touched(step.operation(), List.of()));
   }
 
   /** True if only the option {@code backup} changes, which is how a backup is made possible. */

@@ -73,10 +73,8 @@ public final class WithoutBackup {
       return "";
     }
     List<String> lost =
-        GuestDisk.of(old).stream()
-            .filter(disk -> disk.belongsTo(old.vmid()) && restored.value(disk.key()) == null)
-            .map(GuestDisk::key)
-            .toList();
+        GuestDisk.keys(
+            old, disk -> disk.belongsTo(old.vmid()) && restored.value(disk.key()) == null);
     return lost.isEmpty() ? "" : ", delete " + SpelledNumbers.list(lost) + " for good";
   }
 

@@ -215,12 +215,11 @@ final class AccessChanges {
         .with(
             "changes",
             Json.array(
-                change.privileges().entrySet().stream()
-                    .map(one ->
-                        Json.object()
-                            .put("privileges", Json.texts(one.getKey()))
-                            .put("paths", Json.texts(objects.paths(one.getValue())))
-                            .build())
-                    .toList()));
+                change.privileges().entrySet(),
+                one ->
+                    Json.object()
+                        .put("privileges", Json.texts(one.getKey()))
+                        .put("paths", Json.texts(objects.paths(one.getValue())))
+                        .build()));
   }
 }

@@ -96,7 +96,7 @@ record ConnectionPlan(
 
   private static Json.Obj json(End end) {
     return Json.object()
-        .put("guests", Json.array(end.vmids().stream().map(Json::of).toList()))
+        .put("guests", Json.array(end.vmids(), Json::of))
         .put("nodes", Json.texts(end.nodes()))
         .put("internet", end.hasInternet())
         .put(

@@ -53,9 +53,7 @@ record DiskChanges(
   /** Returns the disks that an interrupted re-creation or restore has left with their keeper. */
   private static List<GuestDisk> kept(GuestComparison guest) {
     ObservedGuest keeper = DiskKeeper.of(guest.will().vmid(), guest.before().inventory());
-    return keeper == null
-        ? List.of()
-        : GuestDisk.of(keeper).stream().filter(disk -> !disk.key().equals("rootfs")).toList();
+    return keeper == null ? List.of() : GuestDisk.of(keeper, disk -> !disk.key().equals("rootfs"));
   }
 
   private static boolean sameDisks(GuestConfig one, GuestConfig other) {

@@ -158,7 +158,7 @@ record JobChanges(GuestComparison guest, GuestJobs before, GuestJobs after, Back
   }
 
   private static String storages(Collection<String> ids) {
-    return SpelledNumbers.list(ids.stream().map(RetentionChange::name).toList());
+    return SpelledNumbers.list(ids, RetentionChange::name);
   }
 
   private void interval() {
@@ -195,7 +195,7 @@ record JobChanges(GuestComparison guest, GuestJobs before, GuestJobs after, Back
   }
 
   private static String names(List<BackupJob> jobs) {
-    return SpelledNumbers.list(jobs.stream().map(BackupJob::id).toList());
+    return SpelledNumbers.list(jobs, BackupJob::id);
   }
 
   private static String failure(GuestJobs jobs) {

@@ -41,8 +41,7 @@ public final class MoveNotes {
       noted =
           noted.withMomentary(
               "HA keeps it together with "
-                  + SpelledNumbers.list(
-                      check.partners().stream().map(ObservedGuest::subject).toList())
+                  + SpelledNumbers.list(check.partners(), ObservedGuest::subject)
                   + (check.partners().size() == 1 ? ", which moves too" : ", which move too"));
     }
     for (String doubt : check.possible() ? check.doubts() : List.<String>of()) {

@@ -77,7 +77,7 @@ public record MovedData(ObservedGuest guest, String target, Inventory inventory)
         found.obstacle(
             "",
             "it is replicated to "
-                + SpelledNumbers.list(jobs.stream().map(ReplicationJob::target).toList())
+                + SpelledNumbers.list(jobs, ReplicationJob::target)
                 + ", and a running VM can only move to a node with its replica",
             "add a replication job to " + target + ", or stop the VM first");
       }

@@ -38,7 +38,7 @@ final class ReturnGaps {
   }
 
   GuestForecast of(GuestSource.Disks source) {
-    GuestDisk.of(guest).stream().filter(GuestDisk::isPath).forEach(this::path);
+    GuestDisk.of(guest, GuestDisk::isPath).forEach(this::path);
     needs(StartNeeds.of(source.config()));
     Disaster.Replica replica = loss.replica(guest);
     return replica == null

@@ -31,13 +31,11 @@ public final class RestoredContent {
     }
     ObservedGuest old = restore.replaced();
     if (old != null && !(vm && restore.manner() == IntendedRestore.Manner.OVERWRITE)) {
-      GuestDisk.of(old).stream()
-          .filter(disk -> disk.belongsTo(old.vmid()) && saved.value(disk.key()) == null)
+      GuestDisk.of(old, disk -> disk.belongsTo(old.vmid()) && saved.value(disk.key()) == null)
           .forEach(disk -> gaps.add(disk.key() + " is deleted, because it is not in this backup"));
     }
     if (old != null && restore.manner() != IntendedRestore.Manner.COPY) {
-      GuestDisk.of(old).stream()
-          .filter(disk -> disk.isForeignTo(old.vmid()))
+      GuestDisk.of(old, disk -> disk.isForeignTo(old.vmid()))
           .forEach(disk ->
               gaps.add(
                   "%s (%s) isn't its own, so that volume is detached and keeps its data"
@@ -56,11 +54,7 @@ public final class RestoredContent {
             && restore.manner() == IntendedRestore.Manner.OVERWRITE)) {
       return null;
     }
-    List<String> present =
-        GuestDisk.of(old).stream()
-            .filter(disk -> disk.belongsTo(old.vmid()))
-            .map(GuestDisk::key)
-            .toList();
+    List<String> present = GuestDisk.keys(old, disk -> disk.belongsTo(old.vmid()));
     List<String> lost =
         GuestDisk.of(saved).stream()
             .filter(disk -> !disk.inBackup() && !disk.isPath() && present.contains(disk.key()))

@@ -52,9 +52,10 @@ final class ClusterReview {
         for (Step step : possible.causes(one)) {
           verdicts.putIfAbsent(
               step.unit() + " " + refusal.effect(),
-              Verdict.blocked(
-                      refusal.rail(),
-                      step.id(),
+              refusal
+                  .rail()
+                  .blocks(
+                      step,
                       request.subject(step),
                       "would " + refusal.effect() + possible.reservation(one, step))
                   .advising(advice));
@@ -93,9 +94,9 @@ final class ClusterReview {
   }
 
   private Verdict unordered(Step step) {
-    return Verdict.blocked(
-            Rail.PLAN,
-            step.id(),
+    return Rail.PLAN
+        .blocks(
+            step,
             request.subject(step),
             "has no safe place in the order of the changes: for a moment, somebody could do more than before and after them, or nobody would be administrator")
         .advising("take the old access away in one apply, and grant the new access in the next");

@@ -172,10 +172,8 @@ final class ConsequenceReview {
       pending.add(new PendingStep(step, actions));
       String subject = request.subject(step);
       verdicts.add(
-          Verdict.confirm(
-                  Rail.DESTRUCTIVE,
-                  step.id(),
-                  DestructiveRail.words(actions) + (step.onGuest() ? ": " : " ") + subject)
+          Rail.DESTRUCTIVE
+              .asks(step, DestructiveRail.words(actions) + (step.onGuest() ? ": " : " ") + subject)
               .with(
                   new VerdictDetail.Disruption(
                       List.of(
@@ -275,9 +273,8 @@ final class ConsequenceReview {
     return Stream.concat(byOthers, onNewStorage)
         .limit(1)
         .map(one ->
-            Verdict.blocked(
-                Rail.DESTRUCTIVE,
-                step.id(),
+            Rail.DESTRUCTIVE.blocks(
+                step,
                 "the change would now be more destructive than the plan showed ("
                     + one.subject()
                     + ": "

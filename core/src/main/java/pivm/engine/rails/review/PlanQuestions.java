@@ -227,9 +227,10 @@ final class PlanQuestions {
                         : "part of it was ")
                     + refusal.refusedBy());
     verdicts.add(
-        Verdict.confirm(
+        new Verdict(
                 Rail.DECISION,
                 question.steps().first(),
+                Verdict.Result.CONFIRM,
                 question.question() + remarks.stream().map(": "::concat).findAny().orElse(""))
             .with(new VerdictDetail.Disruption(remarks, List.of())));
     question.guests().forEach(vmid -> single.put(vmid, question));
@@ -258,7 +259,7 @@ final class PlanQuestions {
     if (excess == null) {
       verdicts.replaceAll(verdict ->
           verdict.rail() == Rail.BLAST_RADIUS && verdict.result() == Verdict.Result.CONFIRM
-              ? Verdict.allowed(verdict.rail(), null, verdict.message() + "; approved one by one")
+              ? verdict.rail().allows(null, verdict.message() + "; approved one by one")
               : verdict);
       return;
     }

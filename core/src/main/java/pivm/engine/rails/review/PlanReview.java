@@ -180,7 +180,8 @@ final class PlanReview {
             .computeIfAbsent(step.vmid(), _ -> new ArrayList<>())
             .add(new PlanQuestions.PendingStep(step, actions));
         verdicts.add(
-            Verdict.confirm(Rail.DESTRUCTIVE, step.id(), words + ": " + request.subject(step))
+            Rail.DESTRUCTIVE
+                .asks(step, words + ": " + request.subject(step))
                 .with(new VerdictDetail.Disruption(List.of(words), List.of())));
       }
     }
@@ -193,10 +194,7 @@ final class PlanReview {
     if (step.restores()) {
       return "use root's login for the restore of";
     }
-    return plan.steps().stream()
-            .anyMatch(one -> one.operation().makesGuest() && one.vmid() == step.vmid())
-        ? "create as root"
-        : RootSteps.CHANGE;
+    return plan.makesGuest(step.vmid()) ? "create as root" : RootSteps.CHANGE;
   }
 
   private void askForRoot(Step step, ProjectedCluster start) {
@@ -209,10 +207,8 @@ final class PlanReview {
     pending.add(new PlanQuestions.PendingStep(step, said ? List.of() : List.of(action)));
     List<String> reasons = ofRoot.getOrDefault(step.id(), List.of());
     verdicts.add(
-        Verdict.confirm(
-                Rail.DESTRUCTIVE,
-                step.id(),
-                start.subject(step) + ": " + String.join("; ", reasons))
+        Rail.DESTRUCTIVE
+            .asks(step, start.subject(step) + ": " + String.join("; ", reasons))
             .with(new VerdictDetail.Disruption(reasons, List.of())));
   }
 
@@ -233,8 +229,8 @@ final class PlanReview {
           pending.add(new PlanQuestions.PendingStep(step, DestructiveActions.of(step, start)));
         }
         verdicts.add(
-            Verdict.confirm(
-                    Rail.DESTRUCTIVE, step.id(), start.subject(step) + ": " + PersonalSteps.REMARK)
+            Rail.DESTRUCTIVE
+                .asks(step, start.subject(step) + ": " + PersonalSteps.REMARK)
                 .with(new VerdictDetail.Disruption(List.of(PersonalSteps.REMARK), List.of())));
       }
     }
@@ -279,10 +275,8 @@ final class PlanReview {
   }
 
   private static Verdict readOnlyVerdict(@Nullable String identity) {
-    return Verdict.blocked(
-            Rail.TOKEN,
-            null,
-            (identity == null ? "the connected token" : identity) + " is read-only")
+    return Rail.TOKEN
+        .blocks(null, (identity == null ? "the connected token" : identity) + " is read-only")
         .advising("to apply this, set PIVM_TOKEN to the read-write token");
   }
 
@@ -301,7 +295,8 @@ final class PlanReview {
     verdicts.stream().filter(Verdict::isBlocked).forEach(one -> block(one.step()));
     for (Obstacle obstacle : plan.obstacles()) {
       verdicts.add(
-          Verdict.blocked(Rail.PLAN, null, obstacle.advising(Advice.NONE).sentence())
+          Rail.PLAN
+              .blocks(null, obstacle.advising(Advice.NONE).sentence())
               .advising(obstacle.advice())
               .with(new VerdictDetail.Unplanned(obstacle)));
     }
@@ -475,9 +470,8 @@ final class PlanReview {
             && before.contains(stop.id())
             && blocked.add(stop.id())) {
           forced.add(
-              Verdict.blocked(
-                  Rail.PLAN,
-                  stop.id(),
+              Rail.PLAN.blocks(
+                  stop,
                   request.subject(stop.vmid()),
                   "won't be stopped, because "
                       + start.id()

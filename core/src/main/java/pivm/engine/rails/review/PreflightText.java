@@ -168,7 +168,7 @@ public final class PreflightText {
     return json.put("addresses", strings(check.addresses()))
         .put("services", strings(check.services()))
         .put("ports", strings(check.ports()))
-        .put("disks", Json.array(check.disks().stream().map(PreflightText::diskJson).toList()))
+        .put("disks", Json.array(check.disks(), PreflightText::diskJson))
         .put("snapshots", strings(check.snapshots()))
         .put("backups", reading(check.backup(), PreflightText::backupJson))
         .put("ha", check.ha().isEmpty() ? null : check.ha())
@@ -202,7 +202,7 @@ public final class PreflightText {
 
   private static <T> Json reading(Reading<List<T>> reading, Function<T, Json> each) {
     return switch (reading) {
-      case Reading.Known(var all) -> Json.array(all.stream().map(each).toList());
+      case Reading.Known(var all) -> Json.array(all, each);
       case Reading.Unreadable(var reason, _) -> Json.object().put("unreadable", reason).build();
     };
   }

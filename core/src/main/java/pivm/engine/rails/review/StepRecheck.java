@@ -84,10 +84,8 @@ final class StepRecheck {
     if (!reviewed.mayRun(step.id())
         || reviewed.plan().steps().stream().noneMatch(one -> one.id().equals(step.id()))) {
       return List.of(
-          Verdict.blocked(
-              Rail.PLAN,
-              step.id(),
-              step.id() + " was not allowed when the plan was reviewed; it is not run"));
+          Rail.PLAN.blocks(
+              step, step.id() + " was not allowed when the plan was reviewed; it is not run"));
     }
     boolean down = isDownForThisRun();
     if (down) {
@@ -140,9 +138,9 @@ final class StepRecheck {
   private void windowed(List<Verdict> worse) {
     if (step.operation() instanceof Work work && work.windowed() && !facts.window().open()) {
       worse.add(
-          Verdict.blocked(
-                  Rail.WINDOW,
-                  step.id(),
+          Rail.WINDOW
+              .blocks(
+                  step,
                   work.subject(),
                   "may only start in the maintenance window, which "
                       + WindowRail.closed(facts.window(), Duration.ZERO))
@@ -194,9 +192,8 @@ final class StepRecheck {
     }
     if (!changed.isEmpty()) {
       worse.add(
-          Verdict.blocked(
-              Rail.DESTRUCTIVE,
-              step.id(),
+          Rail.DESTRUCTIVE.blocks(
+              step,
               "the approval for "
                   + situation.subject(step)
                   + " is no longer valid: "
@@ -250,7 +247,7 @@ final class StepRecheck {
           worse,
           of.subject()
               + " now has the snapshot "
-              + SpelledNumbers.list(snapshots.stream().map(Snapshot::name).toList())
+              + SpelledNumbers.list(snapshots, Snapshot::name)
               + ", so Proxmox refuses this change; remove the snapshot, then try again");
     }
   }
@@ -291,10 +288,8 @@ final class StepRecheck {
     NodeMemory reading = NodeMemory.of(facts.inventory(), effect.node());
     if (bytes == null) {
       worse.add(
-          Verdict.blocked(
-              Rail.RAM,
-              step.id(),
-              "the memory that " + situation.subject(step) + " would need is unknown"));
+          Rail.RAM.blocks(
+              step, "the memory that " + situation.subject(step) + " would need is unknown"));
       return;
     }
     String refusal =
@@ -311,7 +306,7 @@ final class StepRecheck {
             reviewed.request().policy(),
             reviewed.measuresFirst(step));
     if (refusal != null) {
-      worse.add(Verdict.blocked(Rail.RAM, step.id(), refusal));
+      worse.add(Rail.RAM.blocks(step, refusal));
     }
   }
 
@@ -331,11 +326,11 @@ final class StepRecheck {
             true);
     ledger.release(start.id());
     if (refusal != null) {
-      worse.add(Verdict.blocked(Rail.RAM, step.id(), refusal));
+      worse.add(Rail.RAM.blocks(step, refusal));
     }
   }
 
   private void blocked(List<Verdict> worse, String message) {
-    worse.add(Verdict.blocked(Rail.SNAPSHOT, step.id(), message));
+    worse.add(Rail.SNAPSHOT.blocks(step, message));
   }
 }

@@ -59,9 +59,9 @@ public final class AddressRail implements RailRule {
       String card,
       AddressUse.Holder other,
       ProjectedCluster before) {
-    return Verdict.blocked(
-            Rail.ADDRESSES,
-            step.id(),
+    return Rail.ADDRESSES
+        .blocks(
+            step,
             card
                 + " of "
                 + before.subject(step)

@@ -137,7 +137,7 @@ public final class BlastRadiusRail implements RailRule {
   }
 
   private static String ids(SortedSet<Integer> vmids) {
-    return SpelledNumbers.list(vmids.stream().map(String::valueOf).toList());
+    return SpelledNumbers.list(vmids, String::valueOf);
   }
 
   /** Returns the number of existing managed guests. */
@@ -170,6 +170,6 @@ public final class BlastRadiusRail implements RailRule {
     String question = question(start, Set.of());
     return question.isEmpty()
         ? List.of()
-        : List.of(Verdict.confirm(Rail.BLAST_RADIUS, null, "this run would " + question));
+        : List.of(Rail.BLAST_RADIUS.asks(null, "this run would " + question));
   }
 }

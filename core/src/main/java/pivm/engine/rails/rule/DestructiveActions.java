@@ -147,8 +147,7 @@ public final class DestructiveActions {
   private static DestructiveAction rollingBack(
       Operation.Rollback rollback, ProjectedCluster before) {
     var guest = before.inventory().guest(rollback.vmid());
-    List<Snapshot> known = guest == null ? null : guest.snapshots();
-    Snapshot snapshot = known == null ? null : SnapshotTree.named(rollback.name(), known);
+    Snapshot snapshot = SnapshotTree.of(guest, rollback.name());
     Instant taken = snapshot == null ? null : snapshot.taken();
     return new DestructiveAction(
             Kind.ROLLBACK,

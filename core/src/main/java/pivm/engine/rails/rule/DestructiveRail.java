@@ -60,24 +60,14 @@ public final class DestructiveRail implements RailRule {
     }
     ProjectedGuest guest = before.guest(step.vmid());
     if (step.operation().destroysGuest() && guest != null && guest.ours()) {
-      return List.of(
-          Verdict.allowed(
-                  Rail.DESTRUCTIVE, step.id(), guest.subject() + " only exists during this run")
-              .with(new VerdictDetail.Permitted()));
+      return List.of(permitted(step, guest.subject() + " only exists during this run"));
     }
     if (guest != null && !guest.protection() && EmptiedKeeper.isDestroyedBy(step, before)) {
       return List.of(
-          Verdict.allowed(
-                  Rail.DESTRUCTIVE,
-                  step.id(),
-                  guest.subject() + " is temporary, and holds no data disk by then")
-              .with(new VerdictDetail.Permitted()));
+          permitted(step, guest.subject() + " is temporary, and holds no data disk by then"));
     }
     if (guest != null && guest.ours() && makesTemplate(step, before)) {
-      return List.of(
-          Verdict.allowed(
-                  Rail.DESTRUCTIVE, step.id(), guest.subject() + " is created as a template")
-              .with(new VerdictDetail.Permitted()));
+      return List.of(permitted(step, guest.subject() + " is created as a template"));
     }
     Verdict obstacle = obstacle(step, actions, before);
     if (obstacle != null) {
@@ -85,9 +75,8 @@ public final class DestructiveRail implements RailRule {
     }
     if (step.effect() == ChangeEffect.PAUSE && WindowRail.putOff(step, before.request())) {
       return List.of(
-          Verdict.allowed(
-              Rail.DESTRUCTIVE,
-              step.id(),
+          Rail.DESTRUCTIVE.allows(
+              step,
               words(actions) + " " + before.subject(step) + "; approved without the restart"));
     }
     Question permission = standingPermission(step, actions, before);
@@ -105,17 +94,14 @@ public final class DestructiveRail implements RailRule {
             + before.subject(step)
             + (all.isEmpty() ? "" : " (" + String.join("; ", all) + ")");
     if (permission != null && before.request().counts(permission)) {
-      Verdict permitted =
-          Verdict.allowed(Rail.DESTRUCTIVE, step.id(), description + "; " + permission.question())
-              .with(new VerdictDetail.Permitted());
+      Verdict permitted = permitted(step, description + "; " + permission.question());
       String forced = DestructiveActions.forced(step.operation(), before);
       // No question mentions it.
       return forced.isEmpty()
           ? List.of(permitted)
           : List.of(
               permitted,
-              Verdict.caveat(
-                  Rail.PLAN, step.id(), before.subject(step), "is asked to shut down" + forced));
+              Rail.PLAN.warns(step, before.subject(step), "is asked to shut down" + forced));
     }
     List<String> remarks = new ArrayList<>();
     if (actions.size() > 1 || !actions.getFirst().obvious()) {
@@ -126,10 +112,14 @@ public final class DestructiveRail implements RailRule {
       remarks.add(permission.question() + Question.ONLY_BY_PERSON);
       description += "; " + remarks.getLast();
     }
-    Verdict asks = Verdict.confirm(Rail.DESTRUCTIVE, step.id(), description);
+    Verdict asks = Rail.DESTRUCTIVE.asks(step, description);
     List<String> checks = Stream.concat(unchecked.stream(), backup.stream()).toList();
     return List.of(
         step.onGuest() ? asks.with(new VerdictDetail.Disruption(remarks, checks)) : asks);
+  }
+
+  private static Verdict permitted(Step step, String message) {
+    return Rail.DESTRUCTIVE.allows(step, message).with(new VerdictDetail.Permitted());
   }
 
   /** Returns the manifest's permanent permission that covers a step; null if there is none. */
@@ -149,8 +139,8 @@ public final class DestructiveRail implements RailRule {
         destroys
             || actions.stream().anyMatch(one -> one.kind() == DestructiveAction.Kind.DELETE_VOLUME);
     if (removes && guest != null && guest.protection()) {
-      return Verdict.blocked(
-              Rail.DESTRUCTIVE, step.id(), guest.subject(), "is protected (protection: 1)")
+      return Rail.DESTRUCTIVE
+          .blocks(step, guest.subject(), "is protected (protection: 1)")
           .advising("set \"protection\": 0 and apply that first");
     }
     if (destroys) {
@@ -163,7 +153,7 @@ public final class DestructiveRail implements RailRule {
                 step,
                 "is the base of the linked clone"
                     + (clones.size() == 1 ? " " : "s ")
-                    + SpelledNumbers.list(clones.stream().map(before.request()::subject).toList()))
+                    + SpelledNumbers.list(clones, before.request()::subject))
             .advising("destroy the clones first, or turn their disks into full copies");
       }
       if (before.request().policy().requireBackupBeforeDestroy()

@@ -247,6 +247,6 @@ public final class DiskReachRail implements RailRule {
   }
 
   private static List<GuestDisk> disks(@Nullable ObservedGuest guest, Predicate<GuestDisk> which) {
-    return guest == null ? List.of() : GuestDisk.of(guest).stream().filter(which).toList();
+    return guest == null ? List.of() : GuestDisk.of(guest, which);
   }
 }

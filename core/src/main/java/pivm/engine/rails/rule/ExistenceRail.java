@@ -87,9 +87,8 @@ public final class ExistenceRail implements RailRule {
     return guest.type() == type(step.operation())
         ? List.of()
         : List.of(
-            Verdict.blocked(
-                Rail.EXISTENCE,
-                step.id(),
+            Rail.EXISTENCE.blocks(
+                step,
                 guest.subject(),
                 "is not the type of guest that the plan expects, so it is left unchanged"));
   }
@@ -186,7 +185,8 @@ public final class ExistenceRail implements RailRule {
         String message = "not free: " + left + " is left over on " + storage.id();
         return before.request().named().contains(step.vmid())
             ? allowed(step, message + "; the volume stays there and isn't used", false)
-            : Verdict.blocked(Rail.DECISION, step.id(), step.vmid() + " is " + message)
+            : Rail.DECISION
+                .blocks(step, step.vmid() + " is " + message)
                 .advising(
                     Advice.of(
                         "inspect it, then remove it (pvesm free "
@@ -211,7 +211,8 @@ public final class ExistenceRail implements RailRule {
   }
 
   private static Verdict allowed(Step step, String state, boolean unused) {
-    return Verdict.allowed(Rail.EXISTENCE, step.id(), step.vmid() + " is " + state)
+    return Rail.EXISTENCE
+        .allows(step, step.vmid() + " is " + state)
         .with(new VerdictDetail.NewVmid(state, unused));
   }
 
@@ -233,6 +234,6 @@ public final class ExistenceRail implements RailRule {
   }
 
   private static Verdict blocked(Step step, String message) {
-    return Verdict.blocked(Rail.EXISTENCE, step.id(), message);
+    return Rail.EXISTENCE.blocks(step, message);
   }
 }

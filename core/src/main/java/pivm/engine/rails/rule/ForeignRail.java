@@ -30,12 +30,13 @@ public final class ForeignRail implements RailRule {
     String advice = "pivm import adopts " + (foreign.size() == 1 ? "it" : "them");
     return switch (start.request().policy().foreign()) {
       case IGNORE -> List.of();
-      case WARN -> List.of(Verdict.allowed(Rail.FOREIGN, null, message).advising(advice));
+      case WARN -> List.of(Rail.FOREIGN.allows(null, message).advising(advice));
       case BLOCK ->
           start.plan().steps().isEmpty()
-              ? List.of(Verdict.allowed(Rail.FOREIGN, null, message).advising(advice))
+              ? List.of(Rail.FOREIGN.allows(null, message).advising(advice))
               : List.of(
-                  Verdict.blocked(Rail.FOREIGN, null, message)
+                  Rail.FOREIGN
+                      .blocks(null, message)
                       .advising(advice + ", as rails.foreign: block requires"));
     };
   }
@@ -55,11 +56,8 @@ public final class ForeignRail implements RailRule {
       return List.of();
     }
     return List.of(
-        Verdict.blocked(
-                Rail.FOREIGN,
-                step.id(),
-                guest.subject(),
-                "is not in any manifest, so it is left unchanged")
+        Rail.FOREIGN
+            .blocks(step, guest.subject(), "is not in any manifest, so it is left unchanged")
             .advising(Advice.command("import it first", "pivm import " + step.vmid())));
   }
 }

@@ -44,9 +44,8 @@ public final class LockRail implements RailRule {
   }
 
   private static Verdict unawaited(Step step, ObservedGuest second) {
-    return Verdict.caveat(
-        Rail.LOCK,
-        step.id(),
+    return Rail.LOCK.warns(
+        step,
         second.subject(),
         "is locked ("
             + second.lock()
@@ -76,9 +75,9 @@ public final class LockRail implements RailRule {
       String service = OperationCalls.serviceId(guest.type(), guest.vmid());
       if (manager.failed().contains(service)) {
         return List.of(
-            Verdict.blocked(
-                    Rail.LOCK,
-                    step.id(),
+            Rail.LOCK
+                .blocks(
+                    step,
                     guest.subject(),
                     "is in HA's error state, so Proxmox refuses "
                         + (step.operation() instanceof Operation.Start
@@ -98,11 +97,8 @@ public final class LockRail implements RailRule {
         && before.inventory().hosting().lacksHaState()
         && asksHa(step, before)) {
       return List.of(
-          Verdict.caveat(
-              Rail.LOCK,
-              step.id(),
-              guest.subject(),
-              "may be in HA's error state, which can't be read"));
+          Rail.LOCK.warns(
+              step, guest.subject(), "may be in HA's error state, which can't be read"));
     }
     if (guest == null || lock == null || step.operation() instanceof RebuildOperation) {
       return List.of();
@@ -111,16 +107,17 @@ public final class LockRail implements RailRule {
       return step.operation() instanceof Operation.Start
           ? List.of()
           : List.of(
-              Verdict.blocked(Rail.LOCK, step.id(), guest.subject(), "is suspended to disk")
+              Rail.LOCK
+                  .blocks(step, guest.subject(), "is suspended to disk")
                   .advising("start it, then try again"));
     }
     if (step.operation() instanceof LockRemoval) {
       return waited || before.request().background().staleLocks().contains(guest.vmid())
           ? List.of()
           : List.of(
-              Verdict.blocked(
-                      Rail.LOCK,
-                      step.id(),
+              Rail.LOCK
+                  .blocks(
+                      step,
                       guest.subject(),
                       "is locked (" + lock + "), and a task may still own the lock")
                   .advising("see pivm task list"));
@@ -131,15 +128,14 @@ public final class LockRail implements RailRule {
     String bound = SpelledTime.age(before.request().policy().lockWait());
     return List.of(
         waited
-            ? Verdict.blocked(
-                    Rail.LOCK,
-                    step.id(),
+            ? Rail.LOCK
+                .blocks(
+                    step,
                     guest.subject(),
                     "is still locked (" + lock + ") after " + bound + " and was skipped")
                 .advising("try again once it is unlocked; " + unlocking(guest))
-            : Verdict.caveat(
-                Rail.LOCK,
-                step.id(),
+            : Rail.LOCK.warns(
+                step,
                 guest.subject(),
                 "is locked ("
                     + lock
@@ -149,8 +145,7 @@ public final class LockRail implements RailRule {
   }
 
   static Verdict blockedByStale(Step step, ObservedGuest guest) {
-    return Verdict.blocked(Rail.LOCK, step.id(), guest.subject(), stale(guest))
-        .advising(unlock(guest));
+    return Rail.LOCK.blocks(step, guest.subject(), stale(guest)).advising(unlock(guest));
   }
 
   /** Says how to remove a lock that a failed task has left. */

@@ -107,9 +107,8 @@ public final class MoveRail implements RailRule {
               && !(replicated && disk.isReplicableOn(storage));
         })
         .map(disk ->
-            Verdict.caveat(
-                Rail.MOVE,
-                step.id(),
+            Rail.MOVE.warns(
+                step,
                 guest.subject(),
                 "may get another name for %s by the move; afterwards, declare %s by storage and size"
                     .formatted(disk.volume(), disk.key())))
@@ -124,9 +123,8 @@ public final class MoveRail implements RailRule {
       ProjectedCluster before) {
     DesiredGuest entry = before.request().entry(step.vmid());
     boolean pinned = entry != null && entry.pinned() && move.target().equals(entry.node());
-    return Verdict.blocked(
-        Rail.MOVE,
-        step.id(),
+    return Rail.MOVE.blocks(
+        step,
         guest.subject(),
         (atOnce ? "can no longer" : "can't")
             + " be moved to "

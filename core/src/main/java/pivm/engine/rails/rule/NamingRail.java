@@ -70,8 +70,7 @@ public final class NamingRail implements RailRule {
               .advising("add it to the entry's tags"));
     } else {
       verdicts.add(
-          Verdict.allowed(
-              Rail.NAMING, step.id(), name + " is named and tagged as created by an assistant"));
+          Rail.NAMING.allows(step, name + " is named and tagged as created by an assistant"));
     }
     return verdicts;
   }
@@ -136,6 +135,6 @@ public final class NamingRail implements RailRule {
   }
 
   private static Verdict blocked(Step step, String message) {
-    return Verdict.blocked(Rail.NAMING, step.id(), message);
+    return Rail.NAMING.blocks(step, message);
   }
 }

@@ -47,8 +47,7 @@ public final class NodeAddressRail implements RailRule {
       added.removeAll(collisions(stage.node(), facts.of(stage.node()), before));
       return added.stream()
           .map(one ->
-              Verdict.blocked(Rail.ADDRESSES, step.id(), one)
-                  .advising("choose another, or change that first"))
+              Rail.ADDRESSES.blocks(step, one).advising("choose another, or change that first"))
           .toList();
     }
     AddressUse use = before.addresses();
@@ -65,16 +64,17 @@ public final class NodeAddressRail implements RailRule {
           .filter(ReservedAddresses.Owner::isNode)
           .forEach(owner ->
               verdicts.add(
-                  Verdict.blocked(Rail.ADDRESSES, step.id(), would + taking(owner))
+                  Rail.ADDRESSES
+                      .blocks(step, would + taking(owner))
                       .advising(first + "use a unique address")));
       facts
           .of(node)
           .cutOffBy(card)
           .ifPresent(name ->
               verdicts.add(
-                  Verdict.blocked(
-                          Rail.ADDRESSES,
-                          step.id(),
+                  Rail.ADDRESSES
+                      .blocks(
+                          step,
                           would
                               + "cut "
                               + node

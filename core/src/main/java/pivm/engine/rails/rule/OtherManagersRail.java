@@ -19,8 +19,8 @@ public final class OtherManagersRail implements RailRule {
       return List.of();
     }
     return List.of(
-        Verdict.allowed(
-                Rail.MANAGERS,
+        Rail.MANAGERS
+            .allows(
                 null,
                 "PIVM can't lock out other managers of this cluster or share holds with them, because that requires"
                     + " Pool.Allocate and Pool.Audit on "

@@ -28,12 +28,12 @@ public final class QuorumRail implements RailRule {
     Boolean quorate = cluster.quorate();
     if (!Boolean.TRUE.equals(quorate)
         && start.plan().steps().stream().allMatch(QuorumRail::needsNone)) {
-      return List.of(Verdict.allowed(Rail.QUORUM, null, "a shutdown needs no quorum"));
+      return List.of(Rail.QUORUM.allows(null, "a shutdown needs no quorum"));
     }
     if (quorate == null && cluster.name() != null) {
       return List.of(
-          Verdict.blocked(
-                  Rail.QUORUM,
+          Rail.QUORUM
+              .blocks(
                   null,
                   "the quorum status of the cluster "
                       + cluster.name()
@@ -42,8 +42,8 @@ public final class QuorumRail implements RailRule {
     }
     if (quorate != null && !quorate) {
       return List.of(
-          Verdict.blocked(
-                  Rail.QUORUM,
+          Rail.QUORUM
+              .blocks(
                   null,
                   "the cluster "
                       + (cluster.name() == null ? "" : cluster.name() + " ")
@@ -59,12 +59,13 @@ public final class QuorumRail implements RailRule {
    */
   private static Verdict known(Cluster cluster) {
     if (cluster.name() != null) {
-      return Verdict.allowed(Rail.QUORUM, null, "the cluster " + cluster.name() + " has quorum");
+      return Rail.QUORUM.allows(null, "the cluster " + cluster.name() + " has quorum");
     }
     return cluster.quorate() == null
-        ? Verdict.allowed(Rail.QUORUM, null, "the quorum status could not be read")
+        ? Rail.QUORUM
+            .allows(null, "the quorum status could not be read")
             .advising("without quorum, Proxmox rejects all changes")
-        : Verdict.allowed(Rail.QUORUM, null, "a single node doesn't need quorum");
+        : Rail.QUORUM.allows(null, "a single node doesn't need quorum");
   }
 
   @Override

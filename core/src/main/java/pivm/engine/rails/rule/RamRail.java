@@ -32,9 +32,9 @@ public final class RamRail implements RailRule {
     Long bytes = effect.bytes();
     if (bytes == null) {
       return List.of(
-          Verdict.blocked(
-                  Rail.RAM,
-                  step.id(),
+          Rail.RAM
+              .blocks(
+                  step,
                   "the memory that "
                       + before.subject(step)
                       + " would need on "
@@ -59,9 +59,9 @@ public final class RamRail implements RailRule {
     return memory == null || wanted <= memory.total()
         ? List.of()
         : List.of(
-            Verdict.blocked(
-                    Rail.RAM,
-                    step.id(),
+            Rail.RAM
+                .blocks(
+                    step,
                     "with "
                         + SpelledNumbers.memory(wanted)
                         + " of memory, it could not be restarted: "
@@ -90,12 +90,13 @@ public final class RamRail implements RailRule {
       case NodeMemory.Unknown unknown ->
           isReturn(step, effect, before)
               ? asBefore(step, node)
-              : Verdict.blocked(Rail.RAM, step.id(), unknown(unknown));
+              : Rail.RAM.blocks(step, unknown(unknown));
       case NodeMemory.Known memory -> {
         RailPolicy policy = before.request().policy();
         long promised = memory.promised(policy.ramBasis()) + before.added(node);
         if (memory.holds(promised + bytes, policy)) {
-          yield Verdict.allowed(Rail.RAM, step.id(), left(memory, promised + bytes, policy))
+          yield Rail.RAM
+              .allows(step, left(memory, promised + bytes, policy))
               .with(new VerdictDetail.Headroom(node));
         }
         if (isReturn(step, effect, before)) {
@@ -103,9 +104,9 @@ public final class RamRail implements RailRule {
         }
         long credit = credit(node, before);
         if (memory.holds(promised - credit + bytes, policy)) {
-          yield Verdict.allowed(
-                  Rail.RAM,
-                  step.id(),
+          yield Rail.RAM
+              .allows(
+                  step,
                   left(memory, promised - credit + bytes, policy)
                       + ", once "
                       + SpelledNumbers.memory(credit)
@@ -134,9 +135,8 @@ public final class RamRail implements RailRule {
   }
 
   private static Verdict ifRoomIsLeft(Step step, String node, long bytes, ProjectedCluster before) {
-    return Verdict.caveat(
-        Rail.RAM,
-        step.id(),
+    return Rail.RAM.warns(
+        step,
         before.subject(step),
         "only %s if %d %% of %s's memory then stays free; PIVM first measures what the guests before it use, which can take a minute"
             .formatted(
@@ -170,7 +170,8 @@ public final class RamRail implements RailRule {
   }
 
   private static Verdict asBefore(Step step, String node) {
-    return Verdict.allowed(Rail.RAM, step.id(), node + " gets no fuller than it was before")
+    return Rail.RAM
+        .allows(step, node + " gets no fuller than it was before")
         .with(new VerdictDetail.Headroom(node));
   }
 
@@ -269,9 +270,10 @@ public final class RamRail implements RailRule {
       String step, NodeMemory.Known memory, long promised, long bytes, RailPolicy policy) {
     long after = promised + bytes;
     long limit = memory.total() * (100L - policy.ramHeadroomPercent()) / 100;
-    return Verdict.blocked(
+    return new Verdict(
             Rail.RAM,
             step,
+            Verdict.Result.BLOCKED,
             SpelledNumbers.memory(bytes)
                 + " more would leave "
                 + memory.node()

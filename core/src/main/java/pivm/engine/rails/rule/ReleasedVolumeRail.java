@@ -25,8 +25,7 @@ public final class ReleasedVolumeRail implements RailRule {
     }
     ObservedGuest guest = before.predicted(step.vmid());
     GuestConfig config = guest == null ? null : guest.config();
-    List<Snapshot> all = guest == null ? null : guest.snapshots();
-    Snapshot snapshot = all == null ? null : SnapshotTree.named(delete.name(), all);
+    Snapshot snapshot = SnapshotTree.of(guest, delete.name());
     if (config == null || snapshot == null) {
       return List.of();
     }
@@ -41,7 +40,7 @@ public final class ReleasedVolumeRail implements RailRule {
     String finding =
         "gets %s back as unused when its snapshot %s is deleted"
             .formatted(SpelledNumbers.list(volumes), delete.name());
-    return List.of(Verdict.caveat(Rail.SNAPSHOT, step.id(), before.subject(step), finding));
+    return List.of(Rail.SNAPSHOT.warns(step, before.subject(step), finding));
   }
 
   private static boolean areAttached(List<String> volumes, @Nullable ObservedGuest guest) {

@@ -61,7 +61,7 @@ public final class ReplicationRail implements RailRule {
                 step,
                 "is replicated to %s, and Proxmox can't replicate %s (%s), so it would %s; %s"
                     .formatted(
-                        SpelledNumbers.list(jobs.stream().map(ReplicationJob::target).toList()),
+                        SpelledNumbers.list(jobs, ReplicationJob::target),
                         disk.key(),
                         disk.isPath() ? disk.volume() : "on " + disk.storage(),
                         moves ? "stop replicating all of its disks" : "refuse the change",

@@ -96,9 +96,9 @@ public final class RightsRail implements RailRule {
         && work.needsShell()
         && !before.request().access().shells().contains(node)) {
       verdicts.add(
-          Verdict.blocked(
-                  Rail.RIGHTS,
-                  step.id(),
+          Rail.RIGHTS
+              .blocks(
+                  step,
                   work.subject(),
                   "needs a root shell on " + node + ", which isn't available from here")
               .advising(AS_ROOT));
@@ -117,7 +117,7 @@ public final class RightsRail implements RailRule {
       // Root's own login sends the step, so other privileges don't matter.
       onlyRoot.stream()
           .filter(_ -> ofPerson)
-          .forEach(reason -> verdicts.add(Verdict.blocked(Rail.RIGHTS, step.id(), reason)));
+          .forEach(reason -> verdicts.add(Rail.RIGHTS.blocks(step, reason)));
       return verdicts;
     }
     var rights = new ProjectedRights(step, before);
@@ -132,9 +132,8 @@ public final class RightsRail implements RailRule {
         one -> readOnly && one.privileges().stream().noneMatch(AccessRights::isReadPrivilege));
     if (!readOnly && missing.isEmpty() && rights.isIrreversible()) {
       verdicts.add(
-          Verdict.allowed(
-              Rail.RIGHTS,
-              step.id(),
+          Rail.RIGHTS.allows(
+              step,
               "your privileges on "
                   + before.subject(step)
                   + " go with it, so only an administrator can restore it"));
@@ -226,7 +225,7 @@ public final class RightsRail implements RailRule {
             .toList();
     List<String> privileges =
         missing.stream().map(one -> one.privileges().getFirst()).distinct().toList();
-    return Verdict.blocked(rail, step, String.join(", ", uses))
+    return new Verdict(rail, step, Verdict.Result.BLOCKED, String.join(", ", uses))
         .with(new VerdictDetail.Missing(privileges))
         .advising(
             missing.stream().anyMatch(PivmRole::changesAccess)

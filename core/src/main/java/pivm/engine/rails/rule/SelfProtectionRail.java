@@ -115,6 +115,6 @@ public final class SelfProtectionRail implements RailRule {
   }
 
   private static List<Verdict> blocked(Step step, String why) {
-    return List.of(Verdict.blocked(Rail.DESTRUCTIVE, step.id(), why));
+    return List.of(Rail.DESTRUCTIVE.blocks(step, why));
   }
 }

@@ -189,9 +189,9 @@ public final class SharedVolumes {
       return null;
     }
     Use first = harmed.getFirst();
-    return Verdict.blocked(
-            Rail.DESTRUCTIVE,
-            step.id(),
+    return Rail.DESTRUCTIVE
+        .blocks(
+            step,
             first.volume()
                 + " of "
                 + before.subject(step)
@@ -248,8 +248,7 @@ public final class SharedVolumes {
   /** Two calls tell a snapshot's volumes, and either may have failed. */
   private static Stream<String> inSnapshot(
       Operation.Rollback rollback, VolumeUses uses, @Nullable ObservedGuest guest) {
-    List<Snapshot> all = guest == null ? null : guest.snapshots();
-    Snapshot snapshot = all == null ? null : SnapshotTree.named(rollback.name(), all);
+    Snapshot snapshot = SnapshotTree.of(guest, rollback.name());
     return Stream.concat(
         uses.by(rollback.vmid()).stream()
             .filter(use -> use.section().equals(rollback.name()))

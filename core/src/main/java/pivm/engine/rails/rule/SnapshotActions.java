@@ -61,8 +61,7 @@ final class SnapshotActions {
   /** Tells apart the safety snapshots that have had the same name; empty for other snapshots. */
   private static String wayBack(Operation.DeleteSnapshot delete, ProjectedCluster before) {
     ObservedGuest guest = before.inventory().guest(delete.vmid());
-    List<Snapshot> all = guest == null ? null : guest.snapshots();
-    Snapshot snapshot = all == null ? null : SnapshotTree.named(delete.name(), all);
+    Snapshot snapshot = SnapshotTree.of(guest, delete.name());
     return snapshot != null && OwnSnapshot.is(snapshot) ? String.valueOf(snapshot.taken()) : "";
   }
 

@@ -119,9 +119,8 @@ public final class StartRail implements RailRule {
     return doubt == null
         ? List.of()
         : List.of(
-            Verdict.caveat(
-                Rail.PLAN,
-                step.id(),
+            Rail.PLAN.warns(
+                step,
                 before.subject(step),
                 "is started briefly for its backup, and may not start: "
                     + doubt.reason()

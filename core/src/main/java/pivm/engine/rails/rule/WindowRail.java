@@ -45,10 +45,8 @@ public final class WindowRail implements RailRule {
     Duration takes = takes(step);
     if (window.open() && window.left().compareTo(takes) >= 0) {
       return List.of(
-          Verdict.allowed(
-              Rail.WINDOW,
-              step.id(),
-              before.subject(step) + " may restart: the maintenance window is open"));
+          Rail.WINDOW.allows(
+              step, before.subject(step) + " may restart: the maintenance window is open"));
     }
     return List.of(
         before

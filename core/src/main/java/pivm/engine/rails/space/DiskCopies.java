@@ -85,8 +85,7 @@ public final class DiskCopies {
   static List<SpaceClaim> ofDiskMove(
       ObservedGuest guest, Operation.MoveDisk move, boolean isNew, Inventory inventory) {
     var copies = new DiskCopies(guest, inventory, Route.DISK_MOVE, mayRun(guest), isNew);
-    GuestDisk.of(guest).stream()
-        .filter(disk -> disk.key().equals(move.disk()))
+    GuestDisk.of(guest, disk -> disk.key().equals(move.disk()))
         .forEach(disk -> copies.add(disk, move.storage(), guest.node(), move.format()));
     return copies.claims;
   }

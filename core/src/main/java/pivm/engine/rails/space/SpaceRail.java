@@ -75,12 +75,10 @@ public final class SpaceRail implements RailRule {
     for (SpaceShortage one : space.shortages(claims.needed())) {
       String subject = claims.before().subject(step);
       if (one.blocks()) {
-        verdicts.add(
-            Verdict.blocked(rail(step), step.id(), subject, one.finding())
-                .advising(remedy(step, one)));
+        verdicts.add(rail(step).blocks(step, subject, one.finding()).advising(remedy(step, one)));
       } else if (!(step.operation() instanceof Operation.TakeSnapshot)) {
         // A snapshot's need is certain, so any doubt is an earlier step's.
-        verdicts.add(Verdict.caveat(rail(step), step.id(), subject, one.warning()));
+        verdicts.add(rail(step).warns(step, subject, one.warning()));
       }
     }
     return verdicts;

@@ -30,10 +30,9 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
   public static DiskGrowth of(ObservedGuest guest, FileSystemUse full) {
     boolean container = guest.type() == GuestType.LXC;
     List<GuestDisk> all =
-        GuestDisk.of(guest).stream()
-            .filter(disk ->
-                container ? disk.key().equals("rootfs") : DATA.matcher(disk.key()).matches())
-            .toList();
+        GuestDisk.of(
+            guest,
+            disk -> container ? disk.key().equals("rootfs") : DATA.matcher(disk.key()).matches());
     List<GuestDisk> known = all.stream().filter(disk -> disk.key().equals(full.disk())).toList();
     return new DiskGrowth(guest, full, known.isEmpty() ? all : known);
   }

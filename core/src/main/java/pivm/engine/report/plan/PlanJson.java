@@ -23,19 +23,12 @@ public final class PlanJson {
         .put("format", PlanReport.FORMAT)
         .put("id", report.id())
         .put("summary", summary(report))
-        .put(
-            "changes",
-            Json.array(
-                report.changes().stream().map(one -> change(one, report.coverage())).toList()))
+        .put("changes", Json.array(report.changes(), one -> change(one, report.coverage())))
         .put("differences", differences(report))
-        .put("steps", Json.array(report.steps().stream().map(PlanJson::step).toList()))
+        .put("steps", Json.array(report.steps(), PlanJson::step))
         .put("verdicts", verdicts(report))
-        .put(
-            "confirmations",
-            Json.array(report.confirmations().stream().map(PlanJson::confirmation).toList()))
-        .put(
-            "preflights",
-            Json.array(report.preflights().values().stream().map(PreflightText::json).toList()))
+        .put("confirmations", Json.array(report.confirmations(), PlanJson::confirmation))
+        .put("preflights", Json.array(report.preflights().values(), PreflightText::json))
         .put("consequences", consequences(report, Consequence.Section.CONSEQUENCES))
         .put("connections", consequences(report, Consequence.Section.CONNECTIONS))
         .put("access", consequences(report, Consequence.Section.ACCESS))
@@ -43,7 +36,7 @@ public final class PlanJson {
         .put("complete", report.coverage().complete())
         .put("waiting", report.waiting().size())
         .put("foreign", texts(report.foreign().stream().map(Subject::text).toList()))
-        .put("unknown", Json.array(report.unknown().stream().map(PlanJson::unknown).toList()))
+        .put("unknown", Json.array(report.unknown(), PlanJson::unknown))
         .build();
   }
 
@@ -82,13 +75,12 @@ public final class PlanJson {
   public static Json.Arr fields(
       Change change, Coverage coverage, Function<FieldChange, Json.Obj> form) {
     return Json.array(
-        change.fields().stream()
-            .map(one ->
-                coverage.compares()
-                    ? form.apply(one)
-                        .with("side", Json.of(coverage.comparison().side(change, one).word()))
-                    : form.apply(one))
-            .toList());
+        change.fields(),
+        one ->
+            coverage.compares()
+                ? form.apply(one)
+                    .with("side", Json.of(coverage.comparison().side(change, one).word()))
+                : form.apply(one));
   }
 
   private static Json.Obj field(FieldChange field) {
@@ -104,24 +96,21 @@ public final class PlanJson {
   /** Lists each difference with its side, whether or not the plan resolves it. */
   public static Json.Arr differences(PlanReport report) {
     return Json.array(
-        report.coverage().comparison().differences().stream()
-            .map(one ->
-                Json.object()
-                    .put("kind", one.about().address().kind())
-                    .put("id", one.about().address().id())
-                    .put(
-                        "node",
-                        one.about().address().scope().isEmpty()
-                            ? null
-                            : one.about().address().scope())
-                    .put("subject", one.about().text())
-                    .put("field", one.field())
-                    .put("from", FieldChange.masked(one.field(), one.actual()))
-                    .put("to", FieldChange.masked(one.field(), one.declared()))
-                    .put("side", one.side().word())
-                    .put("spared", one.spared())
-                    .build())
-            .toList());
+        report.coverage().comparison().differences(),
+        one ->
+            Json.object()
+                .put("kind", one.about().address().kind())
+                .put("id", one.about().address().id())
+                .put(
+                    "node",
+                    one.about().address().scope().isEmpty() ? null : one.about().address().scope())
+                .put("subject", one.about().text())
+                .put("field", one.field())
+                .put("from", FieldChange.masked(one.field(), one.actual()))
+                .put("to", FieldChange.masked(one.field(), one.declared()))
+                .put("side", one.side().word())
+                .put("spared", one.spared())
+                .build());
   }
 
   private static Json.Obj step(PlanReport.StepLine step) {
@@ -137,10 +126,8 @@ public final class PlanJson {
     Stream<Verdict> gone =
         report.gone().stream()
             .map(one ->
-                Verdict.blocked(
-                    Rail.DECISION,
-                    null,
-                    one.subject() + " no longer exists: " + String.join("; ", one.notes())));
+                Rail.DECISION.blocks(
+                    null, one.subject() + " no longer exists: " + String.join("; ", one.notes())));
     return Json.array(
         Stream.concat(report.verdicts().stream(), gone).map(PlanJson::verdict).toList());
   }
@@ -201,7 +188,7 @@ public final class PlanJson {
   }
 
   private static Json.Arr texts(List<String> texts) {
-    return Json.array(texts.stream().map(Json.Str::new).toList());
+    return Json.array(texts, Json.Str::new);
   }
 
   private PlanJson() {}

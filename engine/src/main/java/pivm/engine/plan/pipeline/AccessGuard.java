@@ -97,8 +97,7 @@ final class AccessGuard implements StepGuard {
   @Override
   public List<Verdict> check(Step step, String node, @Nullable ObservedGuest guest) {
     if (person == null && personal.root().contains(step.id())) {
-      return List.of(
-          Verdict.blocked(Rail.RIGHTS, step.id(), "only root's own login may send this"));
+      return List.of(Rail.RIGHTS.blocks(step, "only root's own login may send this"));
     }
     String objection =
         bounds != null && bounds.steps().stream().anyMatch(one -> one.id().equals(step.id()))
@@ -106,7 +105,7 @@ final class AccessGuard implements StepGuard {
             : null;
     return objection == null
         ? rails.check(step, node, guest)
-        : List.of(Verdict.blocked(Rail.DESTRUCTIVE, step.id(), objection + "; plan again"));
+        : List.of(Rail.DESTRUCTIVE.blocks(step, objection + "; plan again"));
   }
 
   private @Nullable String objection(Step step, AccessBounds bounds) {

@@ -33,9 +33,8 @@ final class BackupRecheck {
         if (IntStream.range(0, 2)
             .allMatch(
                 _ -> SavedConfig.in(proxmox, backup, create.type(), restore.node()) == null)) {
-          return Verdict.blocked(
-              Rail.DESTRUCTIVE,
-              step.id(),
+          return Rail.DESTRUCTIVE.blocks(
+              step,
               backup
                   + " can't be read now that the guest is off; if its storage depends on the guest, restore it as a new guest with --as next, or from a backup elsewhere");
         }

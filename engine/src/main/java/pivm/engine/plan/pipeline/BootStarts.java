@@ -37,9 +37,8 @@ final class BootStarts {
           && !guest.running()
           && starting.computeIfAbsent(guest.node(), node -> startsAll(node, proxmox))) {
         deferred.add(
-            Verdict.blocked(
-                Rail.LOCK,
-                step.id(),
+            Rail.LOCK.blocks(
+                step,
                 guest.subject(),
                 "is waiting for "
                     + guest.node()

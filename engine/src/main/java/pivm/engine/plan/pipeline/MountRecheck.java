@@ -47,8 +47,7 @@ final class MountRecheck {
     return items.stream()
         .flatMap(item -> item.isPath() ? Stream.of(item) : check.mapped(item).stream())
         .filter(check::isUnmounted)
-        .map(item ->
-            Verdict.blocked(Rail.PLAN, step.id(), check.fault(item) + "; " + check.remedy(item)))
+        .map(item -> Rail.PLAN.blocks(step, check.fault(item) + "; " + check.remedy(item)))
         .findFirst()
         .orElse(null);
   }

@@ -62,7 +62,7 @@ final class SshFacts {
   }
 
   private static Verdict blocked(Step step, IOException cause) {
-    return Verdict.blocked(Rail.RIGHTS, step.id(), String.valueOf(cause.getMessage()));
+    return Rail.RIGHTS.blocks(step, String.valueOf(cause.getMessage()));
   }
 
   /** Nothing may hold up a shutdown on battery. */

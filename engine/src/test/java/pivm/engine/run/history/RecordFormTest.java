@@ -38,8 +38,8 @@ class RecordFormTest {
               "c0ffee",
               List.of("change vm 203 db-01: cores 2 → 4"),
               List.of(
-                  Verdict.allowed(Rail.RAM, "203/configure", "it fits"),
-                  Verdict.blocked(Rail.PLAN, null, "no memory")),
+                  new Verdict(Rail.RAM, "203/configure", Verdict.Result.ALLOWED, "it fits"),
+                  new Verdict(Rail.PLAN, null, Verdict.Result.BLOCKED, "no memory")),
               null,
               List.of(Described.change("change vm 203 db-01: cores 2 → 4")),
               List.of()),

@@ -1,12 +1,10 @@
 package pivm.engine.kinds.datacenter.access;
 
-import java.util.List;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.IdPart;
 import pivm.engine.kinds.collection.KeyedShape;
-import pivm.engine.kinds.collection.ObjectType;
 import pivm.engine.kinds.collection.SecretForm;
 import pivm.engine.model.access.AccessHolder;
 import pivm.engine.model.access.KnownPrivileges;
@@ -30,9 +28,7 @@ public final class AccessRows {
           .changedWith("/access", "Sys.Modify")
           .field(
               "privs",
-              "All its privileges, such as VM.Audit (see), VM.PowerMgmt (start and stop) and VM.Console")
-          .format(
-              "privs",
+              "All its privileges, such as VM.Audit (see), VM.PowerMgmt (start and stop) and VM.Console",
               FieldFormat.matching("[A-Z]\\w*(\\.[A-Z]\\w*)+", "a privilege such as VM.PowerMgmt")
                   .each())
           .offers("privs", KnownPrivileges.ALL.stream().sorted().distinct().toList())
@@ -48,14 +44,13 @@ public final class AccessRows {
           .seenWith("/access/realm", "Sys.Audit", "Realm.Allocate")
           .changedWith("/access/realm", "Realm.Allocate")
           .field("type", "Where its users log in")
-          .field("comment", "Description on the login page")
-          .prose("comment", FieldFormat.COMMENT)
+          .comment("comment", "Description on the login page")
           .field("default", "true: the login page selects it")
           .field("server1", "For ldap and ad: the directory's address")
           .field("issuer-url", "For openid: the provider's URL")
-          .field("tfa", "The second factor that all its users need: type=oath")
-          .format(
+          .field(
               "tfa",
+              "The second factor that all its users need: type=oath",
               new FieldFormat(
                   "type=oath",
                   value ->
@@ -66,16 +61,14 @@ public final class AccessRows {
           .secret("client-key", "For openid: the client's key", SecretForm.clear())
           .secretsGoTo(
               "server1", "server2", "port", "mode", "secure", "verify", "capath", "issuer-url")
-          .types(
-              List.of(
-                  ObjectType.of("pam", "default comment tfa"),
-                  ObjectType.of("pve", "default comment tfa"),
-                  ObjectType.of("ldap", "base_dn* user_attr*" + DIRECTORY),
-                  ObjectType.of("ad", "domain* base_dn user_attr" + DIRECTORY),
-                  ObjectType.of(
-                      "openid",
-                      "issuer-url* client-id* client-key autocreate username-claim! groups-claim groups-autocreate"
-                          + " groups-overwrite prompt scopes acr-values audiences query-userinfo default comment")))
+          .withType("pam", "default comment tfa")
+          .withType("pve", "default comment tfa")
+          .withType("ldap", "base_dn* user_attr*" + DIRECTORY)
+          .withType("ad", "domain* base_dn user_attr" + DIRECTORY)
+          .withType(
+              "openid",
+              "issuer-url* client-id* client-key autocreate username-claim! groups-claim groups-autocreate"
+                  + " groups-overwrite prompt scopes acr-values audiences query-userinfo default comment")
           .changesByItself("default")
           .without("check-connection")
           .computed("plugin")
@@ -87,8 +80,7 @@ public final class AccessRows {
           .keys(KEY, KEY_IN_WORDS)
           .seenWith("/access/groups/{id}", "Sys.Audit", "User.Modify", "Group.Allocate")
           .changedWith("/access/groups", "Group.Allocate")
-          .field("comment", "Description")
-          .prose("comment", FieldFormat.COMMENT)
+          .comment("comment", "Description")
           .computed("users", AccessNames.PROVIDED)
           .rules(new HolderRules());
 
@@ -101,23 +93,23 @@ public final class AccessRows {
               .newIds("[^,;]{3,64}", "at most 64 characters, without commas and semicolons")
               .seenWith("/access/groups", "Sys.Audit", "User.Modify")
               .changedWith("/access/groups", "User.Modify")
-              .field("groups", "All its groups, apart from those that its directory assigns")
-              .format(
-                  "groups", FieldFormat.matching(AccessNames.NAME, "the name of a group").each())
+              .field(
+                  "groups",
+                  "All its groups, apart from those that its directory assigns",
+                  FieldFormat.matching(AccessNames.NAME, "the name of a group").each())
               .links(
                   Link.to(GROUPS.word(), "groups"),
                   Link.to(REALMS.word(), Link.ID)
                       .each(".+@(?!(?:pam|pve)$)([^@]+)")
                       .onRemoval(Link.OnRemoval.WARNS))
               .field("enable", "false: neither the user nor its tokens can log in")
-              .field("firstname", "First name")
-              .prose("firstname", FieldFormat.COMMENT)
-              .field("lastname", "Last name")
-              .prose("lastname", FieldFormat.COMMENT)
-              .field("email", "Mail address")
-              .format("email", FieldFormat.matching("(?=.*@)" + FieldFormat.MAIL, "a mail address"))
-              .field("comment", "Description")
-              .prose("comment", FieldFormat.COMMENT)
+              .comment("firstname", "First name")
+              .comment("lastname", "Last name")
+              .field(
+                  "email",
+                  "Mail address",
+                  FieldFormat.matching("(?=.*@)" + FieldFormat.MAIL, "a mail address"))
+              .comment("comment", "Description")
               .secret(
                   "password", "First password of a new user in the realm pve", new FirstPassword())
               .computed(
@@ -142,8 +134,7 @@ public final class AccessRows {
               .field(
                   "privsep",
                   "true (default): it needs permissions of its own; false: it has all of its user's")
-              .field("comment", "Description")
-              .prose("comment", FieldFormat.COMMENT)
+              .comment("comment", "Description")
               .computed(AccessNames.PROVIDED)
               .links(
                   Link.to(USERS.word(), Link.ID)

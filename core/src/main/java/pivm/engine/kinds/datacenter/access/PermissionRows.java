@@ -41,8 +41,8 @@ public final class PermissionRows {
           .changedOn(id -> PermissionId.of(id).hasPath() ? PermissionId.of(id).target() : "/vms")
           .field(
               ROLES,
-              "All of the holder's roles there, such as PVEAuditor (see), PVEVMUser (also start, stop, console, backup), PVEVMAdmin, or a role of your own")
-          .format(ROLES, FieldFormat.matching(AccessNames.NAME, "the name of a role").each())
+              "All of the holder's roles there, such as PVEAuditor (see), PVEVMUser (also start, stop, console, backup), PVEVMAdmin, or a role of your own",
+              FieldFormat.matching(AccessNames.NAME, "the name of a role").each())
           .links(Link.to(AccessRows.ROLES.word(), ROLES))
           .links(PermissionLinks.all())
           .field(PROPAGATE, "false: the roles don't apply below the path; default: true")

@@ -177,12 +177,9 @@ final class PermissionRules implements CollectionRules {
       review.block("Proxmox has no path " + id.target() + EXAMPLES);
     }
     // A creation that fails deletes the guest's entries, or has lost the VMID to another guest.
-    review
-        .after()
-        .addAll(
-            facts.steps(
-                id.vmid(),
-                one -> one instanceof Operation.Create || one instanceof Operation.Clone));
+    review.waitFor(
+        facts.steps(
+            id.vmid(), one -> one instanceof Operation.Create || one instanceof Operation.Clone));
   }
 
   private static String unresolved(PermissionId id, ObjectFacts facts) {

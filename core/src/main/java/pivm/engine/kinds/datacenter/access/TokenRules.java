@@ -27,11 +27,9 @@ final class TokenRules extends HolderRules {
 
   @Override
   public List<UndoRemainder> lasting(ObjectRunChanges done) {
-    return done.removed()
-        ? done.lost(
-            "its secret, and any of its permissions that this plan doesn't list, aren't restored",
-            issue(done.id()))
-        : List.of();
+    return done.lostIfRemoved(
+        "its secret, and any of its permissions that this plan doesn't list, aren't restored",
+        issue(done.id()));
   }
 
   private static String issue(String id) {

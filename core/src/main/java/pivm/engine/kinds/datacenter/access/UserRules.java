@@ -175,10 +175,8 @@ final class UserRules extends HolderRules {
 
   @Override
   public List<UndoRemainder> lasting(ObjectRunChanges done) {
-    return done.removed()
-        ? done.lost(
-            "its password, its second factors, and any of its tokens and permissions that this plan doesn't list aren't restored",
-            "set them up again under Datacenter > Permissions")
-        : List.of();
+    return done.lostIfRemoved(
+        "its password, its second factors, and any of its tokens and permissions that this plan doesn't list aren't restored",
+        "set them up again under Datacenter > Permissions");
   }
 }

@@ -37,8 +37,7 @@ final class AccountRules implements CollectionRules {
 
   @Override
   public List<UndoRemainder> lasting(ObjectRunChanges done) {
-    return done.removed()
-        ? done.lost("the former account stays deactivated, so a new one is registered", "")
-        : List.of();
+    return done.lostIfRemoved(
+        "the former account stays deactivated, so a new one is registered", "");
   }
 }

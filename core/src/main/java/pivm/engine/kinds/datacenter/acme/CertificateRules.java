@@ -15,7 +15,6 @@ import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
-import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeAction;
@@ -50,22 +49,13 @@ final class CertificateRules implements CollectionRules {
   }
 
   @Override
-  public Set<String> alternatives() {
-    return Set.of("domains", ORDERED);
-  }
-
-  @Override
   public void dropDerived(String id, SortedMap<String, String> values) {
     values.remove(ORDERED, "1");
   }
 
   @Override
-  public SortedMap<String, DesiredObject> complete(
-      SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
-    var entries = new TreeMap<>(declared);
-    entries.replaceAll(
-        (id, entry) -> withOrder(entry, facts.objects().getOrDefault(id, new TreeMap<>())));
-    return entries;
+  public DesiredObject complete(DesiredObject entry, ObjectFacts facts) {
+    return withOrder(entry, facts.objects().getOrDefault(entry.id(), new TreeMap<>()));
   }
 
   /** Declared names ask for a certificate, and {@code "ordered": false} never takes one away. */
@@ -200,10 +190,5 @@ final class CertificateRules implements CollectionRules {
           failed.size()
               + " orders have failed within an hour, and more could reach the authority's rate limit; read their task logs, then wait, or run on the node: pvenode acme cert order");
     }
-  }
-
-  @Override
-  public boolean isOutcome(String field) {
-    return field.equals("ordered");
   }
 }

@@ -272,7 +272,7 @@ public final class BackupJobMembers extends Membership {
         .forEach((id, members) -> {
           String pool = then.objects().getOrDefault(id, new TreeMap<>()).get("pool");
           FieldSelection asked = requested.asked(id);
-          boolean selects = requested.row().rules().alternatives().stream().anyMatch(asked::has);
+          boolean selects = requested.row().alternatives().stream().anyMatch(asked::has);
           for (DesiredGuest guest : members) {
             ObservedGuest seen = then.inventory().guest(guest.vmid());
             if (pool != null

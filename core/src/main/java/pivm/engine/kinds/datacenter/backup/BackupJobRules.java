@@ -3,7 +3,6 @@ package pivm.engine.kinds.datacenter.backup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -114,8 +113,8 @@ final class BackupJobRules implements CollectionRules {
       targets(change, facts, review);
       usableStorages(change, facts, review);
       listed(after)
-          .forEach(vmid ->
-              review.after().addAll(BackupJobMembers.creating(Integer.parseInt(vmid), facts)));
+          .forEach(
+              vmid -> review.waitFor(BackupJobMembers.creating(Integer.parseInt(vmid), facts)));
     }
     if (!seesAllGuests(change, facts.inventory().rights())) {
       unseenGuests(change, review);
@@ -259,10 +258,5 @@ final class BackupJobRules implements CollectionRules {
             "there is no guest "
                 + String.join(", ", skipped)
                 + "; the job only names a VMID once its guest exists");
-  }
-
-  @Override
-  public Set<String> alternatives() {
-    return Set.of("all", "exclude", "pool", "vmid");
   }
 }

@@ -25,7 +25,7 @@ public final class BackupRows {
           .field("storage", "Storage for the backups")
           .field("all", "true: backs up all guests")
           .field("exclude", "VMIDs to exclude if all is set")
-          .field("pool", "Backs up the guests of this pool")
+          .field("pool", "Backs up the guests of this pool", FieldFormat.POOL)
           .field("vmid", "Backs up these guests, plus those that have this job as backup_job")
           .field("node", "Only backs up guests on this node")
           .field("enabled", "false: the job doesn't run")
@@ -37,7 +37,6 @@ public final class BackupRows {
               "Backups to keep: keep-daily=7,keep-weekly=4; default: the storage's setting")
           .field("exclude-path", "Container files to exclude")
           .field("comment", "Description")
-          .format("pool", FieldFormat.POOL)
           .format("notes-template", FieldFormat.NOTES)
           .prose("comment", FieldFormat.JOB_COMMENT)
           .alwaysSet("schedule")
@@ -54,7 +53,8 @@ public final class BackupRows {
               Membership.list("vmid"),
               Membership.list("exclude"))
           .guestEnd(new BackupJobMembers())
-          .rules(new BackupJobRules());
+          .rules(new BackupJobRules())
+          .alternatives("all", "exclude", "pool", "vmid");
 
   public static final Family FAMILY =
       Family.of("backup-jobs", "Backup jobs", "docs/guides/backups.md", BACKUP_JOBS)

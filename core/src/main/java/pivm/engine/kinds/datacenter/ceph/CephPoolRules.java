@@ -213,10 +213,8 @@ final class CephPoolRules implements CollectionRules {
 
   @Override
   public List<UndoRemainder> lasting(ObjectRunChanges done) {
-    return done.removed()
-        ? done.lost(
-            "it is created anew, without any settings that Proxmox doesn't show, such as quotas, compression or an erasure code's profile",
-            "")
-        : List.of();
+    return done.lostIfRemoved(
+        "it is created anew, without any settings that Proxmox doesn't show, such as quotas, compression or an erasure code's profile",
+        "");
   }
 }

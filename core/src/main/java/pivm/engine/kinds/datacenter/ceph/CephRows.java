@@ -26,8 +26,14 @@ public final class CephRows {
           .field("pg_autoscale_mode", "on: Ceph chooses pg_num; default: warn")
           .field("pg_num", "Placement groups; only the first value while the autoscaler is on")
           .field("pg_num_min", "Fewest placement groups that the autoscaler may choose")
-          .field("target_size", "Expected amount of data, for the autoscaler: 500G")
-          .field("target_size_ratio", "Expected share of all pools' data, for the autoscaler")
+          .field(
+              "target_size",
+              "Expected amount of data, for the autoscaler: 500G",
+              FieldFormat.matching("\\d+[KMGT]?", "a size such as 500G").normalized(CephRows::size))
+          .field(
+              "target_size_ratio",
+              "Expected share of all pools' data, for the autoscaler",
+              FieldFormat.matching("[\\d.]+", "a number from 0, such as 0.5"))
           .field("crush_rule", "Name of the rule that places its data")
           .field("application", "What uses it; default: rbd")
           .field("erasure-coding", "k=2,m=1 creates the pools ID-data and ID-metadata")
@@ -40,11 +46,6 @@ public final class CephRows {
           .unsetMeans("target_size", "0")
           .unsetMeans("target_size_ratio", "0")
           .format("pg_num_min", FieldFormat.matching("\\d+", "a whole number from 0"))
-          .format(
-              "target_size_ratio", FieldFormat.matching("[\\d.]+", "a number from 0, such as 0.5"))
-          .format(
-              "target_size",
-              FieldFormat.matching("\\d+[KMGT]?", "a size such as 500G").normalized(CephRows::size))
           .harmlessOnly(
               "min_size", "pg_autoscale_mode", "pg_num_min", "target_size", "target_size_ratio")
           .harmlessIfNew(_ -> true)

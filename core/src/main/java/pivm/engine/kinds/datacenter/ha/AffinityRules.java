@@ -111,7 +111,7 @@ final class AffinityRules implements CollectionRules {
             review);
       }
       if (!present.contains(service)) {
-        review.after().addAll(facts.steps(vmid, Operation.SetHa.class::isInstance));
+        review.waitFor(facts.steps(vmid, Operation.SetHa.class::isInstance));
       }
     }
 

@@ -1,12 +1,10 @@
 package pivm.engine.kinds.datacenter.ha;
 
-import java.util.List;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.IdPart;
 import pivm.engine.kinds.collection.Membership;
-import pivm.engine.kinds.collection.ObjectType;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.reference.Link;
@@ -22,10 +20,12 @@ public final class HaRows {
           .field("type", "node-affinity ties guests to nodes, resource-affinity to each other")
           .field(
               "resources",
-              "Its guests, such as vm:100 or ct:101, plus those that name it in ha.rules")
+              "Its guests, such as vm:100 or ct:101, plus those that name it in ha.rules",
+              AffinityFormats.RESOURCES)
           .field(
               "nodes",
-              "For node-affinity: nodes with optional priorities, such as pve-1:2; the highest wins")
+              "For node-affinity: nodes with optional priorities, such as pve-1:2; the highest wins",
+              AffinityFormats.NODES)
           .field("strict", "For node-affinity; true: the guests never run on other nodes")
           .field(
               "affinity",
@@ -33,13 +33,8 @@ public final class HaRows {
           .unsetMeans("affinity", "positive")
           .field("disable", "true: HA ignores the rule")
           .field("comment", "Description")
-          .types(
-              List.of(
-                  ObjectType.of(
-                      HaRule.NODE_AFFINITY, "resources nodes* affinity strict disable comment"),
-                  ObjectType.of(HaRule.RESOURCE_AFFINITY, "resources affinity* disable comment")))
-          .format("resources", AffinityFormats.RESOURCES)
-          .format("nodes", AffinityFormats.NODES)
+          .withType(HaRule.NODE_AFFINITY, "resources nodes* affinity strict disable comment")
+          .withType(HaRule.RESOURCE_AFFINITY, "resources affinity* disable comment")
           .prose("comment", AffinityFormats.COMMENT)
           .fixed("type")
           .computed("order", "errors")

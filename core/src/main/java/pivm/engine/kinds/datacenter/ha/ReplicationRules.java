@@ -89,7 +89,7 @@ final class ReplicationRules implements CollectionRules {
         disks(config, target, facts.inventory(), review);
       }
     }
-    review.after().addAll(facts.steps(vmid, ReplicationRules::placesDisks));
+    review.waitFor(facts.steps(vmid, ReplicationRules::placesDisks));
   }
 
   private static boolean placesDisks(Operation operation) {

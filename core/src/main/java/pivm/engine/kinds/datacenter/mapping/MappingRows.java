@@ -42,19 +42,20 @@ public final class MappingRows {
           .changedWith("/mapping/cpu/{id}", "Mapping.Modify")
           .example("fleet reported-model=Haswell flags=+aes")
           .field("reported-model", "The QEMU model that it is based on, and that guests see")
-          .field("flags", "Features to add or take away, such as +aes;-pcid")
-          .field("hidden", "true: guests aren't told that they run on KVM")
-          .field("hv-vendor-id", "The Hyper-V vendor that Windows sees")
-          .field("phys-bits", "The width of physical addresses: 8 to 64, or host")
-          .field("guest-phys-bits", "How many of those bits guests may use")
-          .field("level", "The highest basic CPUID leaf that guests see")
-          .format(
+          .field(
               "flags",
+              "Features to add or take away, such as +aes;-pcid",
               FieldFormat.matching(
                       "[+-][\\w.-]+(;[+-][\\w.-]+)*+", "flags with signs, such as +aes;-pcid")
                   .normalized(text -> text.replaceAll("[,;\\s]+", ";")))
-          .format(
-              "phys-bits", FieldFormat.matching("host|0?[89]|[1-5]\\d|6[0-4]", "8 to 64, or host"))
+          .field("hidden", "true: guests aren't told that they run on KVM")
+          .field("hv-vendor-id", "The Hyper-V vendor that Windows sees")
+          .field(
+              "phys-bits",
+              "The width of physical addresses: 8 to 64, or host",
+              FieldFormat.matching("host|0?[89]|[1-5]\\d|6[0-4]", "8 to 64, or host"))
+          .field("guest-phys-bits", "How many of those bits guests may use")
+          .field("level", "The highest basic CPUID leaf that guests see")
           .alwaysSet("reported-model")
           .rules(new CpuModelRules());
 
@@ -77,10 +78,8 @@ public final class MappingRows {
         .keys("[A-Za-z][A-Za-z0-9_-]+", "2 or more letters, digits or dashes, a letter first")
         .seenWith("/mapping/" + type + "/{id}", "Mapping.Audit", "Mapping.Use", "Mapping.Modify")
         .changedWith("/mapping/" + type + "/{id}", "Mapping.Modify")
-        .field("map", map)
-        .field("description", "Description")
-        .format("map", MapEntries.format(type))
-        .format("description", FieldFormat.COMMENT)
+        .field("map", map, MapEntries.format(type))
+        .field("description", "Description", FieldFormat.COMMENT)
         .alwaysSet("map")
         .alwaysSent("map")
         .links(

@@ -66,11 +66,8 @@ record VmUsage(Predicate<GuestConfig> test) {
                 .reader()
                 .each(vms, guest -> uses(facts.reader().config(guest)) ? guest.vmid() : 0));
     users.forEach(vmid ->
-        review
-            .after()
-            .addAll(
-                facts.steps(
-                    vmid, one -> one instanceof Operation.Configure || one.destroysGuest())));
+        review.waitFor(
+            facts.steps(vmid, one -> one instanceof Operation.Configure || one.destroysGuest())));
     facts.steps().forEach(step -> users.add(step.vmid()));
     for (int vmid : users) {
       ObservedGuest guest = facts.guest(vmid);

@@ -1,12 +1,10 @@
 package pivm.engine.kinds.datacenter.metrics;
 
-import java.util.List;
 import pivm.engine.kinds.collection.Base64Secret;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.collection.KeyedShape;
-import pivm.engine.kinds.collection.ObjectType;
 import pivm.engine.kinds.collection.SecretForm;
 
 /** Metric servers. */
@@ -41,17 +39,15 @@ public final class MetricRows {
               "verify-certificate",
               "otel-protocol",
               "otel-verify-ssl")
-          .types(
-              List.of(
-                  ObjectType.of("graphite", "server* port* disable mtu proto timeout path"),
-                  ObjectType.of(
-                      "influxdb",
-                      "server* port* disable mtu organization bucket token influxdbproto timeout"
-                          + " max-body-size api-path-prefix verify-certificate"),
-                  ObjectType.of(
-                      "opentelemetry",
-                      "server* port* disable otel-protocol otel-path otel-timeout otel-headers"
-                          + " otel-verify-ssl otel-max-body-size otel-resource-attributes otel-compression")));
+          .withType("graphite", "server* port* disable mtu proto timeout path")
+          .withType(
+              "influxdb",
+              "server* port* disable mtu organization bucket token influxdbproto timeout"
+                  + " max-body-size api-path-prefix verify-certificate")
+          .withType(
+              "opentelemetry",
+              "server* port* disable otel-protocol otel-path otel-timeout otel-headers"
+                  + " otel-verify-ssl otel-max-body-size otel-resource-attributes otel-compression");
 
   public static final Family FAMILY =
       Family.of("metric-servers", "Metric servers", "docs/guides/datacenter.md", METRIC_SERVERS)

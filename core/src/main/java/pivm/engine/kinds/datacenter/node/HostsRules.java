@@ -101,11 +101,9 @@ final class HostsRules implements CollectionRules {
 
   @Override
   public List<UndoRemainder> lasting(ObjectRunChanges done) {
-    return done.removed()
-        ? done.lost(
-            "its line returns at the end of /etc/hosts, because its position isn't stored in the history",
-            "the order only matters if another line has one of its names")
-        : List.of();
+    return done.lostIfRemoved(
+        "its line returns at the end of /etc/hosts, because its position isn't stored in the history",
+        "the order only matters if another line has one of its names");
   }
 
   @Override

@@ -23,11 +23,10 @@ public final class NodeRows {
           .listedAs("options")
           .seenWith("/", "Sys.Audit")
           .example("pve-1 timezone=Europe/Vienna")
-          .ownField(
+          .ownText(
               "timezone",
-              ValueKind.TEXT,
-              "Time zone, which the schedules of jobs follow too: Europe/Vienna")
-          .format("timezone", NodeOptionsRules.TIME_ZONE)
+              "Time zone, which the schedules of jobs follow too: Europe/Vienna",
+              NodeOptionsRules.TIME_ZONE)
           .alwaysSet("timezone")
           .field("startall-onboot-delay", "Seconds to wait after booting before guests are started")
           .field(
@@ -35,8 +34,8 @@ public final class NodeRows {
               "Share of the memory, in percent, up to which VMs get more of it")
           .field(
               "wakeonlan",
-              "MAC address that wakes the node, with optional bind-interface and broadcast-address")
-          .format("wakeonlan", NodeOptionsRules.WAKE_ON_LAN)
+              "MAC address that wakes the node, with optional bind-interface and broadcast-address",
+              NodeOptionsRules.WAKE_ON_LAN)
           .field("location", "Where the node stands: latitude=48.2,longitude=16.4,name=Vienna")
           .field("description", "Notes on the node")
           .prose("description", NodeOptionsRules.NOTES)
@@ -56,18 +55,15 @@ public final class NodeRows {
           .onEachNode()
           .listedAs("dns")
           .example("pve-1 search=example.org dns1=10.0.0.1")
-          .field("search", "Search domain")
-          .field("dns1", "First name server")
-          .field("dns2", "Second name server")
-          .field("dns3", "Third name server")
-          .format(
+          .field(
               "search",
+              "Search domain",
               FieldFormat.matching(
                   "(?!0$)[\\w.-]+( [\\w.-]+)*+",
                   "domains with a space between them, such as example.org"))
-          .format("dns1", DnsRules.SERVER)
-          .format("dns2", DnsRules.SERVER)
-          .format("dns3", DnsRules.SERVER)
+          .field("dns1", "First name server", DnsRules.SERVER)
+          .field("dns2", "Second name server", DnsRules.SERVER)
+          .field("dns3", "Third name server", DnsRules.SERVER)
           .alwaysSent("dns1", "dns2", "dns3")
           .rules(new DnsRules());
 
@@ -78,15 +74,14 @@ public final class NodeRows {
           .seenWith("/", "Sys.Audit")
           .keys("[0-9A-Fa-f.:]+", "an IP address")
           .example("pve-1/10.0.0.5 names=nas.example.org,nas")
-          .ownField(
-              "names", ValueKind.TEXT, "Names of the address in /etc/hosts, the full name first")
-          .form("names", CollectionField.Form.LINES)
-          .format(
+          .ownText(
               "names",
+              "Names of the address in /etc/hosts, the full name first",
               FieldFormat.of(
                       DesiredNetwork.Host::isName,
                       "a host name of letters, digits, dots and dashes")
                   .normalized(names -> names.replaceAll("[\\s,;]+", "\n").strip()))
+          .form("names", CollectionField.Form.LINES)
           .needed("names")
           .rules(new HostsRules());
 

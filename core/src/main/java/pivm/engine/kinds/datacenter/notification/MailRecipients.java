@@ -13,7 +13,6 @@ import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.datacenter.access.AccessRows;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.operation.ObjectOperation;
 
 /**
  * Proxmox silently skips a recipient that is no user, or has no mail address (proxmox-notify,
@@ -80,10 +79,10 @@ public record MailRecipients(ObjectFacts facts) {
 
   /** Returns the steps that give the targets' users their addresses. */
   List<String> awaited(Collection<SortedMap<String, String>> targets) {
-    return facts.steps(one ->
-        one instanceof ObjectOperation write
-            && write.kind().equals(AccessRows.USERS.kind())
-            && write.values().get(ADDRESS) instanceof Setting.Value
-            && targets.stream().flatMap(MailRecipients::users).anyMatch(write.id()::equals));
+    return facts.writes(
+        AccessRows.USERS,
+        write ->
+            write.values().get(ADDRESS) instanceof Setting.Value
+                && targets.stream().flatMap(MailRecipients::users).anyMatch(write.id()::equals));
   }
 }

@@ -11,7 +11,6 @@ import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
-import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
 
 /** Finds matchers that can never match, and changes after which errors reach no target. */
@@ -57,21 +56,15 @@ final class MatcherRules extends NotificationRules {
     }
     Set<String> targets = ErrorRoutes.enabled(facts.reader().values(row));
     var recipients = new MailRecipients(facts);
-    review.after().addAll(recipients.awaited(facts.objects(row).values()));
+    review.waitFor(recipients.awaited(facts.objects(row).values()));
     var before = new ErrorRoutes(List.of(change.before()), targets);
 
     // A target without recipients is no replacement, but keeping one makes nothing worse.
     targets.retainAll(CollectionField.words(change.before().get("target")));
     targets.addAll(recipients.delivering(facts.reader().values(row)));
     Set<String> later = recipients.delivering(facts.objects(row));
-    review
-        .after()
-        .addAll(
-            facts.steps(one ->
-                one instanceof ObjectOperation write
-                    && write.kind().equals(row.kind())
-                    && later.contains(write.id())
-                    && !targets.contains(write.id())));
+    review.waitFor(
+        facts.writes(row, write -> later.contains(write.id()) && !targets.contains(write.id())));
     targets.addAll(later);
     var matchers = new TreeMap<>(facts.objects());
     matchers.put(change.id(), change.after());

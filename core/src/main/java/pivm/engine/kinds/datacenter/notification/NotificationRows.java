@@ -1,12 +1,10 @@
 package pivm.engine.kinds.datacenter.notification;
 
-import java.util.List;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.KeyedShape;
 import pivm.engine.kinds.collection.ObjectShape;
-import pivm.engine.kinds.collection.ObjectType;
 import pivm.engine.kinds.collection.SecretForm;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.reference.Link;
@@ -31,15 +29,31 @@ public final class NotificationRows {
               TargetShape.TYPES.toArray(String[]::new))
           .needed("type")
           .fixed("type")
-          .field("mailto", "Mail addresses of the recipients")
-          .field("mailto-user", "Proxmox users who get the mail: root@pam")
+          .field(
+              "mailto",
+              "Mail addresses of the recipients",
+              FieldFormat.matching(
+                      "(?=.{2,64}$)" + FieldFormat.MAIL, "a mail address of up to 64 characters")
+                  .eachLine())
+          .field(
+              "mailto-user",
+              "Proxmox users who get the mail: root@pam",
+              FieldFormat.matching(
+                      "(?=.{2,64}$)[^:/]+@[A-Za-z][\\w.-]+",
+                      "a user with a realm, such as root@pam")
+                  .eachLine())
           .field("server", "Host name of an smtp server, or URL of a gotify server")
-          .field("url", "URL of a webhook; may contain templates")
+          .field("url", "URL of a webhook; may contain templates", WebhookText.URL)
           .field("disable", "true: Proxmox sends nothing to it")
           .field("comment", "Note on the target")
           .field("from-address", "Mail address of the sender")
           .field("author", "Name of the sender")
-          .field("port", "Port of the smtp server; default: the usual one for its mode")
+          .field(
+              "port",
+              "Port of the smtp server; default: the usual one for its mode",
+              FieldFormat.of(
+                  port -> port.matches("[1-9]\\d{0,4}") && Integer.parseInt(port) <= 65535,
+                  "a port from 1 to 65535"))
           .field("mode", "Encryption of the connection to the smtp server")
           .field("username", "User on the smtp server")
           .secret("password", "Password of that user", seen -> seen.has("username"), "username")
@@ -50,31 +64,12 @@ public final class NotificationRows {
           .field("body", "Its body, as plain text with templates such as {{ escape message }}")
           .secret("secret", "Values for its templates {{ secrets.NAME }}", SecretForm.named())
           .secretsGoTo("server", "port", "mode", "url")
-          .format(
-              "mailto",
-              FieldFormat.matching(
-                      "(?=.{2,64}$)" + FieldFormat.MAIL, "a mail address of up to 64 characters")
-                  .eachLine())
-          .format(
-              "mailto-user",
-              FieldFormat.matching(
-                      "(?=.{2,64}$)[^:/]+@[A-Za-z][\\w.-]+",
-                      "a user with a realm, such as root@pam")
-                  .eachLine())
-          .format(
-              "port",
-              FieldFormat.of(
-                  port -> port.matches("[1-9]\\d{0,4}") && Integer.parseInt(port) <= 65535,
-                  "a port from 1 to 65535"))
-          .format("url", WebhookText.URL)
           .format("header", WebhookText.HEADERS)
           .prose("body", WebhookText.BODY)
-          .types(
-              List.of(
-                  ObjectType.of("sendmail", MAIL + "from-address"),
-                  ObjectType.of("smtp", MAIL + "from-address* server* port mode username password"),
-                  ObjectType.of("gotify", "server* token* comment disable"),
-                  ObjectType.of("webhook", "url* method* header body secret comment disable")))
+          .withType("sendmail", MAIL + "from-address")
+          .withType("smtp", MAIL + "from-address* server* port mode username password")
+          .withType("gotify", "server* token* comment disable")
+          .withType("webhook", "url* method* header body secret comment disable")
           .links(Link.loose("users", "mailto-user"))
           .rules(new TargetRules());
 
@@ -82,24 +77,23 @@ public final class NotificationRows {
       row("matcher", "matchers", new KeyedShape("name"))
           .example("errors target=mail-to-root match-severity=error")
           .seenWith("/mapping/notifications", "Mapping.Audit", "Mapping.Modify", "Mapping.Use")
-          .field("target", "Targets that get the matching notifications")
+          .field(
+              "target",
+              "Targets that get the matching notifications",
+              FieldFormat.matching("[A-Za-z][\\w-]{1,31}", "the name of a target").eachLine())
           .field(
               "match-severity",
-              "Rules for the severity, each a list of alternatives: warning,error")
+              "Rules for the severity, each a list of alternatives: warning,error",
+              MatchRule.SEVERITIES)
           .field(
               "match-field",
-              "Rules for type, hostname or job-id: exact:type=vzdump or regex:hostname=^pve")
-          .field("match-calendar", "Rules for the time: mon..fri 8:00-17:00")
+              "Rules for type, hostname or job-id: exact:type=vzdump or regex:hostname=^pve",
+              MatchRule.FIELDS)
+          .field("match-calendar", "Rules for the time: mon..fri 8:00-17:00", DailyPeriod.FORMAT)
           .field("mode", "Whether all rules must match, or any of them")
           .field("invert-match", "true: takes the notifications that don't match")
           .field("disable", "true: the matcher is ignored")
           .field("comment", "Note on the matcher")
-          .format(
-              "target",
-              FieldFormat.matching("[A-Za-z][\\w-]{1,31}", "the name of a target").eachLine())
-          .format("match-severity", MatchRule.SEVERITIES)
-          .format("match-field", MatchRule.FIELDS)
-          .format("match-calendar", DailyPeriod.FORMAT)
           .links(
               Link.to(TARGETS.word(), "target"),
               matching("backup-jobs", "job-id"),

@@ -13,7 +13,6 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.RequiredPrivileges;
 
 /** Keeps targets usable, and requires approval if errors would no longer be delivered. */
@@ -79,15 +78,10 @@ final class TargetRules extends NotificationRules {
     var recipients = new MailRecipients(facts);
     var targets = new TreeMap<>(facts.objects());
     targets.put(change.id(), change.after());
-    review.after().addAll(recipients.awaited(targets.values()));
+    review.waitFor(recipients.awaited(targets.values()));
     Set<String> left = recipients.delivering(targets);
     if (!left.contains(change.id())) {
-      review
-          .after()
-          .addAll(
-              facts.steps(one ->
-                  one instanceof ObjectOperation write
-                      && write.kind().equals(NotificationRows.MATCHERS.kind())));
+      review.waitFor(facts.writes(NotificationRows.MATCHERS, _ -> true));
       var matchers = facts.objects(NotificationRows.MATCHERS).values();
 
       new ErrorRoutes(matchers, Set.of(change.id()))

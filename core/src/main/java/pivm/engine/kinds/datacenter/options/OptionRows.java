@@ -16,12 +16,19 @@ public final class OptionRows {
           .example("cluster keyboard=de")
           .field("keyboard", "Keyboard layout of consoles")
           .field("language", "Default language of Proxmox's web interface")
-          .field("console", "Default viewer for consoles")
-          .field("email_from", "Sender of notification mails")
+          .field("console", "Default viewer for consoles", OptionFormats.CONSOLE)
           .field(
-              "migration", "Encryption and network of migrations: type=secure,network=10.0.1.0/24")
+              "email_from",
+              "Sender of notification mails",
+              FieldFormat.matching("(?=.*@)" + FieldFormat.MAIL, "a mail address"))
           .field(
-              "replication", "Encryption and network of replications; default: those of migrations")
+              "migration",
+              "Encryption and network of migrations: type=secure,network=10.0.1.0/24",
+              OptionFormats.TRANSFER)
+          .field(
+              "replication",
+              "Encryption and network of replications; default: those of migrations",
+              OptionFormats.TRANSFER)
           .field("bwlimit", "Bandwidth limits in KiB/s: default=100000,restore=50000")
           .field("ha", "What HA does when a node shuts down: shutdown_policy=migrate")
           .field("crs", "How HA chooses nodes: ha=static,ha-rebalance-on-start=1")
@@ -34,12 +41,12 @@ public final class OptionRows {
               "token-policy",
               ValueKind.TEXT,
               "Rules for new API tokens: max-lifetime=SECONDS,require-privilege-separation=1")
-          .field("mac_prefix", "Start of generated MAC addresses")
+          .field("mac_prefix", "Start of generated MAC addresses", OptionFormats.MAC_PREFIX)
           // A problem with the schema's own pattern would quote the credentials.
-          .ownField(
+          .ownText(
               "http_proxy",
-              ValueKind.TEXT,
-              "Proxy for downloads, without credentials: http://proxy:3128")
+              "Proxy for downloads, without credentials: http://proxy:3128",
+              OptionFormats.PROXY)
           .ownField(ProxyLogin.FIELD, ValueKind.TEXT, "")
           .secret(ProxyLogin.FIELD, "USER:PASSWORD for that proxy", new ProxyLogin(), "http_proxy")
           .secretsGoTo("http_proxy")
@@ -47,7 +54,8 @@ public final class OptionRows {
           .field("registered-tags", "Tags that only administrators may set or remove")
           .field(
               "user-tag-access",
-              "Tags that other users may set: user-allow=list,user-allow-list=web;db")
+              "Tags that other users may set: user-allow=list,user-allow-list=web;db",
+              OptionFormats.TAG_ACCESS)
           .field(
               "webauthn",
               "Site that security keys are registered for: rp=NAME,id=DOMAIN,origin=URL")
@@ -56,21 +64,13 @@ public final class OptionRows {
           .field("location", "Where the cluster stands: latitude=48.2,longitude=16.4,name=Vienna")
           .field("consent-text", "Shown before the login; plain text, not Base64")
           .field("description", "Notes on the datacenter")
-          .format("console", OptionFormats.CONSOLE)
-          .format(
-              "email_from", FieldFormat.matching("(?=.*@)" + FieldFormat.MAIL, "a mail address"))
-          .format("migration", OptionFormats.TRANSFER)
-          .format("replication", OptionFormats.TRANSFER)
           .parts("ha", "shutdown_policy")
           .parts("token-policy", "")
           .format("next-id", OptionFormats.VMID_RANGE)
-          .format("mac_prefix", OptionFormats.MAC_PREFIX)
           .unsetMeans("mac_prefix", OptionsShape.USUAL_PREFIX)
-          .format("http_proxy", OptionFormats.PROXY)
           .format("tag-style", OptionFormats.TAG_STYLE)
           .form("registered-tags", CollectionField.Form.SET)
           .format("registered-tags", OptionFormats.TAGS)
-          .format("user-tag-access", OptionFormats.TAG_ACCESS)
           .prose("consent-text", Base64Text.FORMAT)
           .prose("description", FieldFormat.COMMENT)
           .computed("allowed-tags", "migration_unsecure")

@@ -23,8 +23,7 @@ public final class PoolRows {
           .newIds(
               "([A-Za-z0-9._-]+/){0,2}[A-Za-z][A-Za-z0-9._-]*",
               "a letter followed by letters, digits or dashes")
-          .field("comment", "Description")
-          .prose("comment", FieldFormat.COMMENT)
+          .comment("comment", "Description")
           .ownField(PoolShape.STORAGE, ValueKind.TEXT, "The storages that its permissions cover")
           .form(PoolShape.STORAGE, CollectionField.Form.SET)
           .format(PoolShape.STORAGE, FieldFormat.named("pve-storage-id-list"))

@@ -53,7 +53,7 @@ final class PoolRules implements CollectionRules {
             facts.steps(one ->
                 one.vmid() == vmid
                     && (one instanceof Operation.SetPool || one instanceof Operation.Destroy));
-        review.after().addAll(leaving);
+        review.waitFor(leaving);
         if (leaving.isEmpty()) {
           inside.add(vmid == 0 ? "storage " + member.text("storage", "") : "guest " + vmid);
         }

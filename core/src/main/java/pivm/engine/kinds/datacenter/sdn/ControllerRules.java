@@ -4,7 +4,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
@@ -34,11 +33,6 @@ final class ControllerRules implements CollectionRules {
     if (!change.after().containsKey("peers") && !change.after().containsKey("fabric")) {
       review.block("it needs either peers or a fabric");
     }
-  }
-
-  @Override
-  public Set<String> alternatives() {
-    return Set.of("peers", "fabric");
   }
 
   @Override

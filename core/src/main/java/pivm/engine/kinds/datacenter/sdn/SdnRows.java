@@ -1,19 +1,16 @@
 package pivm.engine.kinds.datacenter.sdn;
 
-import java.util.List;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.KeyedShape;
 import pivm.engine.kinds.collection.ObjectScope;
-import pivm.engine.kinds.collection.ObjectType;
 import pivm.engine.kinds.collection.SecretForm;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.model.reference.Link;
 import pivm.proxmox.config.WordList;
-import pivm.proxmox.schema.ValueKind;
 
 /**
  * Software-defined networks (pve-network, {@code src/PVE/API2/Network/SDN} and each plugin's {@code
@@ -36,18 +33,14 @@ public final class SdnRows {
           .seenWith("/sdn/ipams/{id}", AUDIT, ALLOCATE)
           .changedWith("/sdn/ipams", ALLOCATE)
           .field("type", "Software that manages the addresses")
-          .field("url", "Address of its API")
+          .field("url", "Address of its API", SdnValues.URL)
           .field("section", "Number of the section in phpIPAM")
-          .field("fingerprint", "SHA-256 fingerprint of its certificate")
+          .field("fingerprint", "SHA-256 fingerprint of its certificate", SdnValues.FINGERPRINT)
           .secret("token", "Token for its API", SecretForm.clear())
           .secretsGoTo("url", "fingerprint")
-          .format("url", SdnValues.URL)
-          .format("fingerprint", SdnValues.FINGERPRINT)
-          .types(
-              List.of(
-                  ObjectType.of("pve", "type"),
-                  ObjectType.of("netbox", "url* token* fingerprint"),
-                  ObjectType.of("phpipam", "url* token* section* fingerprint")))
+          .withType("pve", "type")
+          .withType("netbox", "url* token* fingerprint")
+          .withType("phpipam", "url* token* section* fingerprint")
           .rules(new IpamRules());
 
   public static final ClusterCollection DNS =
@@ -58,14 +51,12 @@ public final class SdnRows {
           .seenWith("/sdn/dns/{id}", AUDIT, ALLOCATE)
           .changedWith("/sdn/dns", ALLOCATE)
           .field("type", "Software that registers the guests' names")
-          .field("url", "Address of its API")
+          .field("url", "Address of its API", SdnValues.URL)
           .field("ttl", "Lifetime of the records, in seconds")
           .field("reversemaskv6", "Prefix length of the reverse zones for IPv6")
-          .field("fingerprint", "SHA-256 fingerprint of its certificate")
+          .field("fingerprint", "SHA-256 fingerprint of its certificate", SdnValues.FINGERPRINT)
           .secret("key", "Key for its API", SecretForm.clear())
           .secretsGoTo("url", "fingerprint")
-          .format("url", SdnValues.URL)
-          .format("fingerprint", SdnValues.FINGERPRINT)
           .without("reversev6mask");
 
   public static final ClusterCollection FABRICS =
@@ -78,23 +69,21 @@ public final class SdnRows {
           .seenWith("/sdn/fabrics/{id}", AUDIT, ALLOCATE)
           .changedWith("/sdn/fabrics", ALLOCATE)
           .field("protocol", "Routing protocol between the nodes; PIVM leaves wireguard alone")
-          .field("ip_prefix", "Network of the nodes' IPv4 addresses")
+          .field("ip_prefix", "Network of the nodes' IPv4 addresses", SdnValues.prefix(false))
           .field("ip6_prefix", "Network of the nodes' IPv6 addresses (openfabric, bgp)")
-          .field("area", "Area, as a number or an IPv4 address (ospf)")
+          .field("area", "Area, as a number or an IPv4 address (ospf)", SdnValues.AREA)
           .field("hello_interval", "Seconds between hello packets (openfabric)")
           .field("csnp_interval", "Seconds between sequence number packets (openfabric)")
           .field("bfd", "true: failed links are detected with BFD (bgp)")
           .field(
               "redistribute",
-              "Other routes to announce, each as source=connected or source=static,route-map=NAME (ospf, bgp)")
+              "Other routes to announce, each as source=connected or source=static,route-map=NAME (ospf, bgp)",
+              FieldFormat.ANY.unordered())
           .field("route_filter", "Prefix list of the routes that the nodes accept")
           .field("route_map_in", "Route map for received routes (bgp)")
           .field("route_map_out", "Route map for announced routes (bgp)")
-          .format("redistribute", FieldFormat.ANY.unordered())
           .parts("redistribute", "source")
-          .format("ip_prefix", SdnValues.prefix(false))
           .format("ip6_prefix", SdnValues.prefix(true))
-          .format("area", SdnValues.AREA)
           .form("hello_interval", CollectionField.Form.WHOLE)
           .form("csnp_interval", CollectionField.Form.WHOLE)
           .fixed("protocol")
@@ -112,13 +101,12 @@ public final class SdnRows {
           .seenWith("/sdn/fabrics/{owner}", AUDIT)
           .changedWith("/sdn/fabrics/{owner}", ALLOCATE)
           .field("ip", "The node's IPv4 address in the fabric")
-          .field("ip6", "The node's IPv6 address in the fabric")
+          .field("ip6", "The node's IPv6 address in the fabric", SdnValues.SPELLED)
           .field(
               "interfaces",
-              "Links to the other nodes, each as name=eno2 or name=eno2,ip=10.9.1.0/31")
+              "Links to the other nodes, each as name=eno2 or name=eno2,ip=10.9.1.0/31",
+              SdnValues.SPELLED.unordered())
           .field("asn", "Number of the node's autonomous system (bgp)")
-          .format("ip6", SdnValues.SPELLED)
-          .format("interfaces", SdnValues.SPELLED.unordered())
           .parts("interfaces", "name")
           .computed("protocol", "fabric_id", "role")
           .harmlessOnly()
@@ -143,7 +131,7 @@ public final class SdnRows {
           .changedWith("/sdn/controllers", ALLOCATE)
           .field("type", "Routing protocol")
           .field("asn", "Number of the autonomous system (evpn, bgp)")
-          .field("peers", "Addresses of the peers (evpn, bgp)")
+          .field("peers", "Addresses of the peers (evpn, bgp)", SdnValues.PEERS)
           .field("fabric", "Fabric whose nodes are the peers (evpn)")
           .field("node", "Node that it runs on (bgp, isis)")
           .field("ebgp", "true: the peers are in another autonomous system (bgp)")
@@ -158,24 +146,22 @@ public final class SdnRows {
           .field("isis-domain", "Name of the domain (isis)")
           .field("isis-net", "Network entity title (isis)")
           .field("isis-ifaces", "Interfaces that take part (isis)")
-          .format("peers", SdnValues.PEERS)
           .links(
               Link.to(FABRICS.word(), "fabric"),
               Link.toNodes("node"),
               Link.toNodes("nodes"),
               interfaces("loopback", "node"),
               interfaces("isis-ifaces", "node"))
-          .types(
-              List.of(
-                  ObjectType.of(
-                      "evpn",
-                      "asn* peers fabric nodes bgp-mode ebgp-multihop peer-group-name route-map-in route-map-out"),
-                  ObjectType.of(
-                      "bgp",
-                      "node* asn* peers* bgp-multipath-as-path-relax ebgp ebgp-multihop loopback route-map-in route-map-out"),
-                  ObjectType.of("isis", "node* isis-domain* isis-net* isis-ifaces* loopback")))
+          .withType(
+              "evpn",
+              "asn* peers fabric nodes bgp-mode ebgp-multihop peer-group-name route-map-in route-map-out")
+          .withType(
+              "bgp",
+              "node* asn* peers* bgp-multipath-as-path-relax ebgp ebgp-multihop loopback route-map-in route-map-out")
+          .withType("isis", "node* isis-domain* isis-net* isis-ifaces* loopback")
           .harmlessOnly()
-          .rules(new ControllerRules());
+          .rules(new ControllerRules())
+          .alternatives("peers", "fabric");
 
   public static final ClusterCollection ZONES =
       new ClusterCollection("SDN zone", "/cluster/sdn/zones", new KeyedShape("zone"))
@@ -189,7 +175,7 @@ public final class SdnRows {
           .field("bridge", "Bridge that carries the VLANs (vlan, qinq)")
           .field("tag", "Outer VLAN (qinq)")
           .field("vlan-protocol", "Protocol of the outer VLAN (qinq)")
-          .field("peers", "Addresses of all nodes (vxlan)")
+          .field("peers", "Addresses of all nodes (vxlan)", SdnValues.PEERS)
           .field("fabric", "Fabric whose nodes are the peers (vxlan)")
           .field("vxlan-port", "UDP port of the tunnels (vxlan, evpn)")
           .field("controller", "Its controller (evpn)")
@@ -199,17 +185,13 @@ public final class SdnRows {
           .field("exitnodes-primary", "The preferred one of these (evpn)")
           .field("advertise-subnets", "true: whole subnets are announced (evpn)")
           .field("rt-import", "Route targets to import, such as 65000:100 (evpn)")
-          .field("mac", "MAC address of the gateways; default: random (evpn)")
-          .field("mtu", "MTU of its vnets")
+          .field("mac", "MAC address of the gateways; default: random (evpn)", SdnValues.MAC)
+          .field("mtu", "MTU of its vnets", SdnValues.MTU)
           .field("ipam", "IPAM that records its addresses; pve is built in")
           .field("dhcp", "DHCP server for its subnets (simple)")
           .field("dns", "DNS server that registers the guests' names")
           .field("reversedns", "DNS server that registers their addresses")
-          .field("dnszone", "Domain of these names")
-          .format("peers", SdnValues.PEERS)
-          .format("mac", SdnValues.MAC)
-          .format("mtu", SdnValues.MTU)
-          .format("dnszone", SdnValues.DOMAIN)
+          .field("dnszone", "Domain of these names", SdnValues.DOMAIN)
           .format("rt-import", SdnValues.ROUTE_TARGETS)
           // Proxmox only accepts dnszone in a call that also has dns.
           .alwaysSent("dns")
@@ -226,22 +208,20 @@ public final class SdnRows {
               interfaces("bridge", "nodes"),
               Link.loose("sdn-vnets", "bridge"))
           .format("secondary-controllers", SdnValues.NAMES)
-          .types(
-              List.of(
-                  ObjectType.of("simple", ANY_ZONE + "dhcp"),
-                  ObjectType.of("vlan", ANY_ZONE + "bridge* bridge-disable-mac-learning"),
-                  ObjectType.of(
-                      "qinq", ANY_ZONE + "bridge* tag* vlan-protocol bridge-disable-mac-learning"),
-                  ObjectType.of("vxlan", ANY_ZONE + "peers fabric vxlan-port"),
-                  ObjectType.of(
-                      "evpn",
-                      ANY_ZONE
-                          + "controller* vrf-vxlan* mac+ exitnodes exitnodes-local-routing"
-                          + " exitnodes-primary advertise-subnets disable-arp-nd-suppression"
-                          + " bridge-disable-mac-learning rt-import vxlan-port secondary-controllers")))
+          .withType("simple", ANY_ZONE + "dhcp")
+          .withType("vlan", ANY_ZONE + "bridge* bridge-disable-mac-learning")
+          .withType("qinq", ANY_ZONE + "bridge* tag* vlan-protocol bridge-disable-mac-learning")
+          .withType("vxlan", ANY_ZONE + "peers fabric vxlan-port")
+          .withType(
+              "evpn",
+              ANY_ZONE
+                  + "controller* vrf-vxlan* mac+ exitnodes exitnodes-local-routing"
+                  + " exitnodes-primary advertise-subnets disable-arp-nd-suppression"
+                  + " bridge-disable-mac-learning rt-import vxlan-port secondary-controllers")
           .harmlessOnly(ZoneRules.HARMLESS.toArray(String[]::new))
           .harmlessIfNew(ZoneRules.HARMLESS_IF_NEW::contains)
-          .rules(new ZoneRules());
+          .rules(new ZoneRules())
+          .alternatives("peers", "fabric");
 
   public static final ClusterCollection VNETS =
       new ClusterCollection("SDN vnet", "/cluster/sdn/vnets", new KeyedShape("vnet"))
@@ -254,8 +234,7 @@ public final class SdnRows {
           .field("tag", "Its VLAN or VXLAN id; a simple zone has none")
           .field("vlanaware", "true: guests may use their own VLAN tags")
           .field("isolate-ports", "true: guests on the same node can't reach each other")
-          .ownField("alias", ValueKind.TEXT, "Description")
-          .format("alias", SdnValues.ALIAS)
+          .ownText("alias", "Description", SdnValues.ALIAS)
           .computed("type")
           .links(Link.to(ZONES.word(), "zone"))
           .rules(new VnetRules());
@@ -272,12 +251,11 @@ public final class SdnRows {
           .field("snat", "true: traffic to the outside gets the node's address")
           .field(
               "dhcp-range",
-              "Ranges for DHCP, each as start-address=10.0.0.100,end-address=10.0.0.200")
-          .field("dhcp-dns-server", "Name server that DHCP announces")
+              "Ranges for DHCP, each as start-address=10.0.0.100,end-address=10.0.0.200",
+              SdnValues.RANGES)
+          .field("dhcp-dns-server", "Name server that DHCP announces", SdnValues.ADDRESS)
           .field("dnszoneprefix", "Label between a guest's name and the zone's domain")
           .format("gateway", SdnValues.ADDRESS)
-          .format("dhcp-dns-server", SdnValues.ADDRESS)
-          .format("dhcp-range", SdnValues.RANGES)
           .format("dnszoneprefix", SdnValues.DOMAIN)
           .computed("type", "id", "subnet", "vnet", "zone", "cidr", "network", "mask")
           .rules(new SubnetRules());

@@ -66,7 +66,7 @@ record VnetUsers(ObjectFacts facts, ObjectReview review) {
       if (facts.steps(one -> ends(use, one)).isEmpty()) {
         staying.add(use);
       } else {
-        review.after().addAll(facts.steps(one -> one.vmid() == use.guest().vmid()));
+        review.waitFor(facts.steps(one -> one.vmid() == use.guest().vmid()));
       }
     }
     return staying;

@@ -52,11 +52,6 @@ final class ZoneRules implements CollectionRules {
   }
 
   @Override
-  public Set<String> alternatives() {
-    return Set.of("peers", "fabric");
-  }
-
-  @Override
   public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
     if (change.removes()) {
       return;

@@ -431,13 +431,11 @@ final class StorageRules implements CollectionRules {
 
   @Override
   public List<UndoRemainder> lasting(ObjectRunChanges done) {
-    return done.removed()
-        ? done.lost(
-            DeletedPermissions.areLost(done)
-                ? "any permissions on it, and its membership in pools, were deleted with it"
-                : "any memberships in pools were deleted with it",
-            "set them again under Datacenter > Permissions")
-        : List.of();
+    return done.lostIfRemoved(
+        DeletedPermissions.areLost(done)
+            ? "any permissions on it, and its membership in pools, were deleted with it"
+            : "any memberships in pools were deleted with it",
+        "set them again under Datacenter > Permissions");
   }
 
   @Override

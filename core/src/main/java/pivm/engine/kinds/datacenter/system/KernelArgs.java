@@ -11,7 +11,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
@@ -68,11 +67,6 @@ final class KernelArgs extends SystemShape {
       GRUB_CMDLINE_LINUX=$(pivm_keep "$GRUB_CMDLINE_LINUX")
       GRUB_CMDLINE_LINUX_DEFAULT=$(pivm_keep "$GRUB_CMDLINE_LINUX_DEFAULT")$pivm_add
       """;
-
-  @Override
-  ClusterCollection row() {
-    return SystemRows.KERNEL_ARGS;
-  }
 
   @Override
   public List<String> questions(String key, Map<String, String> wanted) {

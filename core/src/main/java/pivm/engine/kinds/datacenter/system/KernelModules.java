@@ -10,13 +10,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.NodeSystem;
-import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
@@ -48,11 +46,6 @@ final class KernelModules extends SystemShape {
               new Line(
                   file, words.getFirst(), normal(words.get(1)), words.subList(2, words.size())));
     }
-  }
-
-  @Override
-  ClusterCollection row() {
-    return SystemRows.MODULES;
   }
 
   /** Any module may bring a device file, but only some decide whether a card can be passed on. */
@@ -116,11 +109,8 @@ final class KernelModules extends SystemShape {
 
   /** An entry that only names a module loads it. */
   @Override
-  public SortedMap<String, DesiredObject> complete(
-      SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
-    var all = new TreeMap<>(declared);
-    all.replaceAll((_, entry) -> isBare(entry) ? entry.with(LOAD, Setting.of("1")) : entry);
-    return all;
+  public DesiredObject complete(DesiredObject entry, ObjectFacts facts) {
+    return isBare(entry) ? entry.with(LOAD, Setting.of("1")) : entry;
   }
 
   private static boolean isBare(DesiredObject entry) {

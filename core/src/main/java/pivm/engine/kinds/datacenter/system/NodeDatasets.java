@@ -12,7 +12,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
@@ -22,7 +21,6 @@ import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.model.inventory.NodePath;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.inventory.Reading;
-import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.UndoRemainder;
@@ -44,11 +42,6 @@ final class NodeDatasets extends PathShape {
   @Override
   Stream<String> paths(String key, Map<String, String> values) {
     return Stream.concat(super.paths(key, values), Stream.of("/dev/zvol/" + key));
-  }
-
-  @Override
-  ClusterCollection row() {
-    return SystemRows.DATASETS;
   }
 
   @Override
@@ -88,15 +81,11 @@ final class NodeDatasets extends PathShape {
    * mentions the guard if an existing one lacks it.
    */
   @Override
-  public SortedMap<String, DesiredObject> complete(
-      SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
-    var all = new TreeMap<>(declared);
-    all.replaceAll((id, entry) ->
-        entry.absent()
-            ? entry
-            : Reading.attempt(() -> completed(entry, system(row().owner(id), facts.reader())))
-                .orElse(entry));
-    return all;
+  public DesiredObject complete(DesiredObject entry, ObjectFacts facts) {
+    return entry.absent()
+        ? entry
+        : Reading.attempt(() -> completed(entry, system(row().owner(entry.id()), facts.reader())))
+            .orElse(entry);
   }
 
   private DesiredObject completed(DesiredObject entry, NodeSystem system) {
@@ -115,11 +104,6 @@ final class NodeDatasets extends PathShape {
             || row().field(MOUNTPOINT).problem(path) != null
         ? entry
         : entry.with(MOUNTPOINT, Setting.of(path));
-  }
-
-  @Override
-  public boolean isOutcome(String field) {
-    return field.equals(GUARDED);
   }
 
   /** A dataset without a folder needs no guard, whatever its entry says. */
@@ -472,7 +456,7 @@ final class NodeDatasets extends PathShape {
   @Override
   public @Nullable UndoRemainder notUndone(ObjectRunChanges done, Json.@Nullable Obj now) {
     return onlyTurnedOn(GUARDED, done)
-        ? new UndoRemainder(done.subject(), "containers still wait for it", "")
+        ? done.remainder("containers still wait for it", "")
         : super.notUndone(done, now);
   }
 

@@ -12,7 +12,6 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DeclaredContent;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
@@ -22,7 +21,6 @@ import pivm.engine.kinds.collection.SecretForm;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.inventory.TextDigest;
-import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldChange;
@@ -94,11 +92,6 @@ final class NodeFiles extends SystemShape {
   }
 
   @Override
-  ClusterCollection row() {
-    return SystemRows.FILES;
-  }
-
-  @Override
   public List<String> questions(String key, Map<String, String> wanted) {
     var all = new ArrayList<>(List.of("file /" + key));
     if (!wanted.getOrDefault(SERVICE, "").isEmpty()) {
@@ -128,12 +121,8 @@ final class NodeFiles extends SystemShape {
 
   /** A secret is private unless the entry says otherwise. */
   @Override
-  public SortedMap<String, DesiredObject> complete(
-      SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
-    var all = new TreeMap<>(declared);
-    all.replaceAll((_, entry) ->
-        entry.settings().get(SECRET) instanceof Setting.Secret ? asSecret(entry) : entry);
-    return all;
+  public DesiredObject complete(DesiredObject entry, ObjectFacts facts) {
+    return entry.settings().get(SECRET) instanceof Setting.Secret ? asSecret(entry) : entry;
   }
 
   private static DesiredObject asSecret(DesiredObject entry) {
@@ -423,10 +412,8 @@ final class NodeFiles extends SystemShape {
   @Override
   public @Nullable UndoRemainder notUndone(ObjectRunChanges done, Json.@Nullable Obj now) {
     return done.isCreated() && now != null && !now.text(PACKAGE, "").isEmpty()
-        ? new UndoRemainder(
-            done.subject(),
-            "it stays, because the package " + now.text(PACKAGE) + " needs such a file",
-            "")
+        ? done.remainder(
+            "it stays, because the package " + now.text(PACKAGE) + " needs such a file", "")
         : null;
   }
 

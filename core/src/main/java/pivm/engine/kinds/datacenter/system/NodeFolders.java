@@ -7,7 +7,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.manifest.Setting;
@@ -17,11 +16,6 @@ import pivm.proxmox.json.Json;
 /** Folders with their owners. A key is the path without its first slash. */
 final class NodeFolders extends PathShape {
   private static final String WRITTEN = "folder:/";
-
-  @Override
-  ClusterCollection row() {
-    return SystemRows.FOLDERS;
-  }
 
   @Override
   public List<String> questions(String key, Map<String, String> wanted) {

@@ -11,7 +11,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.collection.SecretForm;
@@ -66,11 +65,6 @@ final class NodeMounts extends PathShape {
   @Override
   Stream<String> paths(String key, Map<String, String> values) {
     return super.paths(key, values).map(path -> path + Provision.CONTENTS);
-  }
-
-  @Override
-  ClusterCollection row() {
-    return SystemRows.MOUNTS;
   }
 
   /** Takes a share as Windows or a URL spells it. */
@@ -141,11 +135,6 @@ final class NodeMounts extends PathShape {
   @Override
   public Map<String, Setting> defaults() {
     return Map.of(MOUNTED, Setting.of("1"));
-  }
-
-  @Override
-  public boolean isOutcome(String field) {
-    return field.equals(MOUNTED);
   }
 
   @Override
@@ -373,8 +362,6 @@ final class NodeMounts extends PathShape {
 
   @Override
   public @Nullable UndoRemainder notUndone(ObjectRunChanges done, Json.@Nullable Obj now) {
-    return onlyTurnedOn(MOUNTED, done)
-        ? new UndoRemainder(done.subject(), "it stays mounted", "")
-        : null;
+    return onlyTurnedOn(MOUNTED, done) ? done.remainder("it stays mounted", "") : null;
   }
 }

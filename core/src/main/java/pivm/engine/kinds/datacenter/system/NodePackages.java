@@ -7,7 +7,6 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.model.inventory.Address;
@@ -31,11 +30,6 @@ final class NodePackages extends SystemShape {
   @Override
   public List<Address> provides(ObjectDifference change) {
     return change.removes() ? List.of() : anything(change);
-  }
-
-  @Override
-  ClusterCollection row() {
-    return SystemRows.PACKAGES;
   }
 
   @Override
@@ -124,11 +118,9 @@ final class NodePackages extends SystemShape {
   @Override
   public @Nullable UndoRemainder notUndone(ObjectRunChanges done, Json.@Nullable Obj now) {
     return done.isCreated()
-        ? new UndoRemainder(
-            done.subject(), "it stays installed", "pivm node-package remove " + done.id())
+        ? done.remainder("it stays installed", "pivm node-package remove " + done.id())
         : done.removed() && now == null
-            ? new UndoRemainder(
-                done.subject(), "it stays removed", "pivm node-package add " + done.id())
+            ? done.remainder("it stays removed", "pivm node-package add " + done.id())
             : null;
   }
 }

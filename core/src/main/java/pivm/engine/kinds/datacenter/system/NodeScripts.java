@@ -9,7 +9,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DeclaredContent;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
@@ -63,11 +62,6 @@ final class NodeScripts extends SystemShape {
   @Override
   public List<Address> provides(ObjectDifference change) {
     return change.removes() ? List.of() : anything(change);
-  }
-
-  @Override
-  ClusterCollection row() {
-    return SystemRows.SCRIPTS;
   }
 
   /** The node only runs the check if its record has the same text. */
@@ -124,11 +118,6 @@ final class NodeScripts extends SystemShape {
           : entry;
     });
     return all;
-  }
-
-  @Override
-  public boolean isOutcome(String field) {
-    return field.equals(IN_EFFECT);
   }
 
   @Override
@@ -197,9 +186,7 @@ final class NodeScripts extends SystemShape {
 
   @Override
   public UndoRemainder notUndone(ObjectRunChanges done, Json.@Nullable Obj now) {
-    return new UndoRemainder(
-        done.subject(),
-        done.removed() ? "it isn't run again" : "what this version of it did stays",
-        "");
+    return done.remainder(
+        done.removed() ? "it isn't run again" : "what this version of it did stays", "");
   }
 }

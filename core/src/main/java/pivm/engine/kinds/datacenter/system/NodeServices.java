@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.manifest.Setting;
@@ -46,11 +45,6 @@ final class NodeServices extends SystemShape {
     boolean isOff(boolean wanted) {
       return (file.equals("masked") || (file.equals("disabled") && !wanted)) && !runs();
     }
-  }
-
-  @Override
-  ClusterCollection row() {
-    return SystemRows.SERVICES;
   }
 
   static String shortName(String unit) {

@@ -55,7 +55,7 @@ abstract class PathShape extends SystemShape {
   @Override
   public @Nullable UndoRemainder notUndone(ObjectRunChanges done, Json.@Nullable Obj now) {
     return done.isCreated() && now != null && now.has(KEPT)
-        ? new UndoRemainder(done.subject(), "it stays, because " + now.text(KEPT), "")
+        ? done.remainder("it stays, because " + now.text(KEPT), "")
         : null;
   }
 

@@ -11,7 +11,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
@@ -50,11 +49,6 @@ final class RootKeys extends SystemShape {
     String name() {
       return comment.replaceAll("[^\\w@.+-]+", "-").replaceAll("^\\W+|-$", "");
     }
-  }
-
-  @Override
-  ClusterCollection row() {
-    return SystemRows.ROOT_KEYS;
   }
 
   static String withoutComment(String key) {

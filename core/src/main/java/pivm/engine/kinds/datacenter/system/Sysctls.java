@@ -8,7 +8,6 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.proxmox.json.Json;
@@ -26,11 +25,6 @@ final class Sysctls extends SystemShape {
           "kernel.yama.ptrace_scope=3");
 
   private record Stored(String file, String value) {}
-
-  @Override
-  ClusterCollection row() {
-    return SystemRows.SYSCTLS;
-  }
 
   /** In a name with dots, a slash stands for the dot of an interface such as vmbr0.10. */
   private static String swapped(String name) {

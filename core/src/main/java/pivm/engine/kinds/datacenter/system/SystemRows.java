@@ -44,29 +44,26 @@ public final class SystemRows {
   public static final ClusterCollection DATASETS =
       ZfsProperties.addTo(
               onEachNode("node dataset", new NodeDatasets())
+                  .outcome(NodeDatasets.GUARDED)
                   .listedAs("datasets")
                   .keys(
                       "(?!.{200})(?!(.*/)?\\.{0,2}(/|$))[A-Za-z][\\w.:/-]*",
                       "the dataset's name with its pool: pve-1/tank/media")
                   .example("pve-1/rpool/media compression=zstd quota=500G")
                   .computed(PathShape.KEPT))
-          .ownField(
+          .ownFlagOn(
               NodeDatasets.GUARDED,
-              ValueKind.BOOLEAN,
-              "true, the default: a container that uses its folder only starts while it is mounted")
-          .unsetMeans(NodeDatasets.GUARDED, "1");
+              "true, the default: a container that uses its folder only starts while it is mounted");
 
   public static final ClusterCollection MOUNTS =
       onEachNode("node mount", new NodeMounts())
+          .outcome(NodeMounts.MOUNTED)
           .listedAs("mounts")
           .keys(FOLDER, "the rest of its folder's path, without spaces: pve-1/mnt/photos")
           .example("pve-1/mnt/photos share=nas:/export/photos")
-          .ownField(
+          .ownText(
               NodeMounts.SHARE,
-              ValueKind.TEXT,
-              "What is mounted: SERVER:/EXPORT for NFS, or //SERVER/SHARE for CIFS. A local disk needs a mount unit among the files instead")
-          .format(
-              NodeMounts.SHARE,
+              "What is mounted: SERVER:/EXPORT for NFS, or //SERVER/SHARE for CIFS. A local disk needs a mount unit among the files instead",
               FieldFormat.matching(
                       "((\\w[\\w.-]*|\\[[\\p{XDigit}:]+]):/|//\\w[\\w.:-]*/(?=.))[\\p{L}\\w@+=.&()$/ -]*",
                       "nas:/export/photos for NFS, or //nas/photos for CIFS")
@@ -77,48 +74,40 @@ public final class SystemRows {
                     ShareServer server = ShareServer.of(values);
                     return server == null ? List.of() : List.of(server.address().id());
                   }))
-          .needed(NodeMounts.SHARE)
-          .alwaysSet(NodeMounts.SHARE)
-          .ownField(
+          .required(NodeMounts.SHARE)
+          .ownText(
               NodeMounts.OPTIONS,
-              ValueKind.TEXT,
-              "Mount options, such as vers=4.2,ro; for CIFS, uid=100000,gid=100000 gives the files to a container's root. PIVM adds nofail and a timeout of 30 seconds, so the node boots without the share")
-          .format(
-              NodeMounts.OPTIONS,
+              "Mount options, such as vers=4.2,ro; for CIFS, uid=100000,gid=100000 gives the files to a container's root. PIVM adds nofail and a timeout of 30 seconds, so the node boots without the share",
               new FieldFormat("mount options with commas between them", NodeMounts::optionsProblem))
-          .ownField("username", ValueKind.TEXT, "For CIFS, the user; without one, it is a guest")
-          .format(
+          .ownText(
               "username",
+              "For CIFS, the user; without one, it is a guest",
               FieldFormat.matching(
                   "[\\p{L}\\w][\\p{L}\\w@.$ -]*",
                   "a user's name; its domain has a field of its own"))
-          .ownField("domain", ValueKind.TEXT, "For CIFS, the user's domain or workgroup")
-          .format("domain", FieldFormat.matching("\\w[\\w.-]*", "the name of a domain"))
+          .ownText(
+              "domain",
+              "For CIFS, the user's domain or workgroup",
+              FieldFormat.matching("\\w[\\w.-]*", "the name of a domain"))
           .ownField(NodeMounts.PASSWORD, ValueKind.TEXT, "")
           .secret(NodeMounts.PASSWORD, "For CIFS, the user's password", new NodeMounts.Password())
-          .ownField(
+          .ownFlagOn(
               NodeMounts.MOUNTED,
-              ValueKind.BOOLEAN,
-              "false: it stays unmounted, and the containers that use it can't start")
-          .unsetMeans(NodeMounts.MOUNTED, "1");
+              "false: it stays unmounted, and the containers that use it can't start");
 
   public static final ClusterCollection FOLDERS =
       onEachNode("node folder", new NodeFolders())
           .listedAs("folders")
           .keys(FOLDER, "the rest of its path, without spaces: pve-1/srv/media")
           .example("pve-1/srv/media owner=101000:101000 mode=0775")
-          .ownField(
+          .ownText(
               "owner",
-              ValueKind.TEXT,
-              "Its user and group; a new folder gets root:root. An unprivileged container's ids are 100000 higher on the node")
-          .format(
-              "owner",
+              "Its user and group; a new folder gets root:root. An unprivileged container's ids are 100000 higher on the node",
               FieldFormat.matching(
                       "([A-Za-z_][\\w-]*|0|[1-9]\\d{0,9}):([A-Za-z_][\\w-]*|0|[1-9]\\d{0,9})",
                       "USER:GROUP by names or numbers, such as 101000:101000")
                   .normalized(owner -> owner.replaceFirst("^\\d+$", "$0:$0")))
-          .ownField("mode", ValueKind.TEXT, "Its permissions; a new folder gets 0755")
-          .format("mode", MODE)
+          .ownText("mode", "Its permissions; a new folder gets 0755", MODE)
           .alwaysSet("mode", "owner")
           .computed(PathShape.KEPT);
 
@@ -135,20 +124,18 @@ public final class SystemRows {
               NodeFiles.SECRET,
               "A secret as its text, instead of source; its mode is then 0600 by default",
               new NodeFiles.Content())
-          .ownField("mode", ValueKind.TEXT, "Its permissions; a new file gets 0644")
-          .format("mode", MODE)
-          .ownField("owner", ValueKind.TEXT, "Its user and group; a new file gets root:root")
-          .format(
+          .ownText("mode", "Its permissions; a new file gets 0644", MODE)
+          .ownText(
               "owner",
+              "Its user and group; a new file gets root:root",
               FieldFormat.matching(
                   "[A-Za-z_][\\w-]*:[A-Za-z_][\\w-]*",
                   "USER:GROUP by their names, such as root:nut"))
           .alwaysSet("mode", "owner")
-          .ownField(
+          .ownText(
               "service",
-              ValueKind.TEXT,
-              "Unit that is kept enabled and running, and is reloaded or restarted when the file changes")
-          .format("service", new FieldFormat("the name of a unit", ReservedPaths::ofService))
+              "Unit that is kept enabled and running, and is reloaded or restarted when the file changes",
+              new FieldFormat("the name of a unit", ReservedPaths::ofService))
           .computed(NodeFiles.PACKAGE);
 
   public static final ClusterCollection MODULES =
@@ -164,12 +151,9 @@ public final class SystemRows {
               "blacklist",
               ValueKind.BOOLEAN,
               "true: it isn't loaded for the devices that it could drive")
-          .ownField(
+          .ownText(
               "options",
-              ValueKind.TEXT,
-              "Its parameters, with spaces between them: ids=10de:1b81,10de:10f0 disable_vga=1")
-          .format(
-              "options",
+              "Its parameters, with spaces between them: ids=10de:1b81,10de:10f0 disable_vga=1",
               FieldFormat.matching(
                       "(\\w[\\w.-]*+(=[\\w=.,:/+@!*\"-]*+(?<!,))?( |$))++",
                       "NAME=VALUE, with spaces only between several")
@@ -179,21 +163,19 @@ public final class SystemRows {
       onEachNode("sysctl", new Sysctls())
           .keys("(?!.*[./]{2})\\w+[./][\\w./-]*\\w", "a name such as vm.swappiness")
           .example("pve-1/vm.swappiness value=10")
-          .ownField("value", ValueKind.TEXT, "Its value, as sysctl prints it")
-          .format("value", FieldFormat.ANY.normalized(Sysctls::spaced))
-          .needed("value")
-          .alwaysSet("value");
+          .ownText(
+              "value",
+              "Its value, as sysctl prints it",
+              FieldFormat.ANY.normalized(Sysctls::spaced))
+          .required("value");
 
   public static final ClusterCollection KERNEL_ARGS =
       onEachNode("kernel arg", new KernelArgs())
           .keys("[A-Za-z0-9][\\w.-]*", "the argument's name; what follows its = is the field value")
           .example("pve-1/iommu value=pt")
-          .ownField(
+          .ownText(
               "value",
-              ValueKind.TEXT,
-              "What follows the =, if anything. Several values with spaces between them repeat the argument")
-          .format(
-              "value",
+              "What follows the =, if anything. Several values with spaces between them repeat the argument",
               FieldFormat.matching("[\\w=.,:/+@!* -]+", "letters, digits and = . , : / + @ ! * -")
                   .normalized(
                       value -> String.join(" ", new LinkedHashSet<>(NodeSystem.words(value)))));
@@ -203,37 +185,33 @@ public final class SystemRows {
           .listedAs("services")
           .keys("(?!.*@(\\.\\w+)?$)\\w[\\w@.:-]*", "a unit's name, such as postfix or fstrim.timer")
           .example("pve-1/postfix enabled=false")
-          .ownField(
+          .ownFlagOn(
               NodeServices.ENABLED,
-              ValueKind.BOOLEAN,
               "true, the default: it runs, also after a reboot. false: it is stopped and stays off, also after updates; it is masked if another unit would start it")
-          .unsetMeans(NodeServices.ENABLED, "1")
           .alwaysSet(NodeServices.ENABLED);
 
   public static final ClusterCollection ROOT_KEYS =
-      row("root key", "", new RootKeys())
+      new RootKeys()
+          .newRow("root key", "")
           .keys("\\w[\\w@.+-]*", "the key's comment, with dashes for spaces")
           .example(
               "anna@laptop key='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f'")
-          .ownField("key", ValueKind.TEXT, "Public key with which root can log in to every node")
-          .format(
+          .ownText(
               "key",
+              "Public key with which root can log in to every node",
               new FieldFormat("the line of a *.pub file", RootKeys::problem)
                   .normalized(RootKeys::withoutComment))
-          .needed("key")
-          .alwaysSet("key")
-          .ownField(
+          .required("key")
+          .ownText(
               "options",
-              ValueKind.TEXT,
-              "Restrictions, as in authorized_keys: from=\"10.0.0.0/24\"")
-          .format(
-              "options",
+              "Restrictions, as in authorized_keys: from=\"10.0.0.0/24\"",
               FieldFormat.matching(
                   "[a-zA-Z][\\w,=-]*(\"[^\"]*\"[\\w,=-]*)*",
                   "options with commas between them, and their values in quotes"));
 
   public static final ClusterCollection SCRIPTS =
       onEachNode("node script", new NodeScripts())
+          .outcome(NodeScripts.IN_EFFECT)
           .listedAs("scripts")
           .keys("\\w[\\w.-]*", "a name; scripts run in the order of their names")
           .example("pve-1/exporter source=host/exporter.sh")
@@ -243,11 +221,9 @@ public final class SystemRows {
               ValueKind.TEXT,
               "Shell command that changes nothing, and succeeds while the script's work is there. Once root has approved it, each plan runs it")
           .prose(NodeScripts.CHECK, FieldFormat.ANY.normalized(UserText::forUnix))
-          .ownField(
+          .ownFlagOn(
               NodeScripts.IN_EFFECT,
-              ValueKind.BOOLEAN,
-              "Whether its check passes; declare false to keep it from running again")
-          .unsetMeans(NodeScripts.IN_EFFECT, "1");
+              "Whether its check passes; declare false to keep it from running again");
 
   public static final List<ClusterCollection> ALL =
       List.of(
@@ -297,13 +273,6 @@ public final class SystemRows {
   }
 
   private static ClusterCollection onEachNode(String noun, SystemShape shape) {
-    return row(noun, "{node}", shape).onEachNode();
-  }
-
-  private static ClusterCollection row(String noun, String path, SystemShape shape) {
-    return new ClusterCollection(noun, path, shape)
-        .rules(shape)
-        .unicode()
-        .computed(SystemShape.BUILT_IN, SystemShape.LEFT_OUT);
+    return shape.newRow(noun, "{node}").onEachNode();
   }
 }

@@ -2,6 +2,7 @@ package pivm.engine.kinds.datacenter.system;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +36,22 @@ public abstract class SystemShape extends ObjectShape implements CollectionRules
   /** The member that says why an import leaves an object out. */
   static final String LEFT_OUT = "left_out";
 
+  private @Nullable ClusterCollection row;
+
   public static SystemShape of(ClusterCollection row) {
     return (SystemShape) row.shape();
   }
 
-  abstract ClusterCollection row();
+  /** Creates the row whose shape and rules this is. */
+  final ClusterCollection newRow(String noun, String path) {
+    row =
+        new ClusterCollection(noun, path, this).rules(this).unicode().computed(BUILT_IN, LEFT_OUT);
+    return row;
+  }
+
+  final ClusterCollection row() {
+    return Objects.requireNonNull(row);
+  }
 
   /** Returns what the node has to be asked about an object; see {@code state.sh}. */
   public abstract List<String> questions(String key, Map<String, String> wanted);

@@ -43,12 +43,12 @@ final class ZfsProperties {
   private ZfsProperties() {}
 
   static ClusterCollection addTo(ClusterCollection row) {
-    row.ownField(MOUNTPOINT, ValueKind.TEXT, "Its folder; by default, its name in its parent's")
-        .format(
-            MOUNTPOINT,
-            FieldFormat.matching(
-                    "none|legacy|/" + SystemRows.PATH, "an absolute path without spaces, or none")
-                .normalized(path -> path.replaceFirst("(?<=.)/+$", "")));
+    row.ownText(
+        MOUNTPOINT,
+        "Its folder; by default, its name in its parent's",
+        FieldFormat.matching(
+                "none|legacy|/" + SystemRows.PATH, "an absolute path without spaces, or none")
+            .normalized(path -> path.replaceFirst("(?<=.)/+$", "")));
     word(
         row,
         "compression",
@@ -108,18 +108,15 @@ final class ZfsProperties {
         "sensitive|insensitive|mixed",
         "Whether letter case counts in names");
     return row.unsetMeans("casesensitivity", "sensitive")
-        .ownField("sharenfs", ValueKind.TEXT, "Whether the node's NFS server exports it")
-        .format(
+        .ownText(
             "sharenfs",
+            "Whether the node's NFS server exports it",
             FieldFormat.matching(
                     "[\\w=.,:/@*\\[\\]-]+", "on, off or options such as rw=@10.0.0.0/24")
                 .normalized(ZfsProperties::onOrOff))
-        .ownField(
+        .ownText(
             USER,
-            ValueKind.TEXT,
-            "All properties of other tools, with spaces between them: com.sun:auto-snapshot=false")
-        .format(
-            USER,
+            "All properties of other tools, with spaces between them: com.sun:auto-snapshot=false",
             FieldFormat.matching(
                     "([a-z\\d_][a-z\\d_.-]*+:[a-z\\d_.:-]*+=[\\w=.,:/+@-]++( |$))++",
                     "MODULE:NAME=VALUE, with spaces only between several")
@@ -133,14 +130,14 @@ final class ZfsProperties {
 
   private static void word(
       ClusterCollection row, String name, String pattern, String valid, String about) {
-    row.ownField(name, ValueKind.TEXT, about)
-        .format(
-            name,
-            FieldFormat.matching(pattern, valid)
-                .normalized(value -> {
-                  String word = onOrOff(value.toLowerCase(Locale.ROOT));
-                  return ALIASES.getOrDefault(name + "=" + word, word);
-                }));
+    row.ownText(
+        name,
+        about,
+        FieldFormat.matching(pattern, valid)
+            .normalized(value -> {
+              String word = onOrOff(value.toLowerCase(Locale.ROOT));
+              return ALIASES.getOrDefault(name + "=" + word, word);
+            }));
   }
 
   private static String onOrOff(String value) {
@@ -160,8 +157,7 @@ final class ZfsProperties {
 
   private static void size(
       ClusterCollection row, String name, String pattern, String valid, String about) {
-    row.ownField(name, ValueKind.TEXT, about)
-        .format(name, FieldFormat.matching(pattern, valid).normalized(ZfsProperties::size));
+    row.ownText(name, about, FieldFormat.matching(pattern, valid).normalized(ZfsProperties::size));
   }
 
   /** Returns a size in the largest unit that divides it: 1536M for 1.5G. */
