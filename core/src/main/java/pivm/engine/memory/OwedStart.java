@@ -133,12 +133,7 @@ public record OwedStart(int vmid, JournalRecord.Intent stop, Due due) {
   }
 
   static boolean hasSpared(Run.StepRecord step, Run run) {
-    return step.hasFailed()
-        && run.records().stream()
-            .anyMatch(one ->
-                one instanceof JournalRecord.Mark mark
-                    && mark.step().equals(step.step())
-                    && mark.text().equals(STILL_RUNNING));
+    return step.hasFailed() && run.marks(step).contains(STILL_RUNNING);
   }
 
   /** True for a start that wasn't sent, because somebody else had taken the guest over. */

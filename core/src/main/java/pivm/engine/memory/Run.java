@@ -252,6 +252,14 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
     return steps().stream().filter(step -> step.vmid() == vmid);
   }
 
+  /** Returns the texts of a step's marks. */
+  List<String> marks(StepRecord step) {
+    return records(JournalRecord.Mark.class).stream()
+        .filter(mark -> mark.step().equals(step.step()))
+        .map(JournalRecord.Mark::text)
+        .toList();
+  }
+
   /** Returns the fields that some of a guest's steps were about to change, in their order. */
   Stream<FieldChange> fields(int vmid, Predicate<StepRecord> which) {
     List<String> steps = stepsOf(vmid).filter(which).map(StepRecord::step).toList();

@@ -128,8 +128,7 @@ public final class UndoRemainders {
 
   /** An update only reboots a node that needs it, and sets a mark right before. */
   private static boolean hasMark(Run run, Run.StepRecord step) {
-    return run.records().stream()
-        .anyMatch(one -> one instanceof JournalRecord.Mark mark && mark.step().equals(step.step()));
+    return !run.marks(step).isEmpty();
   }
 
   /** Returns null unless the operation is about a snapshot or backup that a user asked for. */

@@ -134,9 +134,7 @@ public sealed interface NodeMemory {
       return new Unknown(
           name,
           "its memory could not be read (" + cause + ")",
-          !allowed && inventory.rights().hasBelow("/vms", "VM.Audit")
-              ? of(name, 0, 0, guests).known()
-              : null);
+          !allowed && inventory.rights().seesAllGuests() ? of(name, 0, 0, guests).known() : null);
     }
     return of(name, total, Math.max(0, used - node.reclaimable()), guests);
   }

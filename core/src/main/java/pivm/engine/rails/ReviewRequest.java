@@ -45,7 +45,8 @@ public record ReviewRequest(
     GuestOverrides overrides,
     GuestBackground background,
     ConnectionAccess access,
-    ReviewTime time) {
+    Instant now,
+    WindowState window) {
 
   public ReviewRequest {
     given = List.copyOf(given);
@@ -85,15 +86,8 @@ public record ReviewRequest(
             List.of(),
             Map.of()),
         new ConnectionAccess(null, null, new TreeSet<>(), null, false),
-        new ReviewTime(now, WindowState.NONE));
-  }
-
-  public Instant now() {
-    return time.now();
-  }
-
-  public WindowState window() {
-    return time.window();
+        now,
+        WindowState.NONE);
   }
 
   public SortedMap<Integer, Hold> holds() {
@@ -224,7 +218,8 @@ public record ReviewRequest(
             draft.refusedValues,
             draft.secretMarks),
         new ConnectionAccess(draft.identity, draft.owner, draft.shells, draft.uses, draft.fromGit),
-        new ReviewTime(draft.now, draft.window));
+        draft.now,
+        draft.window);
   }
 
   /** A mutable copy that is used to change individual components. */

@@ -49,6 +49,11 @@ public record Verdict(
     return new Verdict(rail, step, result, subject, finding, advice, facts, approver);
   }
 
+  /** Adds the remarks for the guest's line in a plan to a question. */
+  public Verdict remarking(List<String> remarks) {
+    return with(new VerdictDetail.Disruption(remarks, List.of()));
+  }
+
   public Verdict advising(Advice other) {
     return new Verdict(rail, step, result, subject, finding, other, detail, approver);
   }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.StringJoiner;
@@ -17,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.Retention;
+import pivm.engine.model.inventory.Inventory;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.CachedPatterns;
@@ -289,6 +291,14 @@ public record CollectionField(
       }
     }
     return words;
+  }
+
+  /** Returns the nodes that a field {@code nodes} selects, which are all if it is empty. */
+  public static List<String> nodes(@Nullable String listed, Inventory inventory) {
+    Set<String> named = words(listed);
+    return inventory.nodes().keySet().stream()
+        .filter(node -> named.isEmpty() || named.contains(node))
+        .toList();
   }
 
   public static String set(SortedSet<String> words) {

@@ -55,7 +55,7 @@ public abstract class StagedCommit implements FamilyCommit {
         early != null
                 && (staged.test(step)
                     || (step.onGuest() && precedes(early, step.operation(), reader)))
-            ? after(step, first)
+            ? step.alsoAfter(List.of(first))
             : step);
     gather(family.word() + "/apply-removals", staged, all, family, reader);
     return all;
@@ -87,17 +87,12 @@ public abstract class StagedCommit implements FamilyCommit {
             writes,
             all.stream().filter(Step::onGuest).map(Step::vmid).distinct().sorted().toList(),
             reader);
-    all.replaceAll(step -> selected.test(step) ? after(step, id).inTransaction(id) : step);
+    all.replaceAll(
+        step -> selected.test(step) ? step.alsoAfter(List.of(id)).inTransaction(id) : step);
     all.add(
         new Step(id, after, commit, members.getFirst().node())
             .withLanes(members.getFirst().lanes())
             .inTransaction(id));
     return commit;
-  }
-
-  private static Step after(Step step, String first) {
-    var after = new TreeSet<>(step.after());
-    after.add(first);
-    return step.withAfter(after);
   }
 }

@@ -89,7 +89,7 @@ record NameRemoval(Map<FirewallScope, OwnerDraft> drafts, FirewallState state, I
       Stream.concat(state.unread().keySet().stream(), state.partial().stream())
           .filter(owner -> stays(owner) && !drafts.containsKey(owner))
           .forEach(owner -> owners.add(owner.toString()));
-      if (!then.rights().hasBelow("/vms", "VM.Audit")) {
+      if (!then.rights().seesAllGuests()) {
         owners.add("all guests (VM.Audit on /vms)");
       }
       if (state.sdn().sets() == null

@@ -130,7 +130,7 @@ final class SetMembers {
       return members;
     }
     selected(set).forEach(guest -> add(guest, members));
-    if (named(set).isEmpty() && !inventory.rights().hasBelow("/vms", "VM.Audit")) {
+    if (named(set).isEmpty() && !inventory.rights().seesAllGuests()) {
       members.unread.add("the guests that PIVM may not see");
     }
     return members;

@@ -56,7 +56,7 @@ public final class Sighting {
    * @param rawLines true if the configurations include containers' raw lines
    */
   public Sighting guests(Inventory seen, IntPredicate exactPower, boolean rawLines) {
-    boolean complete = seen.rights().hasBelow("/vms", "VM.Audit");
+    boolean complete = seen.rights().seesAllGuests();
     boolean pools = seen.rights().hasBelow("/pool", "Pool.Audit");
     for (ObservedGuest guest : seen.guests().values()) {
       var parts = new EnumMap<ObjectPart, Map<String, String>>(ObjectPart.class);

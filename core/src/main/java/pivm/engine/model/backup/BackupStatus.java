@@ -120,9 +120,7 @@ public record BackupStatus(
     return new BackupStatus(
         visible,
         known,
-        rights.has("/storage", "Datastore.Audit") && rights.hasBelow("/vms", "VM.Audit")
-            ? unread
-            : List.of(),
+        rights.has("/storage", "Datastore.Audit") && rights.seesAllGuests() ? unread : List.of(),
         destroyed.stream()
             .filter(one ->
                 rights.has("/vms/" + one.vmid(), "VM.Audit")

@@ -99,6 +99,10 @@ public record AccessRights(
             .allMatch(own -> own.contains(privilege));
   }
 
+  public boolean seesAllGuests() {
+    return hasBelow("/vms", "VM.Audit");
+  }
+
   /**
    * Returns a copy that explicitly lists the paths on which the user has no privileges. Proxmox
    * doesn't list such paths, so they would otherwise appear to inherit from their parent.

@@ -2,6 +2,7 @@ package pivm.engine.model.inventory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -101,6 +102,13 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
 
   public static GuestDisk read(GuestType type, String key, String value) {
     return new GuestDisk(type, key, value, DiskSetting.read(type, key, value));
+  }
+
+  /** Returns the disks among the settings of a call. */
+  public static Stream<GuestDisk> among(GuestType type, Map<String, String> values) {
+    return values.entrySet().stream()
+        .filter(one -> isDisk(type, one.getKey()))
+        .map(one -> read(type, one.getKey(), one.getValue()));
   }
 
   /** True if a key holds a disk or a mount point of a guest of this type. */

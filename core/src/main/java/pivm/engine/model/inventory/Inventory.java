@@ -91,6 +91,12 @@ public record Inventory(
     return storages.get(id);
   }
 
+  /** Returns null if the disk is on no storage, or on an unknown one. */
+  public @Nullable Storage storageOf(GuestDisk disk) {
+    String id = disk.storage();
+    return id == null ? null : storage(id);
+  }
+
   /** Returns the volumes of all listings that were read. */
   public Stream<Storage.Volume> volumes() {
     return storages.values().stream()

@@ -279,7 +279,7 @@ final class OutagePrediction {
   private boolean isExact() {
     return manager.byCount()
         && !inventory.cluster().version().startsWith("9.1.")
-        && inventory.rights().hasBelow("/vms", "VM.Audit");
+        && inventory.rights().seesAllGuests();
   }
 
   /** See {@link NodeFailures#movedTo}. */

@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -77,6 +78,20 @@ public record Plan(
   /** Returns the steps of one guest, in the plan's order. */
   public Stream<Step> stepsOf(int vmid) {
     return steps.stream().filter(step -> step.vmid() == vmid);
+  }
+
+  public List<Step> steps(Predicate<Step> wanted) {
+    return steps.stream().filter(wanted).toList();
+  }
+
+  public boolean hasStep(Predicate<Step> wanted) {
+    return steps.stream().anyMatch(wanted);
+  }
+
+  /** Returns one value of each wanted step, such as its id or its guest. */
+  public <T extends Comparable<T>> SortedSet<T> ofSteps(
+      Predicate<Step> wanted, Function<Step, T> value) {
+    return steps.stream().filter(wanted).map(value).collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** True if a step creates, clones or restores the guest. */

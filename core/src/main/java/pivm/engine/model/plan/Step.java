@@ -176,6 +176,13 @@ public record Step(
     return new Step(id, others, operation, node, effect, memory, lanes, stage, despite, reliance);
   }
 
+  /** Returns a copy that waits for further steps. */
+  public Step alsoAfter(Collection<String> steps) {
+    var all = new TreeSet<>(after);
+    all.addAll(steps);
+    return withAfter(all);
+  }
+
   /** Returns a copy that is blocked and approved together with the other steps of a transaction. */
   public Step inTransaction(String name) {
     var more = new TreeSet<>(lanes);

@@ -58,7 +58,7 @@ public record ConnectionPromise(
     }
     List<BrokenConnections.Breach> breaches = BrokenConnections.of(this, null, network);
     if (breaches.isEmpty()) {
-      return network.inventory().rights().hasBelow("/vms", "VM.Audit")
+      return network.inventory().rights().seesAllGuests()
           ? result(PromiseResult.Status.KEPT, "")
           : result(PromiseResult.Status.UNKNOWN, "PIVM may not see all guests");
     }

@@ -76,7 +76,7 @@ public final class NamedParties {
   }
 
   static boolean seesAll(ClusterNetwork network) {
-    return network.inventory().rights().hasBelow("/vms", "VM.Audit");
+    return network.inventory().rights().seesAllGuests();
   }
 
   /**

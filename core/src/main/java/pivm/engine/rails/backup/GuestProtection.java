@@ -251,13 +251,13 @@ public final class GuestProtection {
     List<Step> jobs =
         move.after().isEmpty()
             ? List.of()
-            : request.plan().steps().stream()
-                .filter(step ->
+            : request
+                .plan()
+                .steps(step ->
                     step.operation() instanceof ObjectOperation write
                         && write.isOfReplicationJob()
                         && write.action() != ChangeAction.CREATE
-                        && ReplicationJob.guestOf(write.id()) == vmid)
-                .toList();
+                        && ReplicationJob.guestOf(write.id()) == vmid);
     Inventory then =
         jobs.isEmpty()
             ? request.inventory()

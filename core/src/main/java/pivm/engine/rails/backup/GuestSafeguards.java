@@ -99,10 +99,7 @@ public final class GuestSafeguards {
   }
 
   void rewire(Step step, String inserted) {
-    Step now = current(step);
-    var after = new TreeSet<>(now.after());
-    after.add(inserted);
-    rewired.put(step.id(), now.withAfter(after));
+    rewired.put(step.id(), current(step).alsoAfter(List.of(inserted)));
   }
 
   /** The step with all dependencies added so far. */

@@ -80,10 +80,6 @@ public record LastBackup(Operation.@Nullable Backup operation, String refusal) {
   }
 
   private static boolean isOne(Storage.Volume volume, int vmid) {
-    Integer owner = volume.owner();
-    return volume.content().equals("backup")
-        && owner != null
-        && owner == vmid
-        && BackupPurpose.of(volume.notes()).precedesLoss();
+    return KnownBackups.isOf(vmid, volume) && BackupPurpose.of(volume.notes()).precedesLoss();
   }
 }

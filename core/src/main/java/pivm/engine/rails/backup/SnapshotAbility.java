@@ -79,13 +79,8 @@ public record SnapshotAbility(List<String> obstacles) {
   }
 
   private static boolean isKnown(GuestDisk disk, Inventory inventory) {
-    Storage storage = storage(disk, inventory);
+    Storage storage = inventory.storageOf(disk);
     return disk.isPath() || (storage != null && SnapshotMethod.knows(storage));
-  }
-
-  private static @Nullable Storage storage(GuestDisk disk, Inventory inventory) {
-    String id = disk.storage();
-    return id == null ? null : inventory.storage(id);
   }
 
   private static SnapshotAbility of(
@@ -173,7 +168,7 @@ public record SnapshotAbility(List<String> obstacles) {
     if (disk.isPath()) {
       return "is the host path " + disk.volume() + ", not a storage volume";
     }
-    Storage storage = storage(disk, inventory);
+    Storage storage = inventory.storageOf(disk);
     if (storage == null) {
       return "is on " + disk.volume() + ", a storage that PIVM can't see";
     }

@@ -31,8 +31,7 @@ public enum SnapshotMethod {
 
   /** Returns {@link #NONE} for host paths, and for storages that PIVM can't see. */
   public static SnapshotMethod of(GuestDisk disk, Inventory inventory) {
-    String id = disk.storage();
-    Storage storage = id == null ? null : inventory.storage(id);
+    Storage storage = inventory.storageOf(disk);
     return storage == null || disk.isPath() || disk.isBase() ? NONE : of(storage, disk.format());
   }
 

@@ -115,8 +115,7 @@ public final class SnapshotReplication {
   }
 
   private static boolean isReplicated(GuestDisk disk, Inventory inventory) {
-    String storage = disk.storage();
-    return storage != null && disk.isReplicableOn(inventory.storage(storage));
+    return disk.isReplicableOn(inventory.storageOf(disk));
   }
 
   private static boolean gainedVolumeAfter(Instant synced, ObservedGuest guest) {

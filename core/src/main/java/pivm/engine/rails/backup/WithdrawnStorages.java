@@ -16,10 +16,10 @@ final class WithdrawnStorages {
 
   static Set<String> of(String node, ReviewRequest request) {
     List<Step> writes =
-        request.plan().steps().stream()
-            .filter(
-                step -> step.operation() instanceof ObjectOperation write && write.isOfStorage())
-            .toList();
+        request
+            .plan()
+            .steps(
+                step -> step.operation() instanceof ObjectOperation write && write.isOfStorage());
     if (writes.isEmpty()) {
       return Set.of();
     }

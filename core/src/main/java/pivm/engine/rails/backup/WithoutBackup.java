@@ -39,8 +39,7 @@ public final class WithoutBackup {
     return verdict.isBlocked()
         && (verdict.message().contains(ADVICE)
             || (Set.of(Rail.PLAN, Rail.RIGHTS, Rail.SNAPSHOT).contains(verdict.rail())
-                && plan.steps().stream()
-                    .anyMatch(step -> step.id().equals(verdict.step()) && skips(step))));
+                && plan.hasStep(step -> step.id().equals(verdict.step()) && skips(step))));
   }
 
   /** Returns what the question about a destruction has to add, so that no other approval counts. */

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.BackupStatus;
+import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -35,6 +36,10 @@ final class ClusterState {
 
   Inventory inventory() {
     return inventory;
+  }
+
+  Map<String, HaRule> haRules() {
+    return inventory.cluster().haRules();
   }
 
   /** Returns what happens to a guest if its node fails; null if it is stopped and stays so. */

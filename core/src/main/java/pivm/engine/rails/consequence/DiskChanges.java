@@ -88,7 +88,6 @@ record DiskChanges(
     } else if (old == null && !disk.inBackup() && !disk.isPath() && isInJob()) {
       guest.note(
           Topic.BACKUP_DISKS,
-          Direction.CHANGED,
           "the new disk "
               + key
               + " won't be backed up: "
@@ -153,16 +152,11 @@ record DiskChanges(
   }
 
   private static boolean isShared(GuestDisk disk, Inventory state) {
-    Storage storage = storage(disk, state);
+    Storage storage = state.storageOf(disk);
     return storage != null && storage.shared();
   }
 
   private static boolean isReplicated(GuestDisk disk, Inventory state) {
-    return disk.isReplicableOn(storage(disk, state));
-  }
-
-  private static @Nullable Storage storage(GuestDisk disk, Inventory state) {
-    String id = disk.storage();
-    return id == null ? null : state.storage(id);
+    return disk.isReplicableOn(state.storageOf(disk));
   }
 }

@@ -29,6 +29,11 @@ record GuestComparison(
         new Consequence(will.asSubject(), topic, Direction.WORSE, finding, pruned, approval, null));
   }
 
+  /** Adds a consequence that is only worth knowing. */
+  void note(Topic topic, String finding) {
+    note(topic, Direction.CHANGED, finding);
+  }
+
   /** Adds a consequence that needs no approval. */
   void note(Topic topic, Direction direction, String finding) {
     found.add(new Consequence(will.asSubject(), topic, direction, finding, 0, null, null));
@@ -46,7 +51,7 @@ record GuestComparison(
   }
 
   boolean sameHaRules() {
-    return before.inventory().cluster().haRules().equals(after.inventory().cluster().haRules());
+    return before.haRules().equals(after.haRules());
   }
 
   boolean sameHa() {

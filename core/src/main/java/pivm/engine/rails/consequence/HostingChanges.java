@@ -59,14 +59,13 @@ final class HostingChanges {
             ? StartCheck.obstacle(guest.after().inventory(), will)
             : null;
     if (obstacle != null) {
-      guest.note(Topic.START, Direction.CHANGED, "can't start yet: " + obstacle.reason());
+      guest.note(Topic.START, "can't start yet: " + obstacle.reason());
     }
     if (was != null && !was.running() && will.running()) {
       StartCheck.Finding doubt = StartCheck.obstacle(guest.after().inventory(), will);
       if (doubt != null && StartCheck.isWorthTrying(doubt, was, will)) {
         guest.note(
             Topic.START,
-            Direction.CHANGED,
             "may not start: "
                 + doubt.reason()
                 + (doubt.cause() == GuestOutcome.Cause.BRIDGE ? StartCheck.UNLESS_UNLISTED : ""));
@@ -87,8 +86,7 @@ final class HostingChanges {
             .orElse(null);
     if (will.template()) {
       if (added != null) {
-        guest.note(
-            Topic.START, Direction.CHANGED, "makes clones that can't start: " + added.reason());
+        guest.note(Topic.START, "makes clones that can't start: " + added.reason());
       }
     } else if (added != null) {
       // Proxmox disconnects a card before it looks for the new bridge (qemu-server,
@@ -128,7 +126,7 @@ final class HostingChanges {
           && item.sort() == StartNeeds.Kind.OPTIONAL_PATH
           && (was == null
               || !StartNeeds.of(was, guest.before().inventory()).items().contains(item))) {
-        guest.note(Topic.START, Direction.CHANGED, "starts without an optional mount: " + fault);
+        guest.note(Topic.START, "starts without an optional mount: " + fault);
       }
     }
   }
@@ -144,7 +142,6 @@ final class HostingChanges {
       if (!present.contains(device.name())) {
         guest.note(
             Topic.START,
-            Direction.CHANGED,
             device.key()
                 + " stays empty: "
                 + node
@@ -161,7 +158,7 @@ final class HostingChanges {
     String bridge = StartCheck.unlistedBridge(guest.after().inventory(), guest.will());
     if (bridge != null
         && !bridge.equals(StartCheck.unlistedBridge(guest.before().inventory(), was))) {
-      guest.note(Topic.START, Direction.CHANGED, doubt(guest, bridge));
+      guest.note(Topic.START, doubt(guest, bridge));
     }
   }
 
@@ -183,7 +180,7 @@ final class HostingChanges {
     }
     StartCheck.Finding obstacle = StartCheck.obstacle(guest.after().inventory(), guest.will());
     if (obstacle != null) {
-      guest.note(Topic.START, Direction.CHANGED, "wouldn't start again: " + obstacle.reason());
+      guest.note(Topic.START, "wouldn't start again: " + obstacle.reason());
     }
   }
 
@@ -194,7 +191,7 @@ final class HostingChanges {
     ObservedGuest will = guest.will();
     String unread = new PathCheck(guest.after().inventory(), will.node()).unread(will);
     if (unread != null && (will.running() || (was != null && was.running())) && !will.template()) {
-      guest.note(Topic.START, Direction.CHANGED, unread);
+      guest.note(Topic.START, unread);
     }
   }
 
@@ -214,7 +211,7 @@ final class HostingChanges {
           doubt(guest, bridge),
           Approval.of("risk that {} doesn't start again").about("unlisted-bridge", bridge));
     } else if (bridge != null) {
-      guest.note(Topic.START, Direction.CHANGED, doubt(guest, bridge));
+      guest.note(Topic.START, doubt(guest, bridge));
     }
   }
 
@@ -246,7 +243,6 @@ final class HostingChanges {
     if (will.byHa() || !setting.onBoot()) {
       guest.note(
           Topic.START,
-          Direction.CHANGED,
           "its start order has no effect at boot, because "
               + (will.byHa() ? "HA starts it" : "onboot is off"));
     } else if (was != null
@@ -254,10 +250,7 @@ final class HostingChanges {
             .anyMatch(other ->
                 !other.node().equals(will.node())
                     && StartupSetting.of(other).order() != StartupSetting.LAST)) {
-      guest.note(
-          Topic.START,
-          Direction.CHANGED,
-          "its start order only applies among the guests on " + will.node());
+      guest.note(Topic.START, "its start order only applies among the guests on " + will.node());
     }
   }
 
@@ -313,10 +306,7 @@ final class HostingChanges {
         && guest.will().byHa()
         && guest.will().running()
         && after.nodes().size() > 1) {
-      guest.note(
-          Topic.HA_MOVE,
-          Direction.CHANGED,
-          "may be started on another node: crs has ha-rebalance-on-start");
+      guest.note(Topic.HA_MOVE, "may be started on another node: crs has ha-rebalance-on-start");
     }
   }
 
@@ -357,7 +347,7 @@ final class HostingChanges {
     }
     ObservedGuest was = guest.was();
     if (was == null || (isKeptStopped(was) && guest.sameHaRules())) {
-      guest.note(Topic.HA_MOVE, Direction.CHANGED, finding);
+      guest.note(Topic.HA_MOVE, finding);
     } else {
       guest.worse(
           Topic.HA_MOVE,
@@ -377,12 +367,10 @@ final class HostingChanges {
     String service = OperationCalls.serviceId(was.type(), was.vmid());
     guest
         .before()
-        .inventory()
-        .cluster()
         .haRules()
         .forEach((id, rule) -> {
           if (rule.services().contains(service)) {
-            boolean kept = guest.after().inventory().cluster().haRules().containsKey(id);
+            boolean kept = guest.after().haRules().containsKey(id);
             String named = "the HA rule " + id + (kept ? "" : ", which is then deleted");
             guest.worse(
                 Topic.HA_RULES,
@@ -400,18 +388,14 @@ final class HostingChanges {
     }
     guest
         .after()
-        .inventory()
-        .cluster()
         .haRules()
         .forEach((id, rule) -> {
           if (rule.enabled()
               && !rule.ofNodes()
               && rule.services().equals(Set.of(service))
-              && !rule.equals(guest.before().inventory().cluster().haRules().get(id))) {
+              && !rule.equals(guest.before().haRules().get(id))) {
             guest.note(
-                Topic.HA_RULES,
-                Direction.CHANGED,
-                "left alone in the HA rule " + id + ", which HA then ignores");
+                Topic.HA_RULES, "left alone in the HA rule " + id + ", which HA then ignores");
           }
         });
   }
@@ -490,9 +474,7 @@ final class HostingChanges {
           Approval.of("leave {} down" + event).about("down", will.node()));
     } else if (!recovered && guest.after().inventory().nodes().size() > 1) {
       guest.note(
-          Topic.NODE_FAILURE,
-          Direction.CHANGED,
-          "wouldn't come back" + event + ", despite HA: " + after.reason());
+          Topic.NODE_FAILURE, "wouldn't come back" + event + ", despite HA: " + after.reason());
     }
   }
 

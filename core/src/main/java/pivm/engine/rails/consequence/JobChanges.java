@@ -41,7 +41,6 @@ record JobChanges(GuestComparison guest, GuestJobs before, GuestJobs after, Back
     if (was == null && after.targets().isEmpty() && expectsBackups(will, all)) {
       guest.note(
           Topic.BACKUP_JOBS,
-          Direction.CHANGED,
           "won't be backed up: "
               + (after.failing().isEmpty() ? "not in any backup job" : failure(after)));
     }
@@ -136,9 +135,7 @@ record JobChanges(GuestComparison guest, GuestJobs before, GuestJobs after, Back
               .about("shorter", gained, String.valueOf(reach(after))));
     } else if (!lost.isEmpty()) {
       guest.note(
-          Topic.BACKUP_JOBS,
-          Direction.CHANGED,
-          "backed up to " + storages(gained) + " instead of " + storages(lost));
+          Topic.BACKUP_JOBS, "backed up to " + storages(gained) + " instead of " + storages(lost));
     } else if (!gained.isEmpty()) {
       guest.note(Topic.BACKUP_JOBS, Direction.BETTER, "also backed up to " + storages(gained));
     }

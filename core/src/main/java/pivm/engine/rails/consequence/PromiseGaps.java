@@ -77,7 +77,7 @@ final class PromiseGaps {
   }
 
   private @Nullable String gap(Party end) {
-    return !plan.after().inventory().rights().hasBelow("/vms", "VM.Audit") && mayHaveMoreGuests(end)
+    return !plan.after().inventory().rights().seesAllGuests() && mayHaveMoreGuests(end)
         ? "PIVM may not see all guests (that needs VM.Audit on /vms)"
         : end.hosts().stream()
             .flatMap(host -> Stream.ofNullable(unread(host)))

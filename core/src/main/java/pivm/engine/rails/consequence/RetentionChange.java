@@ -117,9 +117,7 @@ record RetentionChange(
           approval);
     } else if (existing != null && !existing.isEmpty()) {
       guest.note(
-          Topic.OLD_BACKUPS,
-          Direction.CHANGED,
-          "in time, " + jobs + " will also prune the existing backups" + place);
+          Topic.OLD_BACKUPS, "in time, " + jobs + " will also prune the existing backups" + place);
     }
   }
 
@@ -285,7 +283,6 @@ record RetentionChange(
                   after.schedules(), retention, own == null ? List.of() : List.of(own))) {
             guest.note(
                 Topic.BACKUP_RETENTION,
-                Direction.CHANGED,
                 job
                     + " won't keep as much as it says, because "
                     + other

@@ -40,7 +40,7 @@ final class SizeChanges {
 
   private static void disk(GuestComparison guest, List<GuestDisk> before, GuestDisk disk) {
     Long size = disk.size();
-    Storage storage = guest.after().inventory().storage(String.valueOf(disk.storage()));
+    Storage storage = guest.after().inventory().storageOf(disk);
     Storage.Use use = storage == null ? null : storage.use().get(guest.will().node());
     Long total = use == null || !use.active() ? null : use.total();
     if (size == null

@@ -26,7 +26,6 @@ final class WayBackChanges {
     if (taken > 0 && after.size() > before.size()) {
       guest.note(
           Topic.WAY_BACK,
-          Direction.CHANGED,
           "its new snapshot takes "
               + SpelledNumbers.roughly(taken)
               + " until it is deleted, because LVM gives it the disks' full size");
@@ -55,7 +54,7 @@ final class WayBackChanges {
     }
     finding += " (" + name + "): " + way.obstacles().getFirst();
     if (way.inTheWay().size() > old.inTheWay().size()) {
-      guest.note(Topic.WAY_BACK, Direction.CHANGED, finding);
+      guest.note(Topic.WAY_BACK, finding);
     } else {
       guest.worse(
           Topic.WAY_BACK,

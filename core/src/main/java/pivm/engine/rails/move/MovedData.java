@@ -46,7 +46,7 @@ public record MovedData(ObservedGuest guest, String target, Inventory inventory)
         ? List.of()
         : GuestDisk.withUnused(config).stream()
             .filter(disk -> {
-              Storage storage = inventory.storage(String.valueOf(disk.storage()));
+              Storage storage = inventory.storageOf(disk);
               return storage != null
                   && !storage.shared()
                   && !(synced && isReplicated(disk, storage));

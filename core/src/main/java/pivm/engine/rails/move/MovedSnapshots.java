@@ -37,8 +37,7 @@ public record MovedSnapshots(
 
   private boolean anyStays(List<GuestDisk> disks) {
     for (GuestDisk disk : disks) {
-      String id = disk.storage();
-      Storage storage = id == null ? null : inventory.storage(id);
+      Storage storage = inventory.storageOf(disk);
       if (storage != null && !storage.shared() && !carries(disk, storage)) {
         return true;
       }
@@ -68,8 +67,7 @@ public record MovedSnapshots(
 
   /** While such a volume is attached, it is an obstacle of its own. */
   boolean isLocalAndForeign(GuestDisk disk) {
-    String id = disk.storage();
-    Storage storage = id == null ? null : inventory.storage(id);
+    Storage storage = inventory.storageOf(disk);
     return storage != null
         && !storage.shared()
         && disk.isForeignTo(guest.vmid())
@@ -125,11 +123,9 @@ public record MovedSnapshots(
 
   /** True if a VM's drives contain a local image or the node's physical CD-ROM drive. */
   private boolean holdsMedium(Map<String, String> drives) {
-    return drives.entrySet().stream()
+    return GuestDisk.among(GuestType.QEMU, drives)
         .anyMatch(drive ->
-            GuestDisk.isDisk(GuestType.QEMU, drive.getKey())
-                && GuestDisk.read(GuestType.QEMU, drive.getKey(), drive.getValue()).setting()
-                    instanceof DiskSetting.CdRom(var medium, var options)
+            drive.setting() instanceof DiskSetting.CdRom(var medium, var options)
                 && isLocal(medium, options.get("shared")));
   }
 

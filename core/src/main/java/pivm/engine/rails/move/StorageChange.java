@@ -87,7 +87,7 @@ public record StorageChange(Operation.Migrate move, Inventory inventory) {
           "remove its replication jobs first");
     }
     for (GuestDisk disk : move.carried(config)) {
-      Storage from = inventory.storage(String.valueOf(disk.storage()));
+      Storage from = inventory.storageOf(disk);
       Storage to = inventory.storage(String.valueOf(move.newStorage(disk)));
       if (config.pending().containsKey(disk.key())) {
         found.obstacle("", disk.key() + " has a pending change", "restart the guest first");

@@ -29,8 +29,7 @@ public final class UnreplicableDisks {
         || Boolean.FALSE.equals(BooleanText.parse(setting.options().get("replicate")))) {
       return false;
     }
-    String id = disk.storage();
-    Storage storage = id == null ? null : inventory.storage(id);
+    Storage storage = inventory.storageOf(disk);
     return disk.isPath()
         || (storage != null && !storage.shared() && !storage.type().equals("zfspool"));
   }

@@ -199,7 +199,7 @@ public final class Disaster {
   }
 
   private boolean isReplicable(GuestDisk disk) {
-    Storage storage = inventory.storage(String.valueOf(disk.storage()));
+    Storage storage = inventory.storageOf(disk);
     return storage != null
         && storage.type().equals("zfspool")
         && !Boolean.FALSE.equals(BooleanText.parse(option(disk, "replicate")));

@@ -113,9 +113,7 @@ final class ClusterReview {
   Plan ordered(Plan plan, Set<String> idle) {
     return request.inventory().access() == null
         ? plan
-        : plan.withSteps(
-            order(plan.steps().stream().filter(step -> !idle.contains(step.id())).toList())
-                .in(plan.steps()));
+        : plan.withSteps(order(plan.steps(step -> !idle.contains(step.id()))).in(plan.steps()));
   }
 
   /** Returns the consequences of the steps that were last compared. */

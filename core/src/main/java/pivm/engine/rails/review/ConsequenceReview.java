@@ -23,7 +23,6 @@ import pivm.engine.rails.FreshReadings;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
-import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.consequence.BootChanges;
 import pivm.engine.rails.consequence.ClusterConsequences;
 import pivm.engine.rails.consequence.Consequence;
@@ -108,12 +107,7 @@ final class ConsequenceReview {
       ordered =
           StepOrder.sorted(
               ordered.stream()
-                  .map(step ->
-                      step.id().equals(first.getKey())
-                          ? step.withAfter(
-                              Stream.concat(step.after().stream(), ids.stream())
-                                  .collect(Collectors.toCollection(TreeSet::new)))
-                          : step)
+                  .map(step -> step.id().equals(first.getKey()) ? step.alsoAfter(ids) : step)
                   .toList());
     }
     return ordered;
@@ -174,11 +168,8 @@ final class ConsequenceReview {
       verdicts.add(
           Rail.DESTRUCTIVE
               .asks(step, DestructiveRail.words(actions) + (step.onGuest() ? ": " : " ") + subject)
-              .with(
-                  new VerdictDetail.Disruption(
-                      List.of(
-                          DestructiveRail.words(actions) + (step.onGuest() ? "" : " " + subject)),
-                      List.of())));
+              .remarking(
+                  List.of(DestructiveRail.words(actions) + (step.onGuest() ? "" : " " + subject))));
     });
     waiting.forEach(step -> questions.apply(step).add(new PendingStep(step, List.of())));
   }

@@ -16,10 +16,9 @@ final class EssentialGuestsLast {
    * @param left steps that are not executed
    */
   static Plan of(Plan plan, ProjectedCluster start, SortedSet<String> left) {
-    var essential = new TreeSet<String>();
-    plan.steps().stream()
-        .filter(step -> step.onGuest() && SelfProtectionRail.of(step.vmid(), start) != null)
-        .forEach(step -> essential.add(step.id()));
+    SortedSet<String> essential =
+        plan.ofSteps(
+            step -> step.onGuest() && SelfProtectionRail.of(step.vmid(), start) != null, Step::id);
     if (essential.isEmpty()) {
       return plan;
     }

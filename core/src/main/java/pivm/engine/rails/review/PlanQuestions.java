@@ -36,7 +36,6 @@ import pivm.engine.rails.QuestionBinding;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
-import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.rule.BlastRadiusRail;
 import pivm.engine.rails.rule.DestructiveActions;
 import pivm.engine.rails.rule.DestructiveRail;
@@ -232,7 +231,7 @@ final class PlanQuestions {
                 question.steps().first(),
                 Verdict.Result.CONFIRM,
                 question.question() + remarks.stream().map(": "::concat).findAny().orElse(""))
-            .with(new VerdictDetail.Disruption(remarks, List.of())));
+            .remarking(remarks));
     question.guests().forEach(vmid -> single.put(vmid, question));
     ask(question, Rail.DECISION);
   }
@@ -371,9 +370,7 @@ final class PlanQuestions {
             .map(Step::unit)
             .collect(Collectors.toSet());
     return marks.of(
-        plan.steps().stream()
-            .filter(step -> units.contains(step.unit()) && !inserted.contains(step.id()))
-            .toList());
+        plan.steps(step -> units.contains(step.unit()) && !inserted.contains(step.id())));
   }
 
   private List<String> secretMarks(ShownContent shown) {

@@ -115,7 +115,7 @@ final class PlanReview {
         new ConsequenceReview(
             request, possibleSteps(), guarded.inserted().keySet(), cluster.possible());
     consequences.ask(step -> pending(step, new ProjectedCluster(request)), verdicts);
-    if (plan.steps().stream().anyMatch(step -> !blocked.contains(step.id()))) {
+    if (plan.hasStep(step -> !blocked.contains(step.id()))) {
       verdicts.addAll(
           readOnly
               ? List.of(readOnlyVerdict(request.access().identity()))
@@ -182,7 +182,7 @@ final class PlanReview {
         verdicts.add(
             Rail.DESTRUCTIVE
                 .asks(step, words + ": " + request.subject(step))
-                .with(new VerdictDetail.Disruption(List.of(words), List.of())));
+                .remarking(List.of(words)));
       }
     }
   }
@@ -209,7 +209,7 @@ final class PlanReview {
     verdicts.add(
         Rail.DESTRUCTIVE
             .asks(step, start.subject(step) + ": " + String.join("; ", reasons))
-            .with(new VerdictDetail.Disruption(reasons, List.of())));
+            .remarking(reasons));
   }
 
   /** Makes sure that each change which a person has to send has a question. */
@@ -231,7 +231,7 @@ final class PlanReview {
         verdicts.add(
             Rail.DESTRUCTIVE
                 .asks(step, start.subject(step) + ": " + PersonalSteps.REMARK)
-                .with(new VerdictDetail.Disruption(List.of(PersonalSteps.REMARK), List.of())));
+                .remarking(List.of(PersonalSteps.REMARK)));
       }
     }
     return personal;
@@ -267,11 +267,9 @@ final class PlanReview {
         .forEach(one -> (passing.contains(one.rail()) ? late : stuck).add(one.step()));
     Set<String> waiting = StepOrder.withDependents(plan.steps(), late);
     waiting.removeAll(StepOrder.withDependents(plan.steps(), stuck));
-    return plan.steps().stream()
-        .filter(step ->
-            !blocked.contains(step.id())
-                || (waiting.contains(step.id()) && !left.contains(step.unit())))
-        .toList();
+    return plan.steps(step ->
+        !blocked.contains(step.id())
+            || (waiting.contains(step.id()) && !left.contains(step.unit())));
   }
 
   private static Verdict readOnlyVerdict(@Nullable String identity) {
@@ -412,11 +410,7 @@ final class PlanReview {
       situation.mayRefuse(step);
     }
     situation.apply(step);
-    if (first.isEmpty()) {
-      return step;
-    }
-    first.addAll(step.after());
-    return step.withAfter(first);
+    return first.isEmpty() ? step : step.alsoAfter(first);
   }
 
   /** Nobody should reboot a node for a guest that won't fit on it. */
@@ -546,10 +540,7 @@ final class PlanReview {
       }
     }
     stopped.retainAll(begun);
-    Set<String> stepIds = new HashSet<>();
-    plan.steps().stream()
-        .filter(step -> stopped.contains(step.unit()))
-        .forEach(step -> stepIds.add(step.id()));
+    SortedSet<String> stepIds = plan.ofSteps(step -> stopped.contains(step.unit()), Step::id);
     verdicts.stream()
         .filter(one -> one.isBlocked() && one.step() != null && stepIds.contains(one.step()))
         .filter(one -> !forced.contains(one) && !guarded.verdicts().contains(one))
@@ -600,10 +591,8 @@ final class PlanReview {
 
   private SortedSet<String> waitingWith(SortedSet<String> asked) {
     // If any step in a unit needs approval, all steps in that unit wait.
-    var waiting = new TreeSet<String>();
-    plan.steps().stream()
-        .filter(step -> asked.contains(step.id()) && !blocked.contains(step.id()))
-        .forEach(step -> waiting.add(step.unit()));
+    SortedSet<String> waiting =
+        plan.ofSteps(step -> asked.contains(step.id()) && !blocked.contains(step.id()), Step::unit);
     plan.steps().stream()
         .filter(step -> waiting.contains(step.unit()))
         .forEach(step -> asked.add(step.id()));

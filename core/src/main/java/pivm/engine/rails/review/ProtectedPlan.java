@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ReviewRequest;
@@ -43,8 +42,7 @@ record ProtectedPlan(
     List<Verdict> verdicts = new ArrayList<>();
     List<GuestSafeguards.PermissionUse> reliances = new ArrayList<>();
     var inserted = new TreeMap<String, SortedSet<String>>();
-    var vmids = new TreeSet<Integer>();
-    request.plan().steps().stream().filter(Step::onGuest).forEach(step -> vmids.add(step.vmid()));
+    SortedSet<Integer> vmids = request.plan().ofSteps(Step::onGuest, Step::vmid);
     for (int vmid : vmids) {
       GuestSafeguards protection = GuestProtection.of(vmid, request);
       verdicts.addAll(protection.verdicts());

@@ -56,10 +56,7 @@ public final class RailChecks {
     this.guests = guests;
     this.nodes = nodes;
     reviewed.plan().steps().forEach(step -> all.put(step.id(), step));
-    this.steps =
-        reviewed.plan().steps().stream()
-            .filter(step -> !reviewed.blockedSteps().contains(step.id()))
-            .toList();
+    this.steps = reviewed.plan().steps(step -> !reviewed.blockedSteps().contains(step.id()));
     this.after = new ProjectedCluster(request);
     steps.forEach(after::apply);
   }

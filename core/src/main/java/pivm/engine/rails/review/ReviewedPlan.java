@@ -227,8 +227,7 @@ public final class ReviewedPlan {
 
   /** True if a step that isn't blocked writes below {@code /access}. */
   public boolean writesAccess() {
-    return plan.steps().stream()
-        .anyMatch(step -> AccessSteps.isWrite(step) && !blockedSteps.contains(step.id()));
+    return plan.hasStep(step -> AccessSteps.isWrite(step) && !blockedSteps.contains(step.id()));
   }
 
   /**
@@ -368,7 +367,7 @@ public final class ReviewedPlan {
 
   /** Returns the steps that can run now: neither blocked nor waiting for approval. */
   public List<Step> runnable() {
-    return plan.steps().stream().filter(step -> mayRun(step.id())).toList();
+    return plan.steps(step -> mayRun(step.id()));
   }
 
   /** True if only the run can tell whether a step's memory fits. */

@@ -29,8 +29,7 @@ public record ShownContent(List<Step> steps, List<Change> changes) {
     var ids = new TreeSet<String>();
     asked.forEach(id -> ids.addAll(StepOrder.withAncestors(plan.steps(), id)));
     ids.removeAll(inserted);
-    List<Step> askedSteps =
-        plan.steps().stream().filter(step -> asked.contains(step.id())).toList();
+    List<Step> askedSteps = plan.steps(step -> asked.contains(step.id()));
     return new ShownContent(
         plan.steps().stream()
             .filter(

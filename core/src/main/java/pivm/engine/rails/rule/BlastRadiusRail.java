@@ -42,20 +42,14 @@ public final class BlastRadiusRail implements RailRule {
 
   /** Returns the steps that change the given existing guests. */
   public static SortedSet<String> steps(ProjectedCluster start, Set<Integer> guests) {
-    var steps = new TreeSet<String>();
-    start.plan().steps().stream()
-        .filter(step -> guests.contains(step.vmid()) && disturbs(step, start))
-        .forEach(step -> steps.add(step.id()));
-    return steps;
+    return start
+        .plan()
+        .ofSteps(step -> guests.contains(step.vmid()) && disturbs(step, start), Step::id);
   }
 
   /** Returns the existing guests that the plan changes. */
   public static SortedSet<Integer> disturbed(ProjectedCluster start) {
-    var disturbed = new TreeSet<Integer>();
-    start.plan().steps().stream()
-        .filter(step -> disturbs(step, start))
-        .forEach(step -> disturbed.add(step.vmid()));
-    return disturbed;
+    return start.plan().ofSteps(step -> disturbs(step, start), Step::vmid);
   }
 
   private static SortedSet<Integer> destroyed(ProjectedCluster start) {

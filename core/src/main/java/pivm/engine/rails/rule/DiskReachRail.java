@@ -103,7 +103,7 @@ public final class DiskReachRail implements RailRule {
    * guest would have it (pve-container, src/PVE/API2/LXC.pm {@code move_volume}).
    */
   private static @Nullable Problem notReassignable(GuestDisk disk, ProjectedCluster before) {
-    Storage storage = before.inventory().storage(String.valueOf(disk.storage()));
+    Storage storage = before.inventory().storageOf(disk);
     if (storage == null) {
       return null;
     }
@@ -135,8 +135,7 @@ public final class DiskReachRail implements RailRule {
    * in src/PVE/LXC.pm, which spares ZFS.
    */
   private static boolean lacksRootdir(GuestDisk disk, Step step, ProjectedCluster before) {
-    String id = disk.storage();
-    Storage storage = id == null ? null : before.inventory().storage(id);
+    Storage storage = before.inventory().storageOf(disk);
     if (storage == null || disk.type() != GuestType.LXC) {
       return false;
     }
@@ -157,8 +156,7 @@ public final class DiskReachRail implements RailRule {
    */
   private static boolean isReadOnly(GuestDisk disk, Step step, ProjectedCluster before) {
     ObservedGuest guest = before.predicted(step.vmid());
-    String id = disk.storage();
-    Storage storage = id == null ? null : before.inventory().storage(id);
+    Storage storage = before.inventory().storageOf(disk);
     return step.operation() instanceof Operation.Resize
         && guest != null
         && guest.template()
@@ -239,9 +237,7 @@ public final class DiskReachRail implements RailRule {
   }
 
   private static List<GuestDisk> attached(GuestType type, Map<String, Setting> settings) {
-    return Setting.values(settings).entrySet().stream()
-        .filter(one -> GuestDisk.isDisk(type, one.getKey()))
-        .map(one -> GuestDisk.read(type, one.getKey(), one.getValue()))
+    return GuestDisk.among(type, Setting.values(settings))
         .filter(disk -> disk.setting() instanceof DiskSetting.Attach)
         .toList();
   }

@@ -50,8 +50,9 @@ public final class ImportSizeRail implements RailRule {
     images(step)
         .forEach((key, image) -> {
           long size = size(image, step.node(), before);
-          if (before.plan().steps().stream()
-              .anyMatch(one ->
+          if (before
+              .plan()
+              .hasStep(one ->
                   one.operation() instanceof Operation.Resize resize
                       && resize.vmid() == step.vmid()
                       && resize.disk().equals(key)

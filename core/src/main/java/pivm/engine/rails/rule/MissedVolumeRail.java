@@ -74,10 +74,8 @@ public final class MissedVolumeRail implements RailRule {
   }
 
   private static Stream<String> allocated(GuestType type, Map<String, Setting> settings) {
-    return Setting.values(settings).entrySet().stream()
-        .filter(one -> GuestDisk.isDisk(type, one.getKey()))
-        .flatMap(
-            one -> Stream.ofNullable(GuestDisk.read(type, one.getKey(), one.getValue()).setting()))
+    return GuestDisk.among(type, Setting.values(settings))
+        .flatMap(disk -> Stream.ofNullable(disk.setting()))
         .filter(DiskSetting::makesVolume)
         .flatMap(disk -> Stream.ofNullable(disk.storage()));
   }

@@ -83,13 +83,12 @@ public final class MissingGuestRail implements RailRule {
   public static boolean isDueAgain(Plan plan, Step step) {
     return step.operation().makesGuest()
         && !step.after().isEmpty()
-        && plan.steps().stream()
-            .anyMatch(one ->
-                step.after().contains(one.id())
-                    && one.operation() instanceof ObjectOperation write
-                    && write.isOfStorage()
-                    && (write.action() == ChangeAction.CHANGE
-                        || mayHoldBackups(Setting.values(write.values()))));
+        && plan.hasStep(one ->
+            step.after().contains(one.id())
+                && one.operation() instanceof ObjectOperation write
+                && write.isOfStorage()
+                && (write.action() == ChangeAction.CHANGE
+                    || mayHoldBackups(Setting.values(write.values()))));
   }
 
   private static Advice choices(int vmid, boolean hasBackup, GuestMatches guests) {

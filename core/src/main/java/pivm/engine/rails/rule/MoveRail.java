@@ -101,7 +101,7 @@ public final class MoveRail implements RailRule {
         .filter(
             disk -> disk.setting() instanceof DiskSetting.Attach && disk.belongsTo(guest.vmid()))
         .filter(disk -> {
-          Storage storage = before.inventory().storage(String.valueOf(disk.storage()));
+          Storage storage = before.inventory().storageOf(disk);
           return storage != null
               && !storage.shared()
               && !(replicated && disk.isReplicableOn(storage));

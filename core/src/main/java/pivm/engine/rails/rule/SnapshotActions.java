@@ -99,8 +99,9 @@ final class SnapshotActions {
 
   /** During a run, the snapshots of its earlier steps are read like any other. */
   private static boolean isTakenByPlan(Snapshot snapshot, int vmid, ProjectedCluster before) {
-    return before.plan().steps().stream()
-        .anyMatch(step ->
+    return before
+        .plan()
+        .hasStep(step ->
             step.operation() instanceof Operation.TakeSnapshot take
                 && take.vmid() == vmid
                 && take.name().equals(snapshot.name())

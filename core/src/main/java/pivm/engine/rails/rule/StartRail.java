@@ -194,6 +194,6 @@ public final class StartRail implements RailRule {
         && GuestDisk.of(guest).stream()
             .filter(disk -> disk.key().equals(finding.key()))
             .map(disk -> new VolumeName(disk.volume(), "").diskOwner())
-            .anyMatch(owner -> before.plan().steps().stream().anyMatch(one -> one.vmid() == owner));
+            .anyMatch(owner -> before.plan().hasStep(one -> one.vmid() == owner));
   }
 }

@@ -101,7 +101,7 @@ public final class WindowRail implements RailRule {
   }
 
   private static boolean has(ReviewRequest request, String step) {
-    return request.plan().steps().stream().anyMatch(one -> one.id().equals(step));
+    return request.plan().hasStep(one -> one.id().equals(step));
   }
 
   /** A guest that is already stopped can be started at any time. */

@@ -130,7 +130,7 @@ public final class DiskCopies {
       long size = Objects.requireNonNullElse(disk.size(), 0L);
       if (GuestDisk.of(original).stream()
               .anyMatch(one -> one.key().equals(disk.key()) && one.volume().equals(disk.volume()))
-          && inventory.storage(String.valueOf(disk.storage())) != null) {
+          && inventory.storageOf(disk) != null) {
         copies.add(disk, copy.storage(disk), copy.node(), null);
       } else {
         copies.claims.add(

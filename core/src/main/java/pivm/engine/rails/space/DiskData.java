@@ -21,7 +21,7 @@ public record DiskData(ObservedGuest guest, GuestDisk disk, Inventory inventory)
   static final int UNPACKED = 4;
 
   @Nullable Storage storage() {
-    return inventory.storage(String.valueOf(disk.storage()));
+    return inventory.storageOf(disk);
   }
 
   /** Returns the nominal size; 0 if it is unknown or unlimited. */

@@ -213,7 +213,7 @@ record StepClaims(Step step, ProjectedCluster before, Inventory listed) {
     List<SpaceClaim> claims = new ArrayList<>();
     for (GuestDisk disk : GuestDisk.of(GuestConfig.of(type, values))) {
       DiskSetting setting = disk.setting();
-      Storage storage = listed.storage(String.valueOf(disk.storage()));
+      Storage storage = listed.storageOf(disk);
       if (setting == null || !setting.makesVolume() || storage == null) {
         continue;
       }

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.plan.PlanGroup.Category;
+import pivm.engine.text.SpelledNumbers;
 
 /** Writes the first line of a plan, which summarizes the plan in numbers. */
 final class PlanHeadline {
@@ -105,7 +106,7 @@ final class PlanHeadline {
     subjects.forEach(subject -> counts.merge(noun(subject), 1, Integer::sum));
     List<String> words = new ArrayList<>();
     counts.forEach((noun, count) -> words.add(CountedNouns.of(count, noun)));
-    return PlanWords.listed(words);
+    return SpelledNumbers.list(words);
   }
 
   private static String noun(PlanSubject subject) {

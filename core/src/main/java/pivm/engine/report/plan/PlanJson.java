@@ -1,6 +1,5 @@
 package pivm.engine.report.plan;
 
-import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import pivm.engine.model.inventory.Subject;
@@ -35,7 +34,7 @@ public final class PlanJson {
         .put("declared", report.coverage().declared())
         .put("complete", report.coverage().complete())
         .put("waiting", report.waiting().size())
-        .put("foreign", texts(report.foreign().stream().map(Subject::text).toList()))
+        .put("foreign", Json.texts(report.foreign().stream().map(Subject::text).toList()))
         .put("unknown", Json.array(report.unknown(), PlanJson::unknown))
         .build();
   }
@@ -67,7 +66,7 @@ public final class PlanJson {
         .put("action", change.action().word())
         .put("reason", change.reason())
         .put("fields", fields(change, coverage, PlanJson::field))
-        .put("notes", texts(change.notes()))
+        .put("notes", Json.texts(change.notes()))
         .build();
   }
 
@@ -116,7 +115,7 @@ public final class PlanJson {
   private static Json.Obj step(PlanReport.StepLine step) {
     return Json.object()
         .put("id", step.id())
-        .put("after", texts(step.after()))
+        .put("after", Json.texts(step.after()))
         .put("command", step.command())
         .build();
   }
@@ -146,7 +145,7 @@ public final class PlanJson {
         .put("id", confirmation.id())
         .put("subject", confirmation.subject())
         .put("question", confirmation.question())
-        .put("steps", texts(List.copyOf(confirmation.steps())))
+        .put("steps", Json.texts(confirmation.steps()))
         .build();
   }
 
@@ -185,10 +184,6 @@ public final class PlanJson {
 
   private static Json.Obj unknown(UnreadPart unknown) {
     return Json.object().put("subject", unknown.subject()).put("reason", unknown.reason()).build();
-  }
-
-  private static Json.Arr texts(List<String> texts) {
-    return Json.array(texts, Json.Str::new);
   }
 
   private PlanJson() {}

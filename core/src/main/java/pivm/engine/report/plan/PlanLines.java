@@ -39,6 +39,7 @@ import pivm.engine.report.ValueText;
 import pivm.engine.report.plan.PlanGroup.Category;
 import pivm.engine.report.plan.PlanReport.StepLine;
 import pivm.engine.report.plan.PlanReport.StepState;
+import pivm.engine.text.SpelledNumbers;
 
 /** Groups a plan's changes by the kind of decision that the user has to make. */
 public final class PlanLines {
@@ -384,7 +385,9 @@ public final class PlanLines {
     if (!later.isEmpty()
         && (happening == ChangeImpact.PARTLY_LIVE || happening == ChangeImpact.PAUSES)) {
       notes.add(
-          PlanWords.listed(later) + (later.size() == 1 ? " waits" : " wait") + " for a restart.");
+          SpelledNumbers.list(later)
+              + (later.size() == 1 ? " waits" : " wait")
+              + " for a restart.");
     }
     return notes;
   }

@@ -186,7 +186,7 @@ final class PlanWords {
       sentences.add(
           CountedNouns.of(left.size(), "guest differs", "guests differ")
               + " from the manifests in "
-              + listed(paths)
+              + SpelledNumbers.list(paths)
               + ", which PIVM doesn't change.");
     }
     if (more > 0) {
@@ -236,15 +236,7 @@ final class PlanWords {
       }
     });
     int total = counts.values().stream().mapToInt(Integer::intValue).sum();
-    return total == 0 ? "" : listed(parts) + (total == 1 ? " is" : " are");
-  }
-
-  /** {@code one, two and three}. */
-  static String listed(List<String> words) {
-    int last = words.size() - 1;
-    return last < 1
-        ? String.join("", words)
-        : String.join(", ", words.subList(0, last)) + " and " + words.get(last);
+    return total == 0 ? "" : SpelledNumbers.list(parts) + (total == 1 ? " is" : " are");
   }
 
   private static String names(Stream<String> subjects) {

@@ -110,7 +110,7 @@ final class PermissionRules implements CollectionRules {
       SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
     Set<String> names =
         PermissionMembers.byName(guests, facts.inventory().guests().values()).keySet();
-    boolean hidden = !seesAllGuests(facts);
+    boolean hidden = !facts.inventory().rights().seesAllGuests();
     var all = new TreeMap<>(declared);
     all.replaceAll((id, entry) ->
         entry.absent()
@@ -160,10 +160,6 @@ final class PermissionRules implements CollectionRules {
     }
   }
 
-  private static boolean seesAllGuests(ObjectFacts facts) {
-    return facts.inventory().rights().hasBelow("/vms", "VM.Audit");
-  }
-
   @Override
   public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
     if (change.removes()) {
@@ -188,7 +184,7 @@ final class PermissionRules implements CollectionRules {
     List<Integer> vmids = named.getOrDefault(id.target(), List.of());
     if (vmids.isEmpty()) {
       return "no "
-          + (seesAllGuests(facts) ? "" : "visible ")
+          + (facts.inventory().rights().seesAllGuests() ? "" : "visible ")
           + "guest is named "
           + id.target()
           + NearestName.hint(id.target(), named.keySet());

@@ -123,7 +123,7 @@ final class BackupJobRules implements CollectionRules {
 
   /** Without Pool.Audit, Proxmox doesn't say which pool a guest is in. */
   private static boolean seesAllGuests(ObjectDifference change, AccessRights rights) {
-    return rights.hasBelow("/vms", "VM.Audit")
+    return rights.seesAllGuests()
         && Stream.of(change.before().get("pool"), change.after().get("pool"))
             .allMatch(pool -> pool == null || rights.has("/pool/" + pool, "Pool.Audit"));
   }

@@ -87,7 +87,7 @@ record MappingRules(String type) implements CollectionRules {
     before.forEach((node, entries) -> {
       List<Map<String, String>> kept = after.get(node);
       if (kept == null
-          && !(VmUsage.seesAllGuests(facts)
+          && !(facts.inventory().rights().seesAllGuests()
               && (facts.inventory().node(node) == null || facts.inventory().online(node)))) {
         review.risk("perhaps leave guests that PIVM can't read unable to start on {}", node);
       } else if (kept != null

@@ -16,9 +16,6 @@ import pivm.proxmox.config.GuestConfig;
 
 /** Finds the VMs and steps that use an object, by a test of their configuration. */
 record VmUsage(Predicate<GuestConfig> test) {
-  static boolean seesAllGuests(ObjectFacts facts) {
-    return facts.inventory().rights().hasBelow("/vms", "VM.Audit");
-  }
 
   private boolean uses(@Nullable GuestConfig config) {
     return config != null && test.test(config);
@@ -42,7 +39,7 @@ record VmUsage(Predicate<GuestConfig> test) {
   /** False only if all VMs can be read, and none of them uses the object or is going to. */
   boolean mayExist(ObjectFacts facts) {
     List<ObservedGuest> vms = vms(facts);
-    if (!seesAllGuests(facts)
+    if (!facts.inventory().rights().seesAllGuests()
         || !vms.stream().allMatch(vm -> facts.inventory().online(vm.node()))
         || !facts.steps(step -> step.makesGuest() || needs(step, facts.inventory())).isEmpty()) {
       return true;
@@ -56,7 +53,7 @@ record VmUsage(Predicate<GuestConfig> test) {
 
   /** Lets a removal wait for the VMs that give the object up, and blocks it if any keeps it. */
   void reviewRemoval(ObjectFacts facts, ObjectReview review) {
-    if (!seesAllGuests(facts)) {
+    if (!facts.inventory().rights().seesAllGuests()) {
       review.unread("the guests that may use it", "that requires VM.Audit on /vms");
     }
     List<ObservedGuest> vms = vms(facts);

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
@@ -78,8 +79,8 @@ final class ControllerRules implements CollectionRules {
           }
           if (!Objects.equals(own.get("asn"), other.get("asn"))
               && !Collections.disjoint(
-                  SdnFacts.nodes(own.get("nodes"), facts.inventory()),
-                  SdnFacts.nodes(other.get("nodes"), facts.inventory()))) {
+                  CollectionField.nodes(own.get("nodes"), facts.inventory()),
+                  CollectionField.nodes(other.get("nodes"), facts.inventory()))) {
             review.block(
                 "it shares a node with the EVPN controller " + id + ", so it needs the same asn");
           }

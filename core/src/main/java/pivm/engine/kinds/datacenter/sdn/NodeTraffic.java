@@ -56,7 +56,7 @@ record NodeTraffic(ObjectFacts facts, ObjectReview review) {
     if (bridge == null || tag.isEmpty()) {
       return;
     }
-    for (String node : SdnFacts.nodes(zone.get("nodes"), facts.inventory())) {
+    for (String node : CollectionField.nodes(zone.get("nodes"), facts.inventory())) {
       var own = new NodeInterfaces(of(node));
       Optional<String> lost = own.cutOffBy(bridge, tag);
       if (lost.isPresent()) {

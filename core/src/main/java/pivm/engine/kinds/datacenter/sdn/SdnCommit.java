@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
@@ -111,7 +112,7 @@ public final class SdnCommit extends StagedCommit {
         .forEach((vnet, fields) -> {
           Map<String, String> zone = zones.get(fields.getOrDefault("zone", ""));
           if (zone != null) {
-            bridges.put(vnet, SdnFacts.nodes(zone.get("nodes"), inventory));
+            bridges.put(vnet, CollectionField.nodes(zone.get("nodes"), inventory));
           }
         });
     return bridges;

@@ -2,7 +2,6 @@ package pivm.engine.kinds.datacenter.sdn;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +9,6 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
-import pivm.engine.model.inventory.Inventory;
 
 /** Looks SDN's objects up, as they are after a plan. */
 record SdnFacts(ObjectFacts facts) {
@@ -31,7 +29,7 @@ record SdnFacts(ObjectFacts facts) {
    */
   List<String> routers(Map<String, String> zone) {
     return "simple".equals(zone.get("type"))
-        ? nodes(zone.get("nodes"), facts.inventory())
+        ? CollectionField.nodes(zone.get("nodes"), facts.inventory())
         : List.copyOf(CollectionField.words(zone.get("exitnodes")));
   }
 
@@ -57,13 +55,5 @@ record SdnFacts(ObjectFacts facts) {
   boolean hasSubnets(String vnet) {
     return facts.reader().object(SdnRows.VNETS, vnet) != null
         && !facts.reader().objects(SdnRows.SUBNETS, vnet).isEmpty();
-  }
-
-  /** Returns the nodes that a zone's field {@code nodes} selects. */
-  static List<String> nodes(@Nullable String listed, Inventory inventory) {
-    Set<String> named = CollectionField.words(listed);
-    return inventory.nodes().keySet().stream()
-        .filter(node -> named.isEmpty() || named.contains(node))
-        .toList();
   }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
@@ -78,11 +79,11 @@ final class VnetRules implements CollectionRules {
       Inventory inventory = sdn.facts().inventory();
       users.confine(
           own,
-          SdnFacts.nodes(
+          CollectionField.nodes(
               new SdnFacts(ObjectFacts.now(SdnRows.VNETS, sdn.facts().reader()))
                   .ofZone(change.id(), "nodes"),
               inventory),
-          SdnFacts.nodes(
+          CollectionField.nodes(
               sdn.field(SdnRows.ZONES, change.after().getOrDefault("zone", ""), "nodes"),
               inventory));
     }

@@ -27,7 +27,7 @@ record VnetUsers(ObjectFacts facts, ObjectReview review) {
       return List.of();
     }
     Inventory inventory = facts.reader().inventory();
-    if (!inventory.rights().hasBelow("/vms", "VM.Audit")) {
+    if (!inventory.rights().seesAllGuests()) {
       review.unread("the guests that use it", "VM.Audit on /vms is missing");
     }
     return facts

@@ -90,10 +90,11 @@ final class ZoneRules implements CollectionRules {
       return;
     }
     List<String> lacking =
-        new ArrayList<>(SdnFacts.nodes(change.after().get("nodes"), facts.inventory()));
+        new ArrayList<>(CollectionField.nodes(change.after().get("nodes"), facts.inventory()));
     facts.reader().values(SdnRows.ZONES).values().stream()
         .filter(zone -> bridge.equals(zone.get("bridge")))
-        .forEach(zone -> lacking.removeAll(SdnFacts.nodes(zone.get("nodes"), facts.inventory())));
+        .forEach(
+            zone -> lacking.removeAll(CollectionField.nodes(zone.get("nodes"), facts.inventory())));
     lacking.removeIf(node ->
         !facts.inventory().online(node)
             || new NodeInterfaces(traffic.of(node)).has(bridge)
@@ -151,8 +152,8 @@ final class ZoneRules implements CollectionRules {
           "Proxmox can't change the ipam of a zone with subnets; remove them first, in an earlier run (if this plan removes them, apply again afterwards, or repeat the undo with the same run id)");
     }
     var users = new VnetUsers(facts, review);
-    List<String> before = SdnFacts.nodes(change.before().get("nodes"), facts.inventory());
-    List<String> after = SdnFacts.nodes(change.after().get("nodes"), facts.inventory());
+    List<String> before = CollectionField.nodes(change.before().get("nodes"), facts.inventory());
+    List<String> after = CollectionField.nodes(change.after().get("nodes"), facts.inventory());
     users.confine(vnets, before, after);
     boolean rewired = !HARMLESS.containsAll(change.written().keySet());
     if (rewired) {

@@ -127,17 +127,10 @@ final class StorageRules implements CollectionRules {
 
   /** Returns the nodes that must be queried to list all of a storage's volumes. */
   private static List<String> holders(ObjectDifference change, Inventory inventory) {
-    List<String> nodes = nodes(change.before(), inventory);
+    List<String> nodes = CollectionField.nodes(change.before().get("nodes"), inventory);
     return isShared(change.before()) && nodes.stream().anyMatch(inventory::online)
         ? nodes.stream().filter(inventory::online).limit(1).toList()
         : nodes;
-  }
-
-  private static List<String> nodes(Map<String, String> values, Inventory inventory) {
-    Set<String> named = CollectionField.words(values.get("nodes"));
-    return inventory.nodes().keySet().stream()
-        .filter(node -> named.isEmpty() || named.contains(node))
-        .toList();
   }
 
   private static boolean isShared(Map<String, String> values) {
@@ -329,9 +322,11 @@ final class StorageRules implements CollectionRules {
   private static void narrowing(ObjectDifference change, Inventory inventory, ObjectReview review) {
     SortedMap<String, String> after = change.after();
     List<String> remainingNodes =
-        "1".equals(after.get("disable")) ? List.of() : nodes(after, inventory);
+        "1".equals(after.get("disable"))
+            ? List.of()
+            : CollectionField.nodes(after.get("nodes"), inventory);
     if (!"1".equals(change.before().get("disable"))) {
-      nodes(change.before(), inventory).stream()
+      CollectionField.nodes(change.before().get("nodes"), inventory).stream()
           .filter(node -> !remainingNodes.contains(node))
           .forEach(node -> review.risk("make volumes unusable on {}", node));
     }
