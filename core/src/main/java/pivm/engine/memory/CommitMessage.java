@@ -18,7 +18,6 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.memory.ManifestParts.Part;
 import pivm.engine.model.inventory.RandomId;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.report.PrintableText;
 import pivm.engine.text.JsonParts;
 import pivm.engine.text.JsonTree;
 import pivm.proxmox.config.SecretText;
@@ -146,7 +145,11 @@ public final class CommitMessage {
         break;
       }
     }
-    return PrintableText.capitalized(subject);
+    return capitalized(subject);
+  }
+
+  private static String capitalized(String text) {
+    return Character.toUpperCase(text.charAt(0)) + text.substring(1);
   }
 
   private static String byVerb(List<Line> lines, Function<Line, String> words) {
@@ -170,8 +173,7 @@ public final class CommitMessage {
             + ":\n"
             + lines.stream()
                 .limit(MOST_LINES)
-                .map(one ->
-                    "- " + PrintableText.capitalized(one.verb().word()) + " " + one.object() + "\n")
+                .map(one -> "- " + capitalized(one.verb().word()) + " " + one.object() + "\n")
                 .collect(Collectors.joining())
             + (lines.size() > MOST_LINES ? "- and " + (lines.size() - MOST_LINES) + " more\n" : "");
   }
