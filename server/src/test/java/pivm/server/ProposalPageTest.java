@@ -409,14 +409,18 @@ class ProposalPageTest {
 
   @Test
   void aNewGuestGetsTheManifestsDefaultsAsOnTheCommandLine() throws Exception {
-    site.write(MANIFEST, "{\"defaults\": {\"cloud_init\": {\"user\": \"admin\"}}, \"guests\": []}");
-    site.lookAnew();
     Visitor root = site.root();
     String form =
-        root.form("/new") + "&what=add&of=420&hostname=ok&memory=512&bridge=vmbr0&template=";
-    assertThat(root.post("/new", form + "local:import/debian-13.qcow2").body())
+        root.form("/new")
+            + "&what=add&of=420&hostname=ok&memory=512&bridge=vmbr0&template=local:import/debian-13.qcow2";
+    String usual = "&quot;user&quot;: &quot;admin&quot;";
+    assertThat(root.post("/new", form).body()).contains(usual);
+
+    site.write(MANIFEST, "{\"defaults\": {\"cloud_init\": {\"user\": \"anna\"}}, \"guests\": []}");
+    site.lookAnew();
+    assertThat(root.post("/new", form).body())
         .contains("Changes in the manifests")
-        .doesNotContain("&quot;user&quot;: &quot;debian&quot;");
+        .doesNotContain(usual);
   }
 
   @Test
