@@ -36,7 +36,7 @@ class PlanTextTest {
             Needs approval
               - destroy    jenkins-old         scsi0, 32 GiB        vm 147, pve-3
                              1 snapshot is lost too. Last backup: 6 Nov, 41 days old. Never
-                             tested in a rehearsal.
+                             tested.
                              Up for 41 days: jenkins, ssh; ports tcp/22, tcp/8080.
               ! restart    db-01               memory 32 → 48 GiB   vm 203, pve-1
                              Up for 41 days: postgresql; ports tcp/5432. Last time it was
