@@ -83,7 +83,7 @@ record ChangesTool(ToolContext context) {
     }
     lines.addAll(listed);
     return ToolAnswer.of(AnswerPages.of(lines, cursor))
-        .with(Json.object().put("changes", Json.array(history.changes())).build());
+        .with("changes", Json.array(history.changes()));
   }
 
   /** Returns the guests with exactly this name or VMID; none if it is quick to read them all. */
@@ -133,7 +133,6 @@ record ChangesTool(ToolContext context) {
   }
 
   private static ToolAnswer reasons(List<String> lines) {
-    return ToolAnswer.of(AnswerPages.of(lines, ""))
-        .with(Json.object().put("reasons", Json.texts(lines)).build());
+    return ToolAnswer.of(AnswerPages.of(lines, "")).with("reasons", Json.texts(lines));
   }
 }

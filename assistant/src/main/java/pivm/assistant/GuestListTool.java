@@ -92,7 +92,7 @@ record GuestListTool(ToolContext context) {
     List<Json.Obj> rows =
         found.stream().map(guest -> row(guest, compared.state(guest.vmid())).build()).toList();
     return ToolAnswer.of(AnswerPages.of(lines, asked.text("cursor", "")))
-        .with(Json.object().put("guests", Json.array(rows)).build());
+        .with("guests", Json.array(rows));
   }
 
   private List<String> each(List<ObservedGuest> guests, GuestAspect aspect) {

@@ -59,6 +59,6 @@ record OutageTool(ToolContext context) {
               + NameList.some(stopped, MOST_NAMED));
     }
     lines.addAll(UntrustedText.unread(forecast.unread(), seen));
-    return ToolAnswer.of(lines).with(Json.object().put("outage", Json.texts(lines)).build());
+    return ToolAnswer.of(lines).with("outage", Json.texts(lines));
   }
 }

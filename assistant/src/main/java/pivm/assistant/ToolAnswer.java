@@ -39,4 +39,8 @@ public record ToolAnswer(String text, boolean error, Json.Obj data) {
   ToolAnswer with(Json.Obj structured) {
     return new ToolAnswer(text, error, structured);
   }
+
+  ToolAnswer with(String name, Json value) {
+    return with(data.with(name, value));
+  }
 }

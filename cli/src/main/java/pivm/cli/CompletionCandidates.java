@@ -27,12 +27,7 @@ import pivm.engine.model.manifest.edit.EntryFields;
  * Suggests declared guests and field names for shell completion. The suggestions come from the
  * manifests, because querying the cluster would take too long.
  */
-final class CompletionCandidates {
-  private final CommandCall call;
-
-  CompletionCandidates(CommandCall call) {
-    this.call = call;
-  }
+record CompletionCandidates(CommandCall call) {
 
   /**
    * Returns the candidates for the last word of a line.

@@ -21,14 +21,7 @@ import pivm.engine.store.FileFailure;
 import pivm.proxmox.ProxmoxException;
 
 /** Prints errors for the user. Shows a stack trace only with {@code --debug}. */
-final class ErrorReporter {
-  private final CommandEnvironment shell;
-  private final boolean debug;
-
-  ErrorReporter(CommandEnvironment shell, boolean debug) {
-    this.shell = shell;
-    this.debug = debug;
-  }
+record ErrorReporter(CommandEnvironment shell, boolean debug) {
 
   ExitCode report(Throwable thrown) {
     PivmException failure = explain(thrown);

@@ -25,7 +25,7 @@ import pivm.engine.report.ScreenStyle;
 import pivm.engine.report.WrappedText;
 
 /** Formats the help for a single command, and the overview of all commands. */
-final class HelpText {
+record HelpText(Terminal terminal, CommandCatalogue catalogue) {
   /** Fits a terminal of 80 columns and 24 lines, together with the next prompt. */
   private static final String OVERVIEW =
       """
@@ -54,14 +54,6 @@ final class HelpText {
       """;
 
   private static final Set<String> USUAL_VERBS = Set.of("list", "show", "add", "set", "remove");
-
-  private final Terminal terminal;
-  private final CommandCatalogue catalogue;
-
-  HelpText(Terminal terminal, CommandCatalogue catalogue) {
-    this.catalogue = catalogue;
-    this.terminal = terminal;
-  }
 
   /** Returns the help for a command, with examples. */
   String of(CommandEntry entry, CommandLine line) {

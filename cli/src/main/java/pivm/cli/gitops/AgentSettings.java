@@ -8,7 +8,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.manifests.SafeFile;
-import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.edit.SectionEditor;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.KitKeys;
@@ -78,18 +77,6 @@ final class AgentSettings {
     this.clusters = clusters;
     this.name = name;
     this.file = clusters.place(name);
-  }
-
-  /**
-   * Returns the name that is displayed for the cluster when the agent manages no other clusters.
-   */
-  static String cluster(Workspace settings) {
-    String endpoint = settings.settings().text(SettingKeys.ENDPOINT);
-    return endpoint == null ? "this node" : endpoint.replaceFirst("^https://", "");
-  }
-
-  Path file() {
-    return file;
   }
 
   /** Returns the cluster as configured in a draft settings file. */

@@ -2,6 +2,7 @@ package pivm.cli.gitops;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.connect.NodeAccess;
@@ -15,7 +16,7 @@ import pivm.gitops.cluster.ManagedClusters;
 import pivm.gitops.git.Commit;
 
 /** The repository that the selected cluster follows, as configured for this machine's agent. */
-public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
+public final class FollowedRepository implements FollowedCluster {
 
   @Override
   public @Nullable Workspace applied(CommandCall call) throws InterruptedException {
@@ -45,11 +46,8 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
 
   @Override
   public Workspace working(CommandCall call) throws InterruptedException {
-    ManagedCluster own = pivm.cli.plan.FollowedCluster.usesRepository(call) ? own(call) : null;
-    if (own == null) {
-      return call.workspace();
-    }
-    return reading(call, FollowedManifests.applied(own));
+    ManagedCluster own = FollowedCluster.usesRepository(call) ? own(call) : null;
+    return own == null ? call.workspace() : reading(call, FollowedManifests.applied(own));
   }
 
   private static Workspace reading(CommandCall call, FollowedManifests.CommitWorkspace applied) {
@@ -59,11 +57,8 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
 
   /** Like {@link #working}, for a command that must work without the managers' database. */
   public static Workspace lastKnown(CommandCall call) throws InterruptedException {
-    ManagedCluster own = pivm.cli.plan.FollowedCluster.usesRepository(call) ? own(call) : null;
-    if (own == null) {
-      return call.workspace();
-    }
-    return reading(call, FollowedManifests.lastKnown(own));
+    ManagedCluster own = FollowedCluster.usesRepository(call) ? own(call) : null;
+    return own == null ? call.workspace() : reading(call, FollowedManifests.lastKnown(own));
   }
 
   @Override

@@ -3,7 +3,6 @@ package pivm.cli.gitops;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
@@ -113,22 +112,14 @@ public final class GitopsConnectCommand implements Command {
               repository.address().name() + ": " + refused.reason() + ".",
               "Nothing was changed.");
         }
-        List<String> lines =
-            List.of(
+        new ServerKeys(call, prompt)
+            .awaitDeployKey(
                 "PIVM can't write to "
                     + repository.address().name()
                     + " yet. Add this key to the repository as a deploy key with write access:",
-                "",
-                "  " + key,
-                "",
-                "Usually at " + repository.address().keysPage());
-        if (!prompt.present()) {
-          throw new PivmException(ExitCode.NOT_PERMITTED, lines, refused);
-        }
-        lines.forEach(call::printProgress);
-        if (prompt.answer("\nPress Enter when you have added it. ") == null) {
-          throw new PivmException(ExitCode.UNCONFIRMED, "Nothing was changed.");
-        }
+                key,
+                repository.address(),
+                refused);
       }
     }
   }

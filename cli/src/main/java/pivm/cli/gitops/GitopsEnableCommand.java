@@ -263,21 +263,13 @@ public final class GitopsEnableCommand implements Command {
               address.name() + " can't be followed: " + refused.reason() + ".",
               "Nothing was changed.");
         }
-        List<String> lines =
-            List.of(
+        new ServerKeys(call, prompt)
+            .awaitDeployKey(
                 address.name()
                     + " can't be read yet. Add this key to the repository as a read-only deploy key:",
-                "",
-                "  " + key,
-                "",
-                "Usually at " + address.keysPage());
-        if (!prompt.present()) {
-          throw new PivmException(ExitCode.NOT_PERMITTED, lines, refused);
-        }
-        lines.forEach(call::printProgress);
-        if (prompt.answer("\nPress Enter when you have added it. ") == null) {
-          throw new PivmException(ExitCode.UNCONFIRMED, "Nothing was changed.");
-        }
+                key,
+                address,
+                refused);
       }
     }
   }

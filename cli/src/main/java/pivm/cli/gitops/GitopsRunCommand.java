@@ -15,7 +15,6 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.plan.result.PlanningResult;
-import pivm.engine.report.PrintableText;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.gitops.agent.GitAgents;
 import pivm.gitops.agent.SyncStatus;
@@ -117,8 +116,7 @@ public final class GitopsRunCommand implements Command {
       call.output().json(GitopsStatusCommand.form(cluster, status));
       return;
     }
-    call.output().line(PrintableText.line(cluster.sentence(status.sentence())));
-    status.details().forEach(one -> call.output().line("  " + PrintableText.line(one)));
+    GitopsStatusCommand.print(call, cluster, status);
   }
 
   /** Shows what the newest commit still asks for. */

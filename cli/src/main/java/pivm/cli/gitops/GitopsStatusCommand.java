@@ -88,8 +88,7 @@ public final class GitopsStatusCommand implements Command {
       return ClusterSelection.exit(status);
     }
     DateText dates = call.output().dates();
-    call.output().line(PrintableText.line(cluster.sentence(status.sentence())));
-    status.details().forEach(one -> call.output().line("  " + PrintableText.line(one)));
+    print(call, cluster, status);
     call.output().line("");
     GitSource source = records.ask(Following.KNOWN_SOURCE).orElse(null);
     TextTable.Builder table =
@@ -106,6 +105,11 @@ public final class GitopsStatusCommand implements Command {
     }
     call.output().table(table.row("Settings", cluster.file().toString()).build());
     return ClusterSelection.exit(status);
+  }
+
+  static void print(CommandCall call, ManagedCluster cluster, SyncStatus status) {
+    call.output().line(PrintableText.line(cluster.sentence(status.sentence())));
+    status.details().forEach(one -> call.output().line("  " + PrintableText.line(one)));
   }
 
   private static Json form(

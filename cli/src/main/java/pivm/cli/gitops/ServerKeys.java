@@ -13,6 +13,7 @@ import pivm.engine.PivmException;
 import pivm.engine.report.PrintableText;
 import pivm.engine.store.OwnerOnly;
 import pivm.gitops.git.GitAccess;
+import pivm.gitops.git.GitException;
 import pivm.gitops.git.RepositoryAddress;
 import pivm.proxmox.command.CommandRunner;
 import pivm.proxmox.command.NodeShell;
@@ -36,6 +37,18 @@ final class ServerKeys {
       run(null, "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "pivm", "-f", key.toString());
     }
     return run(null, "ssh-keygen", "-y", "-f", key.toString()).strip();
+  }
+
+  /** Shows the key that the repository lacks, and waits until a person has added it. */
+  void awaitDeployKey(String request, String key, RepositoryAddress address, GitException refused) {
+    List<String> lines = List.of(request, "", "  " + key, "", "Usually at " + address.keysPage());
+    if (!prompt.present()) {
+      throw new PivmException(ExitCode.NOT_PERMITTED, lines, refused);
+    }
+    lines.forEach(call::printProgress);
+    if (prompt.answer("\nPress Enter when you have added it. ") == null) {
+      throw new PivmException(ExitCode.UNCONFIRMED, "Nothing was changed.");
+    }
   }
 
   /**

@@ -26,13 +26,7 @@ import pivm.proxmox.GuestType;
  * {@code pivm guest set}: edits the entry of a declared guest, sends one of its secrets again, or
  * makes a one-time change to a guest that isn't in a manifest.
  */
-public final class GuestSetCommand implements Command {
-  private final FollowedCluster followed;
-
-  GuestSetCommand(FollowedCluster followed) {
-    this.followed = followed;
-    this.editing = new GuestAddCommand(false, followed);
-  }
+public record GuestSetCommand(FollowedCluster followed) implements Command {
 
   private static final String REFRESH = "--secret-refresh";
   private static final String DIRECT = "--direct";
@@ -46,8 +40,6 @@ public final class GuestSetCommand implements Command {
           "cloud_init.sshkeys", "sshkeys",
           "ssh_keys", "sshkeys",
           "sshkeys", "sshkeys");
-
-  private final GuestAddCommand editing;
 
   @Override
   public void declare(CommandOptions options) {
@@ -71,7 +63,9 @@ public final class GuestSetCommand implements Command {
     if (!fields) {
       throw call.parsed().usage("FIELD=VALUE is missing");
     }
-    return call.parsed().has(DIRECT) ? direct(call, guest(call)) : editing.run(call);
+    return call.parsed().has(DIRECT)
+        ? direct(call, guest(call))
+        : new GuestAddCommand(false, followed).run(call);
   }
 
   private int guest(CommandCall call) throws InterruptedException {

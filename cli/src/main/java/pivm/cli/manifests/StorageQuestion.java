@@ -16,14 +16,8 @@ import pivm.proxmox.ProxmoxException;
  * Chooses the storage for the disks of new guests. If the command line doesn't name one, suggests a
  * storage and asks the user.
  */
-public final class StorageQuestion {
+public record StorageQuestion(CommandCall call) {
   private static final String NONE = "none";
-
-  private final CommandCall call;
-
-  public StorageQuestion(CommandCall call) {
-    this.call = call;
-  }
 
   /**
    * @return null for no default

@@ -59,16 +59,15 @@ public final class BackupsCommand implements Command {
           Json.array(
               status.guests().values(),
               one ->
-                  (Json)
-                      serverText
-                          .json(one)
-                          .with("name", Json.of(one.guest().name()))
-                          .with(
-                              "failed",
-                              TroubleText.json(
-                                  Stream.concat(failed.stream(), onServers.stream())
-                                      .filter(risk -> risk.guests().contains(one.guest().vmid()))
-                                      .toList()))));
+                  serverText
+                      .json(one)
+                      .with("name", Json.of(one.guest().name()))
+                      .with(
+                          "failed",
+                          TroubleText.json(
+                              Stream.concat(failed.stream(), onServers.stream())
+                                  .filter(risk -> risk.guests().contains(one.guest().vmid()))
+                                  .toList()))));
     } else {
       failed.forEach(one ->
           output.line(

@@ -1,7 +1,6 @@
 package pivm.cli.nodes;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -207,12 +206,9 @@ public record HealthCommand(FollowedCluster followed) implements Command {
   }
 
   static Json form(List<UnreadPart> unread) {
-    List<Json> unknown = new ArrayList<>();
-    for (UnreadPart unseen : unread) {
-      unknown.add(
-          Json.object().put("subject", unseen.subject()).put("reason", unseen.reason()).build());
-    }
-    return Json.array(unknown);
+    return Json.array(
+        unread,
+        one -> Json.object().put("subject", one.subject()).put("reason", one.reason()).build());
   }
 
   private static Json.Builder form(ClusterHealth health) {

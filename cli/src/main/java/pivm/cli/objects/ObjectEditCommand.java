@@ -36,9 +36,7 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
               1,
               Integer.MAX_VALUE,
               "fields as in the manifest; FIELD= removes a value")
-          .fields(name ->
-              SecretEdits.isSecret(kind.entry(), name)
-                  || kind.format().fields().find(name) != null);
+          .fields(this::isField);
     } else {
       options
           .parameters(
@@ -52,14 +50,16 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
                   + (kind.equals(ResourceKinds.BACKUP_JOBS) && verb == Edit.Verb.CHANGE
                       ? ", vmid=+108 adds a guest, and vmid=-108 takes it out"
                       : ""))
-          .fields(name ->
-              SecretEdits.isSecret(kind.entry(), name)
-                  || kind.format().fields().find(name) != null);
+          .fields(this::isField);
     }
     if (kind.equals(ResourceKinds.IMAGES) && verb == Edit.Verb.CREATE) {
       options.flag("--vm", "without fields: find a cloud image instead of a container template");
     }
     EditFlow.declare(options);
+  }
+
+  private boolean isField(String name) {
+    return SecretEdits.isSecret(kind.entry(), name) || kind.format().fields().find(name) != null;
   }
 
   @Override

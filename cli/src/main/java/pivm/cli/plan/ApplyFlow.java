@@ -89,13 +89,6 @@ public final class ApplyFlow implements ApplyClient {
     return options.run(important).connection();
   }
 
-  /** Plans a request and applies it. */
-  public static ExitCode apply(CommandCall call, Request request) throws InterruptedException {
-    try (Manager manager = call.manager()) {
-      return new ApplyFlow(call, manager, request).apply();
-    }
-  }
-
   /** Restricts the apply so that it only runs the plan with this id. */
   public ApplyFlow of(@Nullable String plan) {
     awaited = plan;

@@ -299,10 +299,7 @@ public final class HistoryCommand implements Command {
         .put("message", outcome == null ? null : outcome.message())
         .put("command", step.intents().isEmpty() ? null : step.intents().getLast().command())
         .put("tasks", Json.texts(step.upids()))
-        .put(
-            "log",
-            Json.array(
-                outcome == null ? List.of() : outcome.log().stream().map(Json.Str::new).toList()))
+        .put("log", Json.texts(outcome == null ? List.of() : outcome.log()))
         .build();
   }
 }

@@ -20,9 +20,5 @@ public final class DisplayUnits {
     return share == null ? "" : Math.round(share * 100) + " %";
   }
 
-  public static @Nullable Double share(@Nullable Long part, @Nullable Long total) {
-    return part == null || total == null || total == 0 ? null : (double) part / total;
-  }
-
   private DisplayUnits() {}
 }

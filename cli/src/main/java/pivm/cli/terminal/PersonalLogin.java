@@ -91,11 +91,6 @@ public final class PersonalLogin {
     return logIn(ConfiguredEndpoints.named(call.workspace()), "--login USER@REALM").opener().get();
   }
 
-  /** Variant for an address that isn't in the settings. */
-  public Proxmox connect(Endpoint node) {
-    return logIn(node).opener().get();
-  }
-
   public OwnLogin logIn(Endpoint node) {
     return logIn(List.of(node), "--login USER@REALM");
   }

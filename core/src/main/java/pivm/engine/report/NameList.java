@@ -37,6 +37,12 @@ public final class NameList {
         : some(names, MOST_IN_SENTENCE - 1).replace(LineWrapper.TIE, ' ');
   }
 
+  /** Joins the first few parts, and only says that there are more. */
+  public static String first(List<String> parts, int most, String separator) {
+    return String.join(separator, parts.subList(0, Math.min(most, parts.size())))
+        + (parts.size() > most ? " and more" : "");
+  }
+
   /** The number of names in a consecutively numbered sequence. */
   private static int row(List<String> names, int from) {
     Matcher first = NUMBERED.matcher(names.get(from));

@@ -20,7 +20,6 @@ import pivm.engine.rails.Actor;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.PrintableText;
-import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.CreatedBackup;
 import pivm.engine.run.progress.RunEvent;
@@ -97,11 +96,6 @@ final class WatchedRun implements ApplyClient {
         backups.put(step.id(), volume);
       }
     }
-  }
-
-  @Override
-  public void settled(List<RunResumer.Report> reports) {
-    // Nothing to report: the outcome is recorded in the history of the interrupted run.
   }
 
   @Override

@@ -1,13 +1,11 @@
 package pivm.gitops.agent;
 
-import java.util.List;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.orders.apply.ApplyClient;
 import pivm.engine.orders.apply.PlanDecision;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.rails.review.ReviewedPlan;
-import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunEventListener;
@@ -46,11 +44,6 @@ final class UnattendedClient implements ApplyClient {
       throw new PivmException(ExitCode.FAILED, "This manager no longer has the cluster.");
     }
     lastCheck.run(waited);
-  }
-
-  @Override
-  public void settled(List<RunResumer.Report> reports) {
-    // Nothing to report: the outcome is recorded in the history of the interrupted run.
   }
 
   @Override

@@ -27,22 +27,14 @@ import pivm.server.service.Overview.Fact;
 import pivm.server.service.SearchResult.Other;
 
 /** Builds the images page, which lists each image with its locations. */
-final class ImageApi implements ManagedKinds.Source {
+record ImageApi(ClusterCache cache, TimeSource time) implements ManagedKinds.Source {
   /**
    * Images are downloaded from external servers, so those servers aren't queried on every page
    * view.
    */
   private static final Duration FRESH = Duration.ofMinutes(15);
 
-  private final ClusterCache cache;
-  private final TimeSource time;
-
   private record CachedStates(List<ImageState> states, Instant at) {}
-
-  ImageApi(ClusterCache cache, TimeSource time) {
-    this.cache = cache;
-    this.time = time;
-  }
 
   /** Finds images by search terms. Outdated image lists are refreshed in the background. */
   List<Other> find(AccessRights rights, Predicate<String> fits) {

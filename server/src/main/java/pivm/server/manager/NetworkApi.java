@@ -44,22 +44,13 @@ import pivm.server.service.PageRequest;
 import pivm.server.service.RequestResult;
 
 /** Handles the nodes' networks, including changes that are reverted unless a user confirms them. */
-final class NetworkApi implements ManagedKinds.Source {
+record NetworkApi(ManagerFactory managers, ClusterCache cache, TimeSource time)
+    implements ManagedKinds.Source {
   private static final Duration FRESH = Duration.ofSeconds(20);
 
   private static final PageRequest APPLY = new PageRequest(Action.APPLY_NETWORK, "", "");
   private static final String AUDIT = "Sys.Audit";
   private static final String MODIFY = "Sys.Modify";
-
-  private final ManagerFactory managers;
-  private final ClusterCache cache;
-  private final TimeSource time;
-
-  NetworkApi(ManagerFactory managers, ClusterCache cache, TimeSource time) {
-    this.managers = managers;
-    this.cache = cache;
-    this.time = time;
-  }
 
   /** Returns the network changes that are waiting for confirmation. */
   List<Unconfirmed> unconfirmed() {

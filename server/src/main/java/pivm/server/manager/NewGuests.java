@@ -31,21 +31,15 @@ import pivm.server.service.NewGuestView;
 import pivm.server.service.NewGuestView.Place;
 
 /** Lists the images, storages and nodes that are available for a new guest. */
-final class NewGuests {
+record NewGuests(ClusterCache cache) {
   private static final Duration FRESH = Duration.ofMinutes(2);
   private static final String TEMPLATE = "vztmpl";
 
   private static final Comparator<Place> MOST_FREE_FIRST =
       Comparator.comparingLong(Place::free).reversed().thenComparing(Place::name);
 
-  private final ClusterCache cache;
-
   private record CachedInventory(
       Inventory inventory, StoredFiles stored, int vmid, List<NewGuestView.Declared> declared) {}
-
-  NewGuests(ClusterCache cache) {
-    this.cache = cache;
-  }
 
   NewGuestView form(GuestOverview overview, AccessRights rights) {
     Inventory known = overview.view().planned().inventory();

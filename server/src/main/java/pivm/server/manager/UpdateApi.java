@@ -30,7 +30,7 @@ import pivm.server.service.UpdatesView;
  * Provides the pending updates for nodes and containers, and the results of the most recent
  * updates.
  */
-final class UpdateApi implements ManagedKinds.Source {
+record UpdateApi(ClusterCache cache) implements ManagedKinds.Source {
   private static final Duration FRESH = Duration.ofMinutes(2);
 
   /** Asking runs a command in each guest, so it is done rarely, and only for the page itself. */
@@ -39,13 +39,7 @@ final class UpdateApi implements ManagedKinds.Source {
   private static final String UNKNOWN = "unknown on ";
   private static final String ATTENTION = " attention";
 
-  private final ClusterCache cache;
-
   private record CachedUpdates(UpdateQueries.Schedule next, UpdateStatus status) {}
-
-  UpdateApi(ClusterCache cache) {
-    this.cache = cache;
-  }
 
   UpdatesView updates(AccessRights rights) {
     Inventory inventory = cache.view().planned().inventory();

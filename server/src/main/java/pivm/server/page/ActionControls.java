@@ -46,9 +46,7 @@ final class ActionControls {
         "<label>{}<select name=\"{}\">{}</select></label>",
         field.label(),
         name,
-        Html.each(
-            field.choices(),
-            one -> Html.of("<option value=\"{}\">{}</option>", one.value(), one.text())));
+        Html.each(field.choices(), one -> Controls.option(one.value(), one.text())));
   }
 
   private static Html box(Choice choice) {
@@ -74,12 +72,11 @@ final class ActionControls {
 
   /** The button that tries a plan on copies, or the reason why there is none. */
   static Html trial(PlanView.Trial trial) {
-    return Html.of(
-        "{}{}",
+    return Html.all(
         Html.onlyIf(
             trial.offered(),
             "<p class=\"with-note slim after\"><a class=\"button\" href=\"{}\">{}</a><small>uses isolated copies restored from the latest backups; the original guests aren’t changed</small></p>",
-            PageRequestForm.address(PageRequest.TRY_ALL),
+            PageRequest.TRY_ALL.address(),
             Action.TRY.title()),
         obstacle(trial.obstacle()));
   }

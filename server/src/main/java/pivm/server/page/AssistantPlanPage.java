@@ -48,10 +48,9 @@ public final class AssistantPlanPage {
         Html.each(effect.connections(), ConnectionFigure::ofPlan),
         // The safety rails don't require approval for these changes, but an assistant's plan does.
         Html.all(
-            List.of(
-                PlanPage.groups(effect.groups(), "Changes"),
-                PlanPage.consequences(effect.consequences()),
-                RootEffectList.of(effect.asRoot()))),
+            PlanPage.groups(effect.groups(), "Changes"),
+            PlanPage.consequences(effect.consequences()),
+            RootEffectList.of(effect.asRoot())),
         list("Permanent settings", effect.lasting()),
         list("Before you approve", effect.notes()),
         Html.ifAny(
@@ -61,12 +60,11 @@ public final class AssistantPlanPage {
   }
 
   private static Html list(String title, List<String> lines) {
-    return lines.isEmpty()
-        ? Html.NONE
-        : Html.of(
-            "<section class=\"panel padded\"><h2>{}</h2><ul class=\"list\">{}</ul></section>",
-            title,
-            Html.repeat("<li>{}</li>", lines));
+    return Html.onlyIf(
+        !lines.isEmpty(),
+        "<section class=\"panel padded\"><h2>{}</h2><ul class=\"list\">{}</ul></section>",
+        title,
+        Html.repeat("<li>{}</li>", lines));
   }
 
   private static Html form(AssistantPlan plan, Effect effect, PageFrame frame) {

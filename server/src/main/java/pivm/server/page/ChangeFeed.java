@@ -73,8 +73,7 @@ final class ChangeFeed {
   }
 
   private static Html list(LatestChanges changes, List<Html> items) {
-    return Html.of(
-        "{}{}",
+    return Html.all(
         Html.ifAny("<ol class=\"feed\">{}</ol>", Html.all(items)),
         changes.reading()
             ? READING
@@ -171,8 +170,7 @@ final class ChangeFeed {
     List<Html> all =
         line.values().stream().flatMap(one -> one.parts().stream()).map(ChangeFeed::value).toList();
     CommitLine commit = line.commit();
-    return Html.of(
-        "{}{}",
+    return Html.all(
         all.size() <= most + 1
             ? Html.all(all)
             : Html.of(

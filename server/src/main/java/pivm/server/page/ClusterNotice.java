@@ -25,8 +25,7 @@ final class ClusterNotice {
           worst,
           MomentText.past(past.seen()));
     }
-    return Html.of(
-        "{}{}",
+    return Html.all(
         Html.onlyIf(
             untold,
             "<aside class=\"as-of\" aria-label=\"Most urgent\"><strong>{}</strong> <a href=\"/\">See the overview</a></aside>",

@@ -117,15 +117,16 @@ public final class ClustersPage {
   }
 
   private Html balance(String only) {
-    List<Html> links = new ArrayList<>();
-    groups.forEach((group, clusters) ->
-        links.add(
-            Html.of(
-                "<a href=\"/clusters?only={}\"{}>{} <b>{}</b></a>",
-                word(group),
-                current(word(group).equals(only)),
-                label(group),
-                clusters.size())));
+    Html links =
+        Html.each(
+            groups,
+            (group, clusters) ->
+                Html.of(
+                    "<a href=\"/clusters?only={}\"{}>{} <b>{}</b></a>",
+                    word(group),
+                    current(word(group).equals(only)),
+                    label(group),
+                    clusters.size()));
     int guests =
         groups.values().stream()
             .flatMap(one -> one.values().stream())
@@ -135,7 +136,7 @@ public final class ClustersPage {
         "<nav class=\"balance\" aria-label=\"Clusters by state\"><a class=\"all\" href=\"/clusters\"{}><b>{}</b> clusters</a>{}<a href=\"/clusters?q=\">List {}</a></nav>",
         current(only.isEmpty()),
         count,
-        Html.all(links),
+        links,
         NumberText.of(guests, "guest"));
   }
 

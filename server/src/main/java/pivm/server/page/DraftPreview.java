@@ -44,8 +44,7 @@ public record DraftPreview(
   /** Its button for a proposal submits the form {@code entry}. */
   Html shown() {
     if (plan != null) {
-      return Html.of(
-          "{}{}",
+      return Html.all(
           PlanPage.ofEdit(plan, frame, FormValues.NOTHING),
           Html.when(ending == EditEnding.APPLY_OR_PROPOSE, propose("")));
     }
@@ -56,14 +55,13 @@ public record DraftPreview(
     if (!draft.problems().isEmpty()) {
       return problems(draft);
     }
-    return Html.of(
-        "{}{}{}",
+    return Html.all(
         draft.lines().isEmpty()
             ? new Html("<h2>After the merge</h2>")
             : Html.of("<h2>Changes in git</h2>{}", diff(draft.lines())),
         draft.groups().isEmpty()
             ? new Html("<p class=\"after\">No guest changes.</p>")
-            : Html.of("{}{}", plan(draft), ConnectionFigure.ofPlan(draft.connections())),
+            : Html.all(plan(draft), ConnectionFigure.ofPlan(draft.connections())),
         propose("main"));
   }
 

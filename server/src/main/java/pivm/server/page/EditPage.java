@@ -21,8 +21,7 @@ public final class EditPage {
         seen.name(),
         null,
         preview,
-        Html.of(
-            "{}{}", FieldInputs.hidden("what", "set"), new FieldInputs(preview.sent()).of(seen)));
+        Html.all(FieldInputs.hidden("what", "set"), new FieldInputs(preview.sent()).of(seen)));
   }
 
   public static Html adding(int vmid, Hardware hardware, EditView seen, DraftPreview preview) {
@@ -32,8 +31,7 @@ public final class EditPage {
         seen.name(),
         hardware,
         preview,
-        Html.of(
-            "{}{}{}",
+        Html.all(
             FieldInputs.hidden("what", "hardware"),
             FieldInputs.hidden(ADD, hardware.word()),
             Html.all(
@@ -59,26 +57,21 @@ public final class EditPage {
 <nav class="sections" aria-label="Forms of this guest">{}{}{}</nav>
 <header class="lead"><h1>{}</h1><p><a href="/guests/{}">Back to {}</a></p></header>{}
 """,
-        link(address, "Settings", shown == null),
+        Controls.tab(address, "Settings", shown == null),
         Html.all(
             Stream.of(Hardware.values())
                 .map(one ->
-                    link(
+                    Controls.tab(
                         address + "?" + ADD + "=" + one.word(),
                         "Add a " + one.noun(),
                         one == shown))
                 .toList()),
-        link(RuleForm.address(Integer.toString(vmid)), "Add a firewall rule", false),
+        Controls.tab(RuleForm.address(Integer.toString(vmid)), "Add a firewall rule", false),
         shown == null ? "Change " + name : "Add a " + shown.noun() + " to " + name,
         vmid,
         name,
         preview.beside(
-            address, Html.of("{}{}", FieldInputs.hidden("of", Integer.toString(vmid)), fields)));
-  }
-
-  private static Html link(String address, String text, boolean current) {
-    return Html.of(
-        "<a href=\"{}\"{}>{}</a>", address, Html.onlyIf(current, " aria-current=\"page\""), text);
+            address, Html.all(FieldInputs.hidden("of", Integer.toString(vmid)), fields)));
   }
 
   private EditPage() {}

@@ -85,8 +85,7 @@ public record FieldInputs(FormValues sent) {
   }
 
   Html of(EditView form) {
-    return Html.of(
-        "{}{}",
+    return Html.all(
         all(form.common()),
         Html.onlyIf(
             !form.rare().isEmpty(),
@@ -105,8 +104,7 @@ public record FieldInputs(FormValues sent) {
     // A value that somebody else has changed since then must not count as this user's edit.
     String was = sent.all(OLD + name).isEmpty() ? field.value() : sent.text(OLD + name);
     Html label = Html.of("{} <code>{}</code>", field.label(), name);
-    Html rest =
-        Html.of("{}{}", hidden(OLD + name, was), Html.ifAny("<small>{}</small>", field.hint()));
+    Html rest = Html.all(hidden(OLD + name, was), Html.ifAny("<small>{}</small>", field.hint()));
     if (field.layout() == Layout.TEXT || field.layout() == Layout.ONE_OF) {
       return Html.of(
           "<p{}><label>{}{}</label>{}</p>",
@@ -186,12 +184,7 @@ public record FieldInputs(FormValues sent) {
         name,
         Html.each(
             FormField.text("", "", value).oneOf(field.choices()).choices(),
-            one ->
-                Html.of(
-                    "<option value=\"{}\"{}>{}</option>",
-                    one.value(),
-                    Html.onlyIf(one.value().equals(value), " selected"),
-                    one.text())));
+            one -> Controls.option(one.value(), one.text(), value)));
   }
 
   static Html hidden(String name, String value) {

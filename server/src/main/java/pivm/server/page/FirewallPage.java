@@ -1,7 +1,5 @@
 package pivm.server.page;
 
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import pivm.engine.model.manifest.PromiseResult;
 import pivm.engine.model.plan.CountedNouns;
@@ -40,11 +38,7 @@ public final class FirewallPage {
   }
 
   static String address(String from, String to) {
-    return PATH + "?from=" + encoded(from) + "&to=" + encoded(to);
-  }
-
-  private static String encoded(String text) {
-    return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    return PATH + "?from=" + GuestsPage.query(from) + "&to=" + GuestsPage.query(to);
   }
 
   private static Html form(Search search) {
@@ -68,7 +62,7 @@ public final class FirewallPage {
     ConnectionPicture picture = seen.picture();
     int before = (picture.page() - 1) * ConnectionPicture.PAGE_SIZE;
     String link =
-        address(search.from(), search.to()) + "&port=" + encoded(search.port()) + "&page=";
+        address(search.from(), search.to()) + "&port=" + GuestsPage.query(search.port()) + "&page=";
     return Html.of(
         "<p class=\"row\">{}{}{}{}</p>",
         Html.onlyIf(
@@ -77,13 +71,9 @@ public final class FirewallPage {
             before + 1,
             before + picture.receivers().size(),
             NumberText.of(picture.groups())),
-        Html.when(before > 0, button(link + (picture.page() - 1), "Previous")),
-        Html.when(picture.hasMore(), button(link + (picture.page() + 1), "Next")),
-        Html.when(!seen.answers().isEmpty(), button(PATH, "Show all groups")));
-  }
-
-  private static Html button(String address, String text) {
-    return Html.of("<a class=\"button\" href=\"{}\">{}</a>", address, text);
+        Html.when(before > 0, Controls.button(link + (picture.page() - 1), "Previous")),
+        Html.when(picture.hasMore(), Controls.button(link + (picture.page() + 1), "Next")),
+        Html.when(!seen.answers().isEmpty(), Controls.button(PATH, "Show all groups")));
   }
 
   private static Html promise(PromiseResult result) {

@@ -40,11 +40,10 @@ final class GuestConfiguration {
         rows(),
         places(),
         gaps(seen.reasons()),
-        seen.left().isEmpty()
-            ? Html.NONE
-            : Html.of(
-                "<p class=\"small soft after\">These fields aren’t declared, so PIVM doesn’t compare them: {}</p>",
-                String.join(", ", seen.left())));
+        Html.onlyIf(
+            !seen.left().isEmpty(),
+            "<p class=\"small soft after\">These fields aren’t declared, so PIVM doesn’t compare them: {}</p>",
+            String.join(", ", seen.left())));
   }
 
   private Html places() {

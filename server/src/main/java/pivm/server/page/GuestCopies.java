@@ -78,8 +78,7 @@ final class GuestCopies {
     if (points.isEmpty()) {
       return Html.of("<p class=\"copy soft\">{}</p>", guest.unseen() != null ? "unknown" : none);
     }
-    return Html.of(
-        "{}{}",
+    return Html.all(
         FoldedList.of("", points.stream().limit(MOST).map(this::row).toList(), SHOWN),
         Html.onlyIf(
             points.size() > MOST,

@@ -49,7 +49,7 @@ record GuestForms(GuestView seen, PageFrame frame) {
   static Html button(Action verb, String kind, Html inside) {
     return Html.of(
         "<button name=\"do\" value=\"{}\"{}>{}</button>",
-        PageRequestForm.word(verb),
+        verb.word(),
         Html.ifAny(" class=\"{}\"", kind),
         inside);
   }

@@ -51,8 +51,8 @@ final class GuestNotices {
   }
 
   Html render() {
-    Html all = Html.of("{}{}{}", troubles(), hold(), answer());
-    return Html.onlyIf(!all.equals(Html.NONE), "<div class=\"guest-notices\">{}</div>", all);
+    return Html.ifAny(
+        "<div class=\"guest-notices\">{}</div>", Html.all(troubles(), hold(), answer()));
   }
 
   private Html troubles() {
@@ -100,8 +100,7 @@ final class GuestNotices {
           differ.stream()
               .collect(Collectors.partitioningBy(one -> requested.fields().contains(one.name())));
       List<Field> manual = parts.getOrDefault(false, List.of());
-      return Html.of(
-          "{}{}",
+      return Html.all(
           requested(requested, parts.getOrDefault(true, List.of()), notes),
           Html.when(!manual.isEmpty(), manual(manual, List.of())));
     }

@@ -199,20 +199,15 @@ public final class GuestPage {
 
   private Html folds(GuestAccess access) {
     return Html.all(
-        List.of(
-            fold("settings", "All settings, and who set them", GuestConfiguration.of(forms)),
-            Html.when(
-                !seen.plan().isBlank(),
-                fold(
-                    "steps",
-                    "What the plan does to this guest, step by step",
-                    Html.of("<pre>{}</pre>", seen.plan()))),
+        fold("settings", "All settings, and who set them", GuestConfiguration.of(forms)),
+        Html.when(
+            !seen.plan().isBlank(),
             fold(
-                "access",
-                "Connections and permissions",
-                ReasonTables.ofGuest(access, guest.vmid())),
-            Html.when(
-                !seen.history().isEmpty(), fold("runs", "Runs", Pages.past(seen.history())))));
+                "steps",
+                "What the plan does to this guest, step by step",
+                Html.of("<pre>{}</pre>", seen.plan()))),
+        fold("access", "Connections and permissions", ReasonTables.ofGuest(access, guest.vmid())),
+        Html.when(!seen.history().isEmpty(), fold("runs", "Runs", Pages.past(seen.history()))));
   }
 
   /** Browsers unfold it for a link to its content. */

@@ -1,6 +1,5 @@
 package pivm.server.page;
 
-import java.util.List;
 import pivm.engine.model.action.Action;
 import pivm.engine.report.GuestState;
 import pivm.server.service.ActionForm;
@@ -49,8 +48,7 @@ final class GuestPower {
 
   private Html power() {
     return guest.running()
-        ? Html.of(
-            "{}{}",
+        ? Html.all(
             forms.form(
                 "",
                 GuestForms.button(
@@ -98,14 +96,13 @@ final class GuestPower {
   private Html more() {
     Html items =
         Html.all(
-            List.of(
-                Html.onlyIf(forms.mayEdit(), "<a href=\"{}\">Change</a>", forms.editAddress()),
-                Html.each(seen.forms(), ActionControls::form),
-                hold(),
-                Html.when(switches() && guest.running(), powerOff()),
-                Html.when(
-                    forms.mayEdit() && seen.destroys(),
-                    forms.preview("state", "absent", "loss", "Destroy…"))));
+            Html.onlyIf(forms.mayEdit(), "<a href=\"{}\">Change</a>", forms.editAddress()),
+            Html.each(seen.forms(), ActionControls::form),
+            hold(),
+            Html.when(switches() && guest.running(), powerOff()),
+            Html.when(
+                forms.mayEdit() && seen.destroys(),
+                forms.preview("state", "absent", "loss", "Destroy…")));
     return Html.when(
         !items.equals(Html.NONE), menu("", Html.of("{}More", Icons.icon("i-down")), items));
   }

@@ -53,7 +53,7 @@ final class GuestTable {
                 row(
                     one,
                     box(one),
-                    Html.of("{}{}", load(one, byGuest.get(one.vmid())), address(one, found, frame)),
+                    Html.all(load(one, byGuest.get(one.vmid())), address(one, found, frame)),
                     found.failedBackups().contains(one.vmid())
                         ? new Html("<b class=\"loss\">backup failed</b> · ")
                         : trouble(byGuest.get(one.vmid()))))
@@ -162,14 +162,13 @@ final class GuestTable {
           case DECLINED -> "See plan";
           case SYNC, SCHEDULED, HELD, FOREIGN, UNKNOWN -> "";
         };
-    return word.isEmpty()
-        ? Html.NONE
-        : Html.of(
-            "<a href=\"{}\" aria-label=\"{}: {}\">{}</a>",
-            state == GuestState.APPROVAL ? "/plan" : guest.path(),
-            word,
-            guest.name(),
-            word);
+    return Html.onlyIf(
+        !word.isEmpty(),
+        "<a href=\"{}\" aria-label=\"{}: {}\">{}</a>",
+        state == GuestState.APPROVAL ? "/plan" : guest.path(),
+        word,
+        guest.name(),
+        word);
   }
 
   private GuestTable() {}

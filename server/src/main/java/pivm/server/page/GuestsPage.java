@@ -33,11 +33,10 @@ public final class GuestsPage {
         found.guests().isEmpty() ? hint(search) : selectable(found, frame),
         found.pages() == 1 ? Html.NONE : turning(found),
         found.map().isEmpty() ? Html.NONE : NodeMap.found(found.map(), search.words().strip()),
-        found.runs().isEmpty()
-            ? Html.NONE
-            : Html.of(
-                "<section class=\"panel padded\"><h2>Runs</h2>{}</section>",
-                Pages.past(found.runs())));
+        Html.onlyIf(
+            !found.runs().isEmpty(),
+            "<section class=\"panel padded\"><h2>Runs</h2>{}</section>",
+            Pages.past(found.runs())));
   }
 
   private static Html hint(SearchQuery search) {
@@ -74,12 +73,11 @@ public final class GuestsPage {
   }
 
   private static Html nodes(List<String> nodes) {
-    return nodes.isEmpty()
-        ? Html.NONE
-        : Html.of(
-            "<p class=\"words\"><strong>{}</strong>{}</p>",
-            CountedNouns.of(nodes.size(), "node"),
-            Html.each(nodes, node -> Html.of("<a href=\"/nodes/{}\">{}</a>", node, node)));
+    return Html.onlyIf(
+        !nodes.isEmpty(),
+        "<p class=\"words\"><strong>{}</strong>{}</p>",
+        CountedNouns.of(nodes.size(), "node"),
+        Html.each(nodes, node -> Html.of("<a href=\"/nodes/{}\">{}</a>", node, node)));
   }
 
   private static Html others(List<Other> others) {
@@ -125,10 +123,7 @@ public final class GuestsPage {
   }
 
   private static Html link(SearchResult found, int page, String text) {
-    return Html.of(
-        "<a class=\"button\" href=\"{}\">{}</a>",
-        address(found.search(), page, found.search().order()),
-        text);
+    return Controls.button(address(found.search(), page, found.search().order()), text);
   }
 
   static String address(SearchQuery search, int page, SearchQuery.Order order) {

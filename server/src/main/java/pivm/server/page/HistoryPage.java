@@ -99,24 +99,17 @@ public final class HistoryPage {
             "<input type=\"hidden\" name=\"vmid\" value=\"{}\">",
             search.vmid()),
         search.words(),
-        Html.each(people, one -> option(one, one.isEmpty() ? "by anyone" : one, search.by())),
+        Html.each(
+            people, one -> Controls.option(one, one.isEmpty() ? "by anyone" : one, search.by())),
         Html.all(
             Stream.of(0, 1, 7, 30, search.days())
                 .distinct()
-                .map(days -> option(days, period(days), search.days()))
+                .map(days -> Controls.option(days, period(days), search.days()))
                 .toList()));
   }
 
   private static String period(int days) {
     return days == 0 ? "at any time" : days == 1 ? "last 24 hours" : "last " + days + " days";
-  }
-
-  private static Html option(Object value, String text, Object chosen) {
-    return Html.of(
-        "<option value=\"{}\"{}>{}</option>",
-        value,
-        Html.onlyIf(value.equals(chosen), " selected"),
-        text);
   }
 
   private static Html waiting(List<Wait> waits) {
@@ -156,10 +149,9 @@ public final class HistoryPage {
     Map<String, List<ChangeLine>> days = new LinkedHashMap<>();
     lines.forEach(
         line -> days.computeIfAbsent(MomentText.date(line.at()), _ -> new ArrayList<>()).add(line));
-    List<Html> sections = new ArrayList<>();
-    days.forEach((date, own) ->
-        sections.add(section(MomentText.dayName(own.getFirst().at()), date, folded(own, frame))));
-    return Html.all(sections);
+    return Html.each(
+        days,
+        (date, own) -> section(MomentText.dayName(own.getFirst().at()), date, folded(own, frame)));
   }
 
   private static Html section(String title, String detail, List<Html> rows) {

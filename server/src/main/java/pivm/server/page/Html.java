@@ -1,6 +1,9 @@
 package pivm.server.page;
 
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import pivm.engine.report.PrintableText;
 
@@ -46,6 +49,10 @@ public record Html(String markup) {
     return new Html(markup.toString());
   }
 
+  public static Html all(Html... pieces) {
+    return all(List.of(pieces));
+  }
+
   /** Returns the HTML if the condition is true; otherwise returns an empty fragment. */
   public static Html when(boolean condition, Html piece) {
     return condition ? piece : NONE;
@@ -64,6 +71,11 @@ public record Html(String markup) {
   /** Renders the items one after the other. */
   public static <T> Html each(Collection<T> items, Function<? super T, Html> render) {
     return all(items.stream().map(render).toList());
+  }
+
+  /** Renders a map's entries one after the other. */
+  public static <K, V> Html each(Map<K, V> items, BiFunction<? super K, ? super V, Html> render) {
+    return each(items.entrySet(), item -> render.apply(item.getKey(), item.getValue()));
   }
 
   /** Repeats a template for each value. */

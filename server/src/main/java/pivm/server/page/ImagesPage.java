@@ -1,7 +1,6 @@
 package pivm.server.page;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,10 +77,12 @@ public final class ImagesPage {
   private static Html storages(List<ImagePlace> places) {
     Map<String, Integer> widths = new LinkedHashMap<>();
     places.forEach(place -> widths.merge(place.storage(), 1, Integer::sum));
-    List<Html> heads = new ArrayList<>();
-    widths.forEach((storage, width) ->
-        heads.add(Html.of("<th colspan=\"{}\" class=\"span\">{}</th>", width, storage)));
-    return Html.of("<tr><th colspan=\"2\"></th>{}<th colspan=\"3\"></th></tr>", Html.all(heads));
+    return Html.of(
+        "<tr><th colspan=\"2\"></th>{}<th colspan=\"3\"></th></tr>",
+        Html.each(
+            widths,
+            (storage, width) ->
+                Html.of("<th colspan=\"{}\" class=\"span\">{}</th>", width, storage)));
   }
 
   private static Html place(ImagePlace place) {
@@ -138,9 +139,11 @@ public final class ImagesPage {
   }
 
   private static Html obsolete(List<Image> old) {
-    List<Html> lines =
-        old.stream()
-            .map(image ->
+    return Html.ifAny(
+        "<section class=\"panel padded\"><h2>Obsolete</h2><ul class=\"list tight\">{}</ul></section>",
+        Html.each(
+            old,
+            image ->
                 Html.of(
                     "<li class=\"done two\"><div><strong>{}</strong> <span class=\"soft\">{},"
                         + " {}</span></div><span class=\"soft\">{}</span></li>",
@@ -151,11 +154,7 @@ public final class ImagesPage {
                             .map(spot -> Objects.toString(spot.place(), ""))
                             .toList()),
                     SpelledNumbers.roughly(image.size()),
-                    image.note()))
-            .toList();
-    return Html.ifAny(
-        "<section class=\"panel padded\"><h2>Obsolete</h2><ul class=\"list tight\">{}</ul></section>",
-        Html.all(lines));
+                    image.note())));
   }
 
   private static Html fetch(long missing) {
@@ -164,7 +163,7 @@ public final class ImagesPage {
         : Html.of(
             "<section class=\"panel padded\"><h2>Fetch now</h2><p class=\"with-note\"><a class=\"button\""
                 + " href=\"{}\">Fetch {}</a><small>Shows the download sources first. No guests are changed.</small></p></section>",
-            PageRequestForm.address(new PageRequest(Action.FETCH_IMAGES, "", "")),
+            new PageRequest(Action.FETCH_IMAGES, "", "").address(),
             CountedNouns.of(missing, "file"));
   }
 

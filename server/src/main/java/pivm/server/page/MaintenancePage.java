@@ -184,8 +184,7 @@ public final class MaintenancePage {
             move.method() == MoveMethod.SHUT_DOWN,
             "Shut down",
             "until " + seen.node() + " is back"),
-        Html.of(
-            "{}{}",
+        Html.all(
             radio(
                 name,
                 "no",
@@ -220,19 +219,20 @@ public final class MaintenancePage {
             .filter(GuestMoveView::moves)
             .collect(
                 Collectors.groupingBy(GuestMoveView::route, TreeMap::new, Collectors.toList()));
-    List<Html> rows = new ArrayList<>();
-    routes.forEach((route, moves) ->
-        rows.add(
-            Html.of(
-                "<tr><th scope=\"row\">{}</th><td>{}</td><td>{}</td></tr>",
-                route,
-                names(moves, false),
-                names(moves, true))));
+    Html rows =
+        Html.each(
+            routes,
+            (route, moves) ->
+                Html.of(
+                    "<tr><th scope=\"row\">{}</th><td>{}</td><td>{}</td></tr>",
+                    route,
+                    names(moves, false),
+                    names(moves, true)));
     return Html.ifAny(
         "<section class=\"panel padded part\"><h2>Where the guests go</h2><table><thead><tr><th"
             + " scope=\"col\">Node</th><th scope=\"col\">Move and keep running</th><th"
             + " scope=\"col\">Restart</th></tr></thead><tbody>{}</tbody></table></section>",
-        Html.all(rows));
+        rows);
   }
 
   private static String names(List<GuestMoveView> moves, boolean restarts) {

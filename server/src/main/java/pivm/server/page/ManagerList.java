@@ -23,21 +23,21 @@ public final class ManagerList {
         byManager.computeIfAbsent(view.owner(), _ -> new ArrayList<>()).add(cluster);
       }
     });
-    List<Html> rows = new ArrayList<>();
-    byManager.forEach((name, own) ->
-        rows.add(
-            Html.of(
-                "<tr><td><strong>{}</strong></td><td>{}</td></tr>",
-                name.isEmpty() ? "No manager" : name,
-                String.join(", ", own))));
+    Html rows =
+        Html.each(
+            byManager,
+            (name, own) ->
+                Html.of(
+                    "<tr><td><strong>{}</strong></td><td>{}</td></tr>",
+                    name.isEmpty() ? "No manager" : name,
+                    String.join(", ", own)));
     Instant away = views.isEmpty() ? null : views.firstEntry().getValue().databaseAway();
-    return Html.of(
-        "{}{}{}",
+    return Html.all(
         away == null ? Html.NONE : outage(away, "This list shows what was known before."),
         clusters,
         Html.ifAny(
             "<section class=\"panel padded calm-clusters\"><h2>Managers</h2><table><thead><tr><th scope=\"col\">Manager</th><th scope=\"col\">Clusters that you are logged in to</th></tr></thead><tbody>{}</tbody></table></section>",
-            Html.all(rows)));
+            rows));
   }
 
   static Html outage(Instant since, String age) {

@@ -44,14 +44,14 @@ public record Navigation(List<Section> all) {
     return Html.all(
         Stream.of(Tab.values())
             .map(tab ->
-                link(
-                    of(tab).getFirst(),
-                    has(tab, path),
+                Controls.tab(
+                    of(tab).getFirst().path(),
                     Html.of(
                         "{}{}{}",
                         Icons.icon(tab.icon),
                         tab.title,
-                        Html.when(has(tab, PLAN), questions(banner)))))
+                        Html.when(has(tab, PLAN), questions(banner))),
+                    has(tab, path)))
             .toList());
   }
 
@@ -89,26 +89,16 @@ public record Navigation(List<Section> all) {
         sections.stream()
             .filter(one -> hasProposals || !one.path().equals(PROPOSALS))
             .map(one ->
-                link(
-                    one,
-                    one.path().equals(path),
+                Controls.tab(
+                    one.path(),
                     Html.of(
-                        "{}{}",
-                        one.title(),
-                        Html.when(one.path().equals(PLAN), questions(banner)))))
+                        "{}{}", one.title(), Html.when(one.path().equals(PLAN), questions(banner))),
+                    one.path().equals(path)))
             .toList());
   }
 
   private static Html questions(PageHeader banner) {
     return Html.onlyIf(
         banner.questions() > 0, " <b title=\"need approval\">{}</b>", banner.questions());
-  }
-
-  private static Html link(Section target, boolean isCurrent, Html label) {
-    return Html.of(
-        "<a href=\"{}\"{}>{}</a>",
-        target.path(),
-        Html.onlyIf(isCurrent, " aria-current=\"page\""),
-        label);
   }
 }

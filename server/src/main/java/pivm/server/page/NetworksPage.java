@@ -84,10 +84,8 @@ public final class NetworksPage {
             ? Html.of(
                 "<a class=\"button main\" href=\"/networks/{}\">Check and confirm</a>", node.name())
             : node.reverts()
-                ? Html.of(
-                    "<a class=\"button\" href=\"{}\">Revert</a>",
-                    PageRequestForm.address(
-                        new PageRequest(Action.REVERT_NETWORK, node.name(), "")))
+                ? Controls.button(
+                    new PageRequest(Action.REVERT_NETWORK, node.name(), "").address(), "Revert")
                 : Html.NONE);
   }
 
@@ -107,21 +105,19 @@ public final class NetworksPage {
   }
 
   private static Html next(List<Node> differ) {
-    List<Html> nodes =
-        differ.stream()
-            .map(node ->
-                Html.of(
-                    "<h3 class=\"after\">{}</h3><ul>{}</ul>",
-                    node.name(),
-                    Html.repeat("<li>{}</li>", node.differences())))
-            .toList();
     return Html.of(
         """
         <section class="panel padded"><h2>Differences</h2>{}
         <p class="with-note after"><a class="button" href="{}">Review and apply</a><small>Shows what could go wrong, and asks you to approve each node’s change.</small></p></section>
         """,
-        Html.all(nodes),
-        PageRequestForm.address(new PageRequest(Action.APPLY_NETWORK, "", "")));
+        Html.each(
+            differ,
+            node ->
+                Html.of(
+                    "<h3 class=\"after\">{}</h3><ul>{}</ul>",
+                    node.name(),
+                    Html.repeat("<li>{}</li>", node.differences()))),
+        new PageRequest(Action.APPLY_NETWORK, "", "").address());
   }
 
   static long left(Unconfirmed open) {

@@ -1,6 +1,5 @@
 package pivm.server.page;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +30,7 @@ public final class NewGuestPage {
         "<header class=\"lead\"><h1>New guest</h1></header>{}",
         preview.beside(
             "/new",
-            Html.of(
-                "{}{}", FieldInputs.hidden("what", "add"), new NewGuestPage(seen, sent).fields())));
+            Html.all(FieldInputs.hidden("what", "add"), new NewGuestPage(seen, sent).fields())));
   }
 
   static Html button() {
@@ -122,29 +120,28 @@ public final class NewGuestPage {
   }
 
   private Html group(String title, List<String> volumes) {
-    return volumes.isEmpty()
-        ? Html.NONE
-        : Html.of(
-            "<optgroup label=\"{}\">{}</optgroup>",
-            title,
-            Html.each(volumes, one -> option("template", one, one.replaceFirst(".*/", ""))));
+    return Html.onlyIf(
+        !volumes.isEmpty(),
+        "<optgroup label=\"{}\">{}</optgroup>",
+        title,
+        Html.each(volumes, one -> option("template", one, one.replaceFirst(".*/", ""))));
   }
 
   private Html places(String name, List<Place> places) {
-    List<Html> options = new ArrayList<>();
-    for (Place place : places) {
-      String free = place.free() == 0 ? "" : ", " + SpelledNumbers.roughly(place.free()) + " free";
-      options.add(option(name, place.name(), place.name() + free));
-    }
-    return Html.all(options);
+    return Html.each(
+        places,
+        place ->
+            option(
+                name,
+                place.name(),
+                place.name()
+                    + (place.free() == 0
+                        ? ""
+                        : ", " + SpelledNumbers.roughly(place.free()) + " free")));
   }
 
   private Html option(String field, String value, String text) {
-    return Html.of(
-        "<option value=\"{}\"{}>{}</option>",
-        value,
-        Html.onlyIf(value.equals(sent.get(field)), " selected"),
-        text);
+    return Controls.option(value, text, sent.get(field));
   }
 
   private Html declared() {

@@ -34,11 +34,7 @@ final class NodeTexture {
   /** Draws a node's guests, using one path per state; all nodes are drawn at the same size. */
   static Html of(NodeView node, double row, double tallest) {
     return of(
-        node,
-        row,
-        tallest,
-        Html.of("{}{}", NodeMap.free(node), trouble(node)),
-        "/nodes/" + node.name());
+        node, row, tallest, Html.all(NodeMap.free(node), trouble(node)), "/nodes/" + node.name());
   }
 
   /** Draws the map for a search, with matching guests highlighted and counted. */
@@ -156,9 +152,8 @@ final class NodeTexture {
         parts.add(number + " " + DeclaredIn.FOLDER.text(state, number));
       }
     }
-    return parts.isEmpty()
-        ? Html.NONE
-        : Html.of("<small class=\"stir\">{}</small>", String.join(", ", parts));
+    return Html.onlyIf(
+        !parts.isEmpty(), "<small class=\"stir\">{}</small>", String.join(", ", parts));
   }
 
   private NodeTexture() {}

@@ -17,15 +17,14 @@ public final class ObjectForm {
     boolean adds = seen.name().isEmpty();
     Html fields =
         Html.all(
-            List.of(
-                FieldInputs.hidden("what", "object"),
-                FieldInputs.hidden("kind", kind),
-                FieldInputs.hidden("verb", adds ? "add" : "set"),
-                FieldInputs.hidden("id", seen.name()),
-                Html.when(
-                    adds && !type.isEmpty() && row.typeNames().contains(type),
-                    FieldInputs.hidden(FieldInputs.NEW + "type", type)),
-                new FieldInputs(preview.sent()).of(seen)));
+            FieldInputs.hidden("what", "object"),
+            FieldInputs.hidden("kind", kind),
+            FieldInputs.hidden("verb", adds ? "add" : "set"),
+            FieldInputs.hidden("id", seen.name()),
+            Html.when(
+                adds && !type.isEmpty() && row.typeNames().contains(type),
+                FieldInputs.hidden(FieldInputs.NEW + "type", type)),
+            new FieldInputs(preview.sent()).of(seen));
     return Html.of(
 """
 <header class="lead"><h1>{}</h1><p>What you change is written to <code>{}</code>. <a href="{}">Back to the list</a>{}</p></header>{}

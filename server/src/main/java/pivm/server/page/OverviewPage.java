@@ -67,19 +67,17 @@ public final class OverviewPage {
 
   private static Html notes(Overview seen, PageFrame frame) {
     return Html.all(
-        List.of(
-            RecentRun.summary(seen),
-            Html.ifAny(
-                "<section><h2>Next maintenance window</h2><p>{}</p></section>", seen.window()),
-            Html.when(seen.facts().forecasts(), outages(seen.facts().outages())),
-            facts("Also managed", seen.facts().managed()),
-            seen.git() == null ? Html.NONE : hold(seen, frame),
-            later(seen),
-            seen.assistants() == null || seen.assistants().may().isEmpty()
-                ? Html.NONE
-                : assistants(seen.assistants(), frame),
-            section("Not seen", seen.risks()),
-            section("Notices not sent", seen.unsentNotices())));
+        RecentRun.summary(seen),
+        Html.ifAny("<section><h2>Next maintenance window</h2><p>{}</p></section>", seen.window()),
+        Html.when(seen.facts().forecasts(), outages(seen.facts().outages())),
+        facts("Also managed", seen.facts().managed()),
+        seen.git() == null ? Html.NONE : hold(seen, frame),
+        later(seen),
+        seen.assistants() == null || seen.assistants().may().isEmpty()
+            ? Html.NONE
+            : assistants(seen.assistants(), frame),
+        section("Not seen", seen.risks()),
+        section("Notices not sent", seen.unsentNotices()));
   }
 
   /** Lists the errors of a refused commit. */
@@ -154,19 +152,20 @@ public final class OverviewPage {
   }
 
   private static Html facts(String title, List<Fact> facts) {
-    List<Html> lines =
-        facts.stream()
-            .map(one ->
+    return Html.onlyIf(
+        !facts.isEmpty(),
+        "<section><h2>{}</h2>{}</section>",
+        title,
+        Html.each(
+            facts,
+            one ->
                 one.path().equals("/")
                     ? Html.of("<p>{}: {}</p>", one.subject(), one.sentence())
                     : Html.of(
                         "<p><a href=\"{}\">{}</a>: {}</p>",
                         one.path(),
                         one.subject(),
-                        one.sentence()))
-            .toList();
-    return Html.onlyIf(
-        !facts.isEmpty(), "<section><h2>{}</h2>{}</section>", title, Html.all(lines));
+                        one.sentence())));
   }
 
   /** Lets administrators pause all changes, for example to work manually in an emergency. */
@@ -199,12 +198,12 @@ public final class OverviewPage {
   /** Lists the plans that wait for their start time. */
   private static Html later(Overview seen) {
     List<PendingPlan> plans = seen.assistants() == null ? List.of() : seen.assistants().scheduled();
-    List<Html> lines =
-        plans.stream()
-            .map(one ->
-                Html.of("<p>Scheduled: <a href=\"/plans/{}\">{}</a></p>", one.id(), one.title()))
-            .toList();
-    return Html.ifAny("<section><h2>Later</h2>{}</section>", Html.all(lines));
+    return Html.ifAny(
+        "<section><h2>Later</h2>{}</section>",
+        Html.each(
+            plans,
+            one ->
+                Html.of("<p>Scheduled: <a href=\"/plans/{}\">{}</a></p>", one.id(), one.title())));
   }
 
   private static Html assistants(Assistants now, PageFrame frame) {
@@ -220,15 +219,14 @@ public final class OverviewPage {
   }
 
   private static Html section(String title, List<String> all) {
-    return all.isEmpty()
-        ? Html.NONE
-        : Html.of(
-            "<section><h2>{}</h2>{}</section>",
-            title,
-            FoldedList.of(
-                "",
-                all.stream().distinct().map(one -> Html.of("<li>{}</li>", one)).toList(),
-                MOST_LINES));
+    return Html.onlyIf(
+        !all.isEmpty(),
+        "<section><h2>{}</h2>{}</section>",
+        title,
+        FoldedList.of(
+            "",
+            all.stream().distinct().map(one -> Html.of("<li>{}</li>", one)).toList(),
+            MOST_LINES));
   }
 
   private OverviewPage() {}

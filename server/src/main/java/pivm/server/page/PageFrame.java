@@ -64,14 +64,13 @@ public record PageFrame(
             banner.waiting() == 0 ? title : "(" + banner.waiting() + ") " + title,
             Icons.SPRITE,
             urgent(path),
-            Html.of(
-                "{}{}", ClusterNotice.above(body, banner), Html.when(banner.simulated(), INVENTED)),
+            Html.all(ClusterNotice.above(body, banner), Html.when(banner.simulated(), INVENTED)),
             Icons.LOGO,
             banner.cluster(),
             Html.onlyIf(banner.others(), "<a class=\"others\" href=\"/clusters\">All clusters</a>"),
             visitor == null ? Html.NONE : navigation(path, visitor),
             visitor == null ? Html.NONE : new Html(" data-live=\"idle\""),
-            Html.of("{}{}", links.sections(path, banner), body))
+            Html.all(links.sections(path, banner), body))
         .markup();
   }
 

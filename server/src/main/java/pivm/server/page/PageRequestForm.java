@@ -17,21 +17,12 @@ public final class PageRequestForm {
   /** The special duration value that requests a permanent change of the power state in git. */
   public static final String FOR_GOOD = "git";
 
-  static String word(Action verb) {
-    return verb.word();
-  }
-
-  /** The URL of the request's plan. */
-  public static String address(PageRequest request) {
-    return request.address();
-  }
-
   /** Returns the hidden form fields that carry the request. */
   static Html fields(PageRequest request) {
     return Html.of(
         "<input type=\"hidden\" name=\"do\" value=\"{}\"><input type=\"hidden\" name=\"of\""
             + " value=\"{}\"><input type=\"hidden\" name=\"with\" value=\"{}\">",
-        word(request.action()),
+        request.action().word(),
         request.object(),
         request.detail());
   }
@@ -47,7 +38,7 @@ public final class PageRequestForm {
       return PageRequest.ALL;
     }
     for (Action one : Action.values()) {
-      if (word(one).equals(verb) && !one.title().isEmpty()) {
+      if (one.word().equals(verb) && !one.title().isEmpty()) {
 
         var asked = new PageRequest(one, object, detail);
         boolean takes =

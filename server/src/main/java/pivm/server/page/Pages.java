@@ -87,8 +87,7 @@ public final class Pages {
   }
 
   private static Html realm(Realm realm) {
-    return Html.of(
-        "<option value=\"{}\">{}</option>",
+    return Controls.option(
         realm.name(),
         realm.title().equals(realm.name())
             ? realm.name()

@@ -121,8 +121,7 @@ final class PlanForm {
                     // If there is only one question, clicking the button counts as approval.
                     : Html.of(
                         "<input type=\"hidden\" name=\"approve\" value=\"{}\">", question.id());
-    return Html.of(
-        "{}{}",
+    return Html.all(
         answer,
         Html.onlyIf(
             declines,

@@ -58,12 +58,11 @@ public final class PlanPage {
         {}{}{}{}{}{}{}{}{}
         """,
         lead(plan, seen, frame.banner()),
-        filled.refusal().isEmpty()
-            ? Html.NONE
-            : Html.of(
-                "<p class=\"refusal\" role=\"alert\">{}</p><a id=\"own-address\" href=\"{}\" hidden></a>",
-                filled.refusal(),
-                plan.request().isAll() ? "/plan" : plan.request().address()),
+        Html.onlyIf(
+            !filled.refusal().isEmpty(),
+            "<p class=\"refusal\" role=\"alert\">{}</p><a id=\"own-address\" href=\"{}\" hidden></a>",
+            filled.refusal(),
+            plan.request().isAll() ? "/plan" : plan.request().address()),
         consequences(plan.consequences(), ConnectionFigure.ofPlan(plan.connections())),
         RootEffectList.of(plan.asRoot()),
         Html.all(parts),
@@ -90,28 +89,26 @@ public final class PlanPage {
     PlanView.Edited edit = Objects.requireNonNull(plan.edit());
     String refusal = filled.refusal().isEmpty() ? edit.obstacle() : filled.refusal();
     return Html.all(
-        List.of(
-            Html.ifAny("<p class=\"refusal\" role=\"alert\">{}</p>", refusal),
-            consequences(plan.consequences(), ConnectionFigure.ofPlan(plan.connections())),
-            RootEffectList.of(plan.asRoot()),
-            plan.parts().isEmpty()
-                ? new Html("<p class=\"part\">Nothing changes in Proxmox.</p>")
-                : Html.all(
-                    parts(
-                        plan,
-                        plan.parts().stream()
-                            .sorted(Comparator.comparing(part -> part.kind() == Kind.ASKS))
-                            .toList(),
-                        frame,
-                        filled)),
-            Html.when(
-                !plan.id().isEmpty() && plan.questions().isEmpty(),
-                PlanForm.applyButton(plan, frame)),
-            Html.onlyIf(
-                !edit.lines().isEmpty() && plan.request().edit() != null,
-                "<details class=\"after\"{}><summary>Changes in the manifests</summary>{}</details>",
-                Html.onlyIf(plan.parts().isEmpty(), " open"),
-                DraftPreview.diff(edit.lines()))));
+        Html.ifAny("<p class=\"refusal\" role=\"alert\">{}</p>", refusal),
+        consequences(plan.consequences(), ConnectionFigure.ofPlan(plan.connections())),
+        RootEffectList.of(plan.asRoot()),
+        plan.parts().isEmpty()
+            ? new Html("<p class=\"part\">Nothing changes in Proxmox.</p>")
+            : Html.all(
+                parts(
+                    plan,
+                    plan.parts().stream()
+                        .sorted(Comparator.comparing(part -> part.kind() == Kind.ASKS))
+                        .toList(),
+                    frame,
+                    filled)),
+        Html.when(
+            !plan.id().isEmpty() && plan.questions().isEmpty(), PlanForm.applyButton(plan, frame)),
+        Html.onlyIf(
+            !edit.lines().isEmpty() && plan.request().edit() != null,
+            "<details class=\"after\"{}><summary>Changes in the manifests</summary>{}</details>",
+            Html.onlyIf(plan.parts().isEmpty(), " open"),
+            DraftPreview.diff(edit.lines())));
   }
 
   /** An outage or a refused commit comes before what the last good reading says. */
@@ -192,7 +189,7 @@ public final class PlanPage {
               .map(one -> Html.of("<p class=\"slim\">{}</p>", restart(one, row.size() > 1)))
               .toList();
       return !moves.isEmpty() || !restarts.isEmpty()
-          ? Html.of("{}{}", Html.all(moves), Html.all(restarts))
+          ? Html.all(Html.all(moves), Html.all(restarts))
           : Html.of(
               "<p>{}</p>{}",
               word(row.line()),
@@ -299,15 +296,13 @@ public final class PlanPage {
 
   private static Html consequences(List<ConsequenceLine> lines, Html picture) {
     return Html.each(
-        ConsequenceLine.byTitle(lines).entrySet(),
-        section ->
+        ConsequenceLine.byTitle(lines),
+        (title, own) ->
             Html.of(
                 "<section class=\"panel padded part\"><h2>{}</h2>{}<ul class=\"list\">{}</ul></section>",
-                section.getKey(),
-                Html.when(
-                    section.getValue().getFirst().section() == Consequence.Section.CONNECTIONS,
-                    picture),
-                Html.each(section.getValue(), PlanPage::consequence)));
+                title,
+                Html.when(own.getFirst().section() == Consequence.Section.CONNECTIONS, picture),
+                Html.each(own, PlanPage::consequence)));
   }
 
   private static Html consequence(ConsequenceLine line) {
@@ -345,24 +340,17 @@ public final class PlanPage {
    * approves.
    */
   private static Html manual(Overview seen) {
-    return seen.drifts().isEmpty()
-        ? Html.NONE
-        : Html.of(
-            "<section class=\"panel padded part\"><h2>Changed manually, not part of this plan</h2><p"
-                + " class=\"soft\">{} as {}, whatever you approve above.</p><ul class=\"list"
-                + " after\">{}</ul></section>",
-            seen.drifts().size() == 1 ? "This guest stays" : "These guests stay",
-            seen.drifts().size() == 1 ? "it is" : "they are",
-            Html.each(seen.drifts(), PlanPage::manual));
+    return Html.onlyIf(
+        !seen.drifts().isEmpty(),
+        "<section class=\"panel padded part\"><h2>Changed manually, not part of this plan</h2><p"
+            + " class=\"soft\">{} as {}, whatever you approve above.</p><ul class=\"list"
+            + " after\">{}</ul></section>",
+        seen.drifts().size() == 1 ? "This guest stays" : "These guests stay",
+        seen.drifts().size() == 1 ? "it is" : "they are",
+        Html.each(seen.drifts(), PlanPage::manual));
   }
 
   private static Html manual(Drift one) {
-    List<Html> fields =
-        one.fields().stream()
-            .map(field ->
-                Html.of(
-                    "{} <strong>{}</strong>, git: {} ", field.name(), field.actual(), field.git()))
-            .toList();
     return Html.of(
         "<li class=\"item slim\">{}<div><a href=\"/guests/{}\"><strong>{}</strong></a> {}</div><div"
             + " class=\"reply apart\"><span class=\"soft\">{}, {}</span><a class=\"button\""
@@ -370,7 +358,11 @@ public final class PlanPage {
         Icons.icon("ne", "stir"),
         one.guest().vmid(),
         one.guest().name(),
-        Html.all(fields),
+        Html.each(
+            one.fields(),
+            field ->
+                Html.of(
+                    "{} <strong>{}</strong>, git: {} ", field.name(), field.actual(), field.git())),
         MomentText.past(one.since()),
         one.by().isEmpty() ? "user not recorded" : one.by(),
         one.guest().vmid(),
@@ -442,8 +434,6 @@ public final class PlanPage {
   }
 
   private static Html line(PlanGroup.Line line, int number) {
-    List<Html> notes =
-        line.notes().stream().map(note -> Html.of("<small>{}</small>", note)).toList();
     return Html.of(
         "<li class=\"change {}\">{}<div><h3>{} <span class=\"soft\">{}</span></h3>{}{}</div><span"
             + " class=\"effect\">{}</span></li>",
@@ -452,7 +442,7 @@ public final class PlanPage {
         line.names(),
         line.place(),
         Html.ifAny("<p>{}</p>", line.what()),
-        Html.all(notes),
+        Html.repeat("<small>{}</small>", line.notes()),
         word(line));
   }
 

@@ -39,8 +39,7 @@ record ReasonCell(GuestView seen, String source, Field field, @Nullable FieldRea
             : Html.of("{}", why.place());
     Html people = commit == null ? Html.NONE : Html.of(" by {}", CommitText.people(commit));
     if (change != null || field.differs()) {
-      return Html.of(
-          "{}{}{}",
+      return Html.all(
           change != null
               ? manual(change)
               : run != null ? Html.of("set by {}", run(run)) : new Html("not set by a PIVM run"),

@@ -17,7 +17,7 @@ final class ReasonTables {
                 one.title(),
                 FoldedList.of(
                     "list reasons", one.rows().stream().map(ReasonTables::row).toList(), UNFOLDED),
-                small(one.notes())));
+                TablePage.notes(one.notes())));
   }
 
   static Html ofGuest(GuestAccess access, int vmid) {
@@ -33,11 +33,7 @@ final class ReasonTables {
         "<li><strong>{}</strong> <span>{}</span><div>{}</div></li>",
         row.who(),
         row.what(),
-        small(row.reasons()));
-  }
-
-  private static Html small(List<String> lines) {
-    return Html.repeat("<p class=\"small soft\">{}</p>", lines);
+        TablePage.notes(row.reasons()));
   }
 
   private ReasonTables() {}

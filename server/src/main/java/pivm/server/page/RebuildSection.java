@@ -1,6 +1,5 @@
 package pivm.server.page;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.rails.rebuild.RebuildForecast;
 import pivm.engine.report.RebuildReport;
@@ -10,7 +9,7 @@ import pivm.server.service.RebuildView;
 final class RebuildSection {
   static Html of(@Nullable RebuildView view) {
     if (view == null) {
-      return Html.all(List.of());
+      return Html.NONE;
     }
     RebuildReport report = view.report();
     if (report == null) {

@@ -39,7 +39,7 @@ public final class RehearsalPage {
         seen.others() == 0 ? "" : CountedNouns.of(seen.others(), "other guest") + " came back. ",
         result.vmid(),
         seen.name(),
-        Html.of("{}{}", advice(result), Html.each(seen.lacking(), disk -> lacking(disk, seen))),
+        Html.all(advice(result), Html.each(seen.lacking(), disk -> lacking(disk, seen))),
         Html.onlyIf(
             !result.output().isEmpty(),
             "<h3>Last output</h3><pre tabindex=\"0\">{}</pre>",
@@ -48,7 +48,7 @@ public final class RehearsalPage {
         Html.onlyIf(
             seen.mayRepeat(),
             "<p class=\"with-note row after slim\"><a class=\"button\" href=\"{}\">Rehearse again</a><small>uses the latest backup</small></p>",
-            PageRequestForm.address(new PageRequest(Action.REHEARSE, result.vmid()))));
+            new PageRequest(Action.REHEARSE, result.vmid()).address()));
   }
 
   /** A record without its copy only shows whether the copy was restored. */

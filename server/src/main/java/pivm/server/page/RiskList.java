@@ -22,23 +22,22 @@ final class RiskList {
   /** Lists what is broken, at risk and not checked, each trouble with its next step. */
   static Html of(List<Overview.Fact> offline, Overview.Facts facts) {
     int more = facts.dangers().size() - facts.broken() - MOST;
-    return Html.of(
-        "{}{}{}{}",
+    return Html.all(
         section(
-            "Broken",
-            rows(
-                Stream.concat(offline.stream(), facts.dangers().stream().limit(facts.broken())),
-                true),
-            SHOWN_BROKEN),
-        section(
-            "At risk",
-            rows(facts.dangers().stream().skip(facts.broken()).limit(MOST), false),
-            SHOWN),
+                "Broken",
+                rows(
+                    Stream.concat(offline.stream(), facts.dangers().stream().limit(facts.broken())),
+                    true),
+                SHOWN_BROKEN),
+            section(
+                "At risk",
+                rows(facts.dangers().stream().skip(facts.broken()).limit(MOST), false),
+                SHOWN),
         Html.onlyIf(more > 0, "<p class=\"unread\">{} more aren’t listed.</p>", more),
-        Html.onlyIf(
-            !facts.unchecked().isEmpty(),
-            "<p class=\"unread\">{}</p>",
-            String.join(" ", facts.unchecked())));
+            Html.onlyIf(
+                !facts.unchecked().isEmpty(),
+                "<p class=\"unread\">{}</p>",
+                String.join(" ", facts.unchecked())));
   }
 
   private static Html section(String title, List<Html> rows, int shown) {
@@ -96,9 +95,7 @@ final class RiskList {
   }
 
   static Html buttons(List<Remedy> remedies) {
-    return Html.each(
-        remedies,
-        one -> Html.of("<a class=\"button\" href=\"{}\">{}</a>", one.path(), one.label()));
+    return Html.each(remedies, one -> Controls.button(one.path(), one.label()));
   }
 
   /** Draws a sign around a point. */

@@ -60,8 +60,7 @@ public final class RuleForm {
         choices.off() == null ? Html.NONE : RuleLists.turnOn(choices.off(), preview.frame()),
         preview.beside(
             PATH,
-            Html.of(
-                "{}{}",
+            Html.all(
                 FieldInputs.hidden("what", "rule"),
                 Html.each(fields, new FieldInputs(preview.sent())::plain))));
   }

@@ -54,8 +54,7 @@ final class RuleLists {
   }
 
   private static Html hidden(FirewallView.Rules list, PageFrame frame) {
-    return Html.of(
-        "{}{}{}",
+    return Html.all(
         frame.field(),
         FieldInputs.hidden("what", "rule"),
         FieldInputs.hidden(RuleForm.OWNER, list.owner()));

@@ -115,7 +115,7 @@ public final class RunPage {
         ? Html.NONE
         : Html.of(
             "<p class=\"with-note\"><small>shows the plan first</small><a class=\"button\" href=\"{}\">Undo</a></p>",
-            PageRequestForm.address(new PageRequest(Action.UNDO, run.id(), "")));
+            new PageRequest(Action.UNDO, run.id(), "").address());
   }
 
   private static Html note(RunView.Note note) {
@@ -164,7 +164,7 @@ public final class RunPage {
         works ? "calm" : "loss",
         works ? step.detail() : "failed",
         works ? Html.NONE : Html.of("<p>{}</p>", step.detail()),
-        step.log().isEmpty() ? Html.NONE : Html.of("<pre>{}</pre>", String.join("\n", step.log())));
+        Html.onlyIf(!step.log().isEmpty(), "<pre>{}</pre>", String.join("\n", step.log())));
   }
 
   /**

@@ -52,7 +52,7 @@ public final class SelectionPage {
         PATH,
         jobFields(seen.editable(), frame),
         scope(seen, seen.editable()),
-        Html.each(seen.jobs(), job -> Html.of("<option value=\"{}\">{}</option>", job, job)));
+        Html.each(seen.jobs(), job -> Controls.option(job, job)));
   }
 
   /** The hidden fields of a form that adds guests to the backup job in its field {@code job}. */

@@ -42,7 +42,7 @@ public final class UpdatesPage {
             seen.nodesToo(),
             "<p class=\"with-note\"><a class=\"button\" href=\"{}\">Update nodes"
                 + " now</a><small>Refreshes the package lists, shows what would restart, and asks for your approval before updating.</small></p>",
-            PageRequestForm.address(new PageRequest(Action.UPDATE_NODES, "", ""))),
+            new PageRequest(Action.UPDATE_NODES, "", "").address()),
         seen.guests().isEmpty()
             ? "Guests"
             : "Last guest updates: "
@@ -55,7 +55,7 @@ public final class UpdatesPage {
             seen.containersToo(),
             "<p class=\"with-note after\"><a class=\"button\" href=\"{}\">Update"
                 + " containers now</a><small>Lists the containers first. PIVM takes a snapshot of each container before updating it.</small></p>",
-            PageRequestForm.address(new PageRequest(Action.UPDATE_CONTAINERS, "", ""))),
+            new PageRequest(Action.UPDATE_CONTAINERS, "", "").address()),
         next(seen.nodesNext()),
         next(seen.containersNext()),
         seen.held().isEmpty() ? "none" : String.join(", ", seen.held()),
@@ -120,7 +120,7 @@ public final class UpdatesPage {
             ? Html.NONE
             : Html.of(
                 "<span class=\"slim\"><a class=\"button\" href=\"{}\">Try again</a></span>",
-                PageRequestForm.address(new PageRequest(Action.UPDATE_CONTAINERS, one.vmid()))));
+                new PageRequest(Action.UPDATE_CONTAINERS, one.vmid()).address()));
   }
 
   private UpdatesPage() {}

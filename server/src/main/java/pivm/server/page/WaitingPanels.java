@@ -136,7 +136,7 @@ final class WaitingPanels {
             ? GuestNotices.revert(guest)
             : Html.of(
                 "<li><button name=\"do\" value=\"{}\">{}</button><small>{}</small></li>",
-                PageRequestForm.word(Action.APPLY),
+                Action.APPLY.word(),
                 proposes ? "Reset to git" : "Reset",
                 effect(guest, drift.fields())),
         proposes && drift.keeps()

@@ -188,6 +188,6 @@ record FormActions(ClusterService service) {
     PlanView plan = plan(request, visitor);
     return plan.plain()
         ? Next.of(service.plans().apply(visitor, request, plan.id(), List.of(), true), RUN)
-        : new Next(PageRequestForm.address(request), "");
+        : new Next(request.address(), "");
   }
 }

@@ -208,7 +208,7 @@ final class LoginHandler {
     return (request.isSecure() ? "__Host-pivm-" : "pivm-") + Request.getServerPort(request);
   }
 
-  private static @Nullable String cookie(Request request, String name) {
+  static @Nullable String cookie(Request request, String name) {
     return Request.getCookies(request).stream()
         .filter(one -> one.getName().equals(name))
         .map(HttpCookie::getValue)
@@ -338,34 +338,24 @@ final class LoginHandler {
   Reply signedOn(FormData query, Request request, Response response) {
     String state = query.text("state");
     if (state.isEmpty() || !encoded(state).equals(cookie(request, name(request) + "-openid"))) {
-      return new Reply(
-          HttpStatus.UNAUTHORIZED_401,
-          "",
-          page(
-              "",
-              false,
-              "This login was not started in this browser. Log in again from this page.",
-              ""));
+      return refused("This login was not started in this browser. Log in again from this page.");
     }
     if (query.text("code").isEmpty()) {
       String why = query.text("error_description");
-      return new Reply(
-          HttpStatus.UNAUTHORIZED_401,
-          "",
-          page(
-              "",
-              false,
-              "Your provider rejected the login" + (why.isEmpty() ? "." : ": " + why),
-              ""));
+      return refused("Your provider rejected the login" + (why.isEmpty() ? "." : ": " + why));
     }
     LoginResult opening = service.signedOn(state, query.text("code"), redirect(request));
     if (opening.visitor() == null) {
-      return new Reply(HttpStatus.UNAUTHORIZED_401, "", page("", false, opening.refusal(), ""));
+      return refused(opening.refusal());
     }
     String user = opening.visitor().user();
     limit.succeeded(user.substring(user.lastIndexOf('@')), Request.getRemoteAddr(request));
     begin(opening.visitor(), request, response);
     return Reply.to("/");
+  }
+
+  private Reply refused(String why) {
+    return new Reply(HttpStatus.UNAUTHORIZED_401, "", page("", false, why, ""));
   }
 
   private String redirect(Request request) {

@@ -21,14 +21,12 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.lockout.Approver;
 import pivm.proxmox.TimeSource;
-import pivm.server.page.Html;
 import pivm.server.page.PageFrame;
 import pivm.server.page.Pages;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
 import pivm.server.service.ClusterSummary;
 import pivm.server.service.ManagersView;
-import pivm.server.service.PageHeader;
 import pivm.server.service.ServiceUnavailable;
 import pivm.server.socket.Asker;
 import pivm.server.web.LoginSessions.Session;
@@ -147,18 +145,16 @@ final class PageRoutes extends Handler.Abstract {
     }
   }
 
-  private String bare(Html body) {
-    return new PageFrame(new PageHeader("PIVM")).page("", "PIVM", body);
-  }
-
   /** Logged-in users still see the navigation to the other pages. */
   private String problem(String sentence, Request request) {
-    Html body = Pages.problem(sentence);
+
     try {
       Session session = loginHandler.sender(request);
-      return session == null ? bare(body) : views.around(body, request, session);
+      return session == null
+          ? ErrorPages.page(sentence, "")
+          : views.around(Pages.problem(sentence), request, session);
     } catch (AccessRefused | IllegalStateException away) {
-      return bare(body);
+      return ErrorPages.page(sentence, "");
     }
   }
 

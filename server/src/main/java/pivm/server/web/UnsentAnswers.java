@@ -50,12 +50,7 @@ final class UnsentAnswers {
    * there are none.
    */
   @Nullable FormData take(Request request, Response response) {
-    String id =
-        Request.getCookies(request).stream()
-            .filter(one -> one.getName().equals(COOKIE))
-            .map(HttpCookie::getValue)
-            .findFirst()
-            .orElse(null);
+    String id = LoginHandler.cookie(request, COOKIE);
     if (id == null) {
       return null;
     }

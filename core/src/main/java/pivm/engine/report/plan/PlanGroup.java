@@ -109,6 +109,11 @@ public record PlanGroup(Category category, List<Line> lines) {
           : several && cause == BlockCause.WINDOW ? "wait" : word();
     }
 
+    /** The predicate, followed by the values that change. */
+    public String description() {
+      return predicate() + (what.isEmpty() ? "" : ": " + what);
+    }
+
     public Line withNotes(List<String> others) {
       return new Line(sign, impact, cause, names, place, what, others, others, vmids, steps);
     }

@@ -18,7 +18,7 @@ import pivm.engine.run.progress.RunResult;
 public interface ApplyClient {
 
   /** Reports the results of steps that an earlier run had left in progress. */
-  void settled(List<RunResumer.Report> reports);
+  default void settled(List<RunResumer.Report> reports) {}
 
   /** Shows a plan, and asks its questions if a person is present. */
   PlanDecision decide(PreparedPlan prepared) throws InterruptedException;

@@ -21,7 +21,6 @@ public final class CachedReading<T> {
   private final TimeSource time;
   private @Nullable T value;
   private Instant at = Instant.MIN;
-  private Duration took = Duration.ZERO;
   private @Nullable Reading<T> reading;
 
   /** Finds something out. */
@@ -40,7 +39,6 @@ public final class CachedReading<T> {
     var next = new CachedReading<T>(time);
     synchronized (this) {
       next.value = value;
-      next.took = took;
     }
     return next;
   }
@@ -48,11 +46,6 @@ public final class CachedReading<T> {
   /** Returns the last value; null before the first reading. */
   synchronized @Nullable T value() {
     return value;
-  }
-
-  /** Returns the duration of the last reading. */
-  synchronized Duration took() {
-    return took;
   }
 
   /** True if the value was read within the given time. */
@@ -158,7 +151,6 @@ public final class CachedReading<T> {
       synchronized (this) {
         value = read;
         at = time.now();
-        took = Duration.between(next.began(), at);
       }
       next.end().complete(read);
     } catch (Throwable failed) {

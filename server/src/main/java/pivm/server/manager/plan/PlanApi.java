@@ -37,34 +37,17 @@ import pivm.server.service.PlanView.Part;
 import pivm.server.service.RequestResult;
 
 /** Shows plans, and runs them once users have answered their questions. */
-public final class PlanApi implements PlanService {
+public record PlanApi(
+    ManagerFactory managers,
+    UserLookup visitors,
+    ClusterCache cache,
+    CommitIndex commits,
+    RunStarter starter,
+    PendingEdits edits,
+    TimeSource time)
+    implements PlanService {
   private static final String CHANGED =
       "The plan has changed since it was shown. Nothing was done; review it again.";
-
-  private final ManagerFactory managers;
-  private final UserLookup visitors;
-  private final ClusterCache cache;
-  private final CommitIndex commits;
-  private final RunStarter starter;
-  private final PendingEdits edits;
-  private final TimeSource time;
-
-  public PlanApi(
-      ManagerFactory managers,
-      UserLookup visitors,
-      ClusterCache cache,
-      CommitIndex commits,
-      RunStarter starter,
-      PendingEdits edits,
-      TimeSource time) {
-    this.edits = edits;
-    this.managers = managers;
-    this.visitors = visitors;
-    this.cache = cache;
-    this.commits = commits;
-    this.starter = starter;
-    this.time = time;
-  }
 
   @Override
   public PlanView plan(LoggedInUser visitor, PageRequest request) {

@@ -18,6 +18,7 @@ import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.ClusterHeadline;
+import pivm.engine.report.NameList;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanGroup.Category;
 import pivm.gitops.agent.AgentState;
@@ -122,11 +123,7 @@ public record WaitingChanges(GuestOverview overview, AccessRights rights, List<P
         groups.stream()
             .filter(one -> one.category() == Category.FREE || one.category() == Category.APPROVED)
             .flatMap(group -> group.lines().stream())
-            .map(line ->
-                line.names()
-                    + " "
-                    + line.predicate()
-                    + (line.what().isEmpty() ? "" : ": " + line.what()))
+            .map(line -> line.names() + " " + line.description())
             .toList();
     return lines.isEmpty()
         ? List.of()
@@ -135,8 +132,7 @@ public record WaitingChanges(GuestOverview overview, AccessRights rights, List<P
                 "No approval needed",
                 false,
                 "The next apply",
-                String.join("; ", lines.subList(0, Math.min(MOST_NAMED, lines.size())))
-                    + (lines.size() > MOST_NAMED ? " and more" : ""),
+                NameList.first(lines, MOST_NAMED, "; "),
                 "",
                 null,
                 "/plan",
@@ -209,8 +205,7 @@ public record WaitingChanges(GuestOverview overview, AccessRights rights, List<P
         mine,
         ClusterHeadline.asks(mine ? number : 0, number),
         "",
-        String.join(", ", descriptions.subList(0, Math.min(MOST_NAMED, descriptions.size())))
-            + (descriptions.size() > MOST_NAMED ? " and more" : ""),
+        NameList.first(descriptions, MOST_NAMED, ", "),
         since(lines),
         "/plan",
         action);
@@ -270,7 +265,7 @@ public record WaitingChanges(GuestOverview overview, AccessRights rights, List<P
         later ? next.opens() : category.title(),
         false,
         line.names(),
-        line.predicate() + (line.what().isEmpty() ? "" : ": " + line.what()),
+        line.description(),
         line.notes().isEmpty() ? "" : line.notes().getFirst(),
         since(List.of(line)),
         own ? "/guests/" + line.vmids().getFirst() : "/plan",

@@ -14,7 +14,6 @@ import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.rails.Answer;
 import pivm.engine.report.DateText;
-import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
 import pivm.server.manager.plan.PlanSelection;
@@ -39,12 +38,6 @@ record PageApplyClient(
   @Override
   public OwnLogin login(LoginNeed need) {
     return session.get();
-  }
-
-  @Override
-  public void settled(List<RunResumer.Report> reports) {
-    // There is nothing to report: the outcome of an interrupted run's steps is shown in that run's
-    // history.
   }
 
   /** The user only approved what was shown. */

@@ -6,6 +6,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Question;
 import pivm.engine.report.DateText;
+import pivm.engine.report.NameList;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.run.follow.StopSignal;
 
@@ -33,16 +34,9 @@ record WaitingRun(
         PlanGroup.of(chosen.report(), dates).stream()
             .flatMap(group -> group.lines().stream())
             .filter(line -> !line.steps().isEmpty())
-            .map(line ->
-                line.names()
-                    + " "
-                    + line.predicate()
-                    + (line.what().isEmpty() ? "" : ": " + line.what()))
+            .map(line -> line.names() + " " + line.description())
             .toList();
-    return lines.isEmpty()
-        ? "An edit of the manifests"
-        : String.join("; ", lines.subList(0, Math.min(MOST_NAMED, lines.size())))
-            + (lines.size() > MOST_NAMED ? " and more" : "");
+    return lines.isEmpty() ? "An edit of the manifests" : NameList.first(lines, MOST_NAMED, "; ");
   }
 
   /** Returns the questions about its changes that another run could make. */
