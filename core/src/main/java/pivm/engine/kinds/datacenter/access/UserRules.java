@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.DesiredObject;
@@ -16,7 +15,6 @@ import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.datacenter.notification.MailRecipients;
 import pivm.engine.model.access.AccessHolder;
 import pivm.engine.model.access.AccessState;
-import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeAction;
@@ -78,19 +76,15 @@ final class UserRules extends HolderRules {
 
   /** Proxmox replaces all of a user's groups, so those from its directory have to be sent too. */
   @Override
-  public SortedMap<String, DesiredObject> complete(
-      SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
-    var all = new TreeMap<>(declared);
-    all.replaceAll((id, entry) -> {
-      SortedSet<String> groups = CollectionField.words(entry.value(GROUPS));
-      Map<String, String> seen = facts.objects().get(id);
-      return seen != null
-              && entry.settings().containsKey(GROUPS)
-              && groups.addAll(groups(id, seen.get(GROUPS), true))
-          ? entry.with(GROUPS, Setting.of(CollectionField.set(groups)))
-          : entry;
-    });
-    return all;
+  public DesiredObject complete(DesiredObject entry, ObjectFacts facts) {
+    String id = entry.id();
+    SortedSet<String> groups = CollectionField.words(entry.value(GROUPS));
+    Map<String, String> seen = facts.objects().get(id);
+    return seen != null
+            && entry.settings().containsKey(GROUPS)
+            && groups.addAll(groups(id, seen.get(GROUPS), true))
+        ? entry.with(GROUPS, Setting.of(CollectionField.set(groups)))
+        : entry;
   }
 
   @Override

@@ -36,11 +36,6 @@ final class NodeFolders extends PathShape {
     return reason == null ? null : "this folder can't be declared: " + reason;
   }
 
-  @Override
-  @Nullable String folder(String key, Map<String, String> values) {
-    return "/" + key;
-  }
-
   /** A folder that a mount will hide isn't the one that is meant. */
   @Override
   public SortedMap<String, Json.Obj> objects(NodeSystem system) {
@@ -139,10 +134,5 @@ final class NodeFolders extends PathShape {
             path,
             written.getOrDefault("mode", SystemDraft.SAME),
             written.getOrDefault("owner", SystemDraft.SAME)));
-  }
-
-  @Override
-  @Nullable String unusable(String key, NodeSystem system) {
-    return silence("/" + key, system);
   }
 }

@@ -128,11 +128,6 @@ final class NodeMounts extends PathShape {
   }
 
   @Override
-  @Nullable String folder(String key, Map<String, String> values) {
-    return "/" + key;
-  }
-
-  @Override
   public Map<String, Setting> defaults() {
     return Map.of(MOUNTED, Setting.of("1"));
   }
@@ -353,11 +348,6 @@ final class NodeMounts extends PathShape {
         : isMountedAnew(change)
             ? "keeps the earlier mount until it is restarted"
             : super.effectOnUsers(change);
-  }
-
-  @Override
-  @Nullable String unusable(String key, NodeSystem system) {
-    return silence("/" + key, system);
   }
 
   @Override

@@ -18,7 +18,6 @@ import pivm.engine.kinds.collection.SecretForm;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.inventory.Reading;
-import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.read.ScriptDigests;
 import pivm.engine.model.plan.ChangeAction;
@@ -100,24 +99,19 @@ final class NodeScripts extends SystemShape {
 
   /** A check ends with its field. Only a script whose check fails has to be put into effect. */
   @Override
-  public SortedMap<String, DesiredObject> complete(
-      SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
-    var all = new TreeMap<>(declared);
-    all.replaceAll((id, entry) -> {
-      if (entry.absent() || entry.ignored().contains(CHECK)) {
-        return entry;
-      }
-      if (entry.value(CHECK) == null) {
-        return entry.with(CHECK, new Setting.Unset());
-      }
-      return entry.value(IN_EFFECT) == null
-              && Reading.attempt(
-                      () -> fails(row().key(id), system(row().owner(id), facts.reader())))
-                  .orElse(false)
-          ? entry.with(IN_EFFECT, Setting.of("1"))
-          : entry;
-    });
-    return all;
+  public DesiredObject complete(DesiredObject entry, ObjectFacts facts) {
+    String id = entry.id();
+    if (entry.absent() || entry.ignored().contains(CHECK)) {
+      return entry;
+    }
+    if (entry.value(CHECK) == null) {
+      return entry.with(CHECK, new Setting.Unset());
+    }
+    return entry.value(IN_EFFECT) == null
+            && Reading.attempt(() -> fails(row().key(id), system(row().owner(id), facts.reader())))
+                .orElse(false)
+        ? entry.with(IN_EFFECT, Setting.of("1"))
+        : entry;
   }
 
   @Override

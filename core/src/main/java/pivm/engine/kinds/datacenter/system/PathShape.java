@@ -23,7 +23,14 @@ abstract class PathShape extends SystemShape {
   static final String KEPT = "kept";
 
   /** Returns the folder that an object with these fields provides; null if it has none. */
-  abstract @Nullable String folder(String key, Map<String, String> values);
+  @Nullable String folder(String key, Map<String, String> values) {
+    return "/" + key;
+  }
+
+  @Override
+  @Nullable String unusable(String key, NodeSystem system) {
+    return silence("/" + key, system);
+  }
 
   @Override
   public List<Address> provides(ObjectDifference change) {
