@@ -148,6 +148,8 @@ class EarlierReleasesTest {
   @Test
   void anAssistantsPlanOfTheSecondFormatWaitsForAPerson() throws Exception {
     try (var release = EarlierRelease.open("0c6aeb82", folder)) {
+      // The recording lacks the agent's copy of the repository, whose entries a task goes by.
+      release.pivm().run("gitops", "run", "--once");
       var pivm = release.pivm().on(new Terminal(true, true, true, 120, false));
       var person = new InProcess(pivm.directory(), pivm.environment(), pivm.terminal(), "no\n");
       assertThat(check(person, ExitCode.UNCONFIRMED, "approve", "74b4f4d9fe2c").out())
