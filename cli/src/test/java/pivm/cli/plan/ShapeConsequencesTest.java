@@ -24,7 +24,12 @@ final class ShapeConsequencesTest {
   private Simulation simulation;
 
   private void start(Shape shape) throws IOException {
-    simulation = Simulation.start(Simulation.Options.standard().withSpeed(500), shape);
+    start(shape, 500);
+  }
+
+  /** A test of the last backups needs a slow clock, or the next job would run meanwhile. */
+  private void start(Shape shape, int speed) throws IOException {
+    simulation = Simulation.start(Simulation.Options.standard().withSpeed(speed), shape);
     pivm("init", ".");
     pivm("import");
   }
@@ -113,7 +118,7 @@ final class ShapeConsequencesTest {
 
   @Test
   void aBackupServerIsOnlyListedWhenSomethingMayHaveChanged() throws IOException {
-    start(Shape.CEPH);
+    start(Shape.CEPH, 1);
     var listings = new AtomicInteger();
     simulation
         .cluster()
@@ -137,7 +142,7 @@ final class ShapeConsequencesTest {
 
   @Test
   void aNewestBackupThatFailedItsVerificationIsAGap() throws IOException {
-    start(Shape.CEPH);
+    start(Shape.CEPH, 1);
 
     assertThat(pivm("health"))
         .contains("the newest backup of 1 guest failed its verification: app");
