@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -20,6 +19,7 @@ import pivm.engine.model.inventory.RandomId;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.text.JsonParts;
 import pivm.engine.text.JsonTree;
+import pivm.engine.text.Worded;
 import pivm.proxmox.config.SecretText;
 
 /** Describes the difference between two versions of the manifests, with a line for each entry. */
@@ -44,15 +44,11 @@ public final class CommitMessage {
       Map<String, String> before, Map<String, String> after, Set<Integer> replaced) {}
 
   /** In the order in which a subject names them. */
-  private enum Verb {
+  private enum Verb implements Worded {
     REMOVE,
     ADD,
     RENAME,
-    CHANGE;
-
-    String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    CHANGE
   }
 
   /**

@@ -2,9 +2,9 @@ package pivm.engine.rails;
 
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Advice;
+import pivm.engine.text.Worded;
 
 /**
  * The verdict of a safety rail.
@@ -34,15 +34,10 @@ public record Verdict(
    * The possible results, from best to worst. An approval stays valid unless one of the results
    * gets worse.
    */
-  public enum Result {
+  public enum Result implements Worded {
     ALLOWED,
     CONFIRM,
-    BLOCKED;
-
-    /** Returns the word in JSON. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    BLOCKED
   }
 
   public Verdict with(VerdictDetail facts) {

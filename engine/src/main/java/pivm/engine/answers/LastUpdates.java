@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -18,6 +17,7 @@ import pivm.engine.procedures.guestupdate.ContainerPatching;
 import pivm.engine.procedures.hostupdate.HostUpdate;
 import pivm.engine.store.Store;
 import pivm.engine.text.SpelledTime;
+import pivm.engine.text.Worded;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeShell;
@@ -25,7 +25,7 @@ import pivm.proxmox.json.Json;
 
 /** The last result of each guest and node that PIVM has updated, as its records have them. */
 public record LastUpdates(Map<Part, Json.Arr> results) {
-  public enum Part {
+  public enum Part implements Worded {
     CONTAINERS(GuestType.LXC),
     VMS(GuestType.QEMU),
     HOSTS(null);
@@ -39,10 +39,6 @@ public record LastUpdates(Map<Part, Json.Arr> results) {
     /** Returns null for the nodes. */
     public @Nullable GuestType type() {
       return type;
-    }
-
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
     }
   }
 

@@ -1,10 +1,10 @@
 package pivm.server.service;
 
-import java.util.Locale;
 import java.util.stream.Stream;
+import pivm.engine.text.Worded;
 
 /** What a form can add to a guest. */
-public enum Hardware {
+public enum Hardware implements Worded {
   DISK,
   MOUNT,
   DEVICE,
@@ -18,11 +18,6 @@ public enum Hardware {
         .filter(one -> one.word().equals(word))
         .findFirst()
         .orElseThrow(AccessRefused::noPage);
-  }
-
-  /** Returns its name in addresses and forms. */
-  public String word() {
-    return name().toLowerCase(Locale.ROOT);
   }
 
   public String noun() {

@@ -1,9 +1,9 @@
 package pivm.server.service;
 
-import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.GuestState;
+import pivm.engine.text.Worded;
 
 /**
  * A search for guests.
@@ -15,7 +15,7 @@ import pivm.engine.report.GuestState;
  */
 public record SearchQuery(String words, @Nullable GuestState state, int page, Order order) {
   /** The order of the list. Amounts begin with the largest. */
-  public enum Order {
+  public enum Order implements Worded {
     ATTENTION,
     VMID,
     NAME,
@@ -23,10 +23,6 @@ public record SearchQuery(String words, @Nullable GuestState state, int page, Or
     POWER,
     MEMORY,
     LOAD;
-
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
 
     public static Order of(String word) {
       return Stream.of(values())

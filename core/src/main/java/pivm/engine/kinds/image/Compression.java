@@ -1,9 +1,10 @@
 package pivm.engine.kinds.image;
 
 import java.util.Locale;
+import pivm.engine.text.Worded;
 
 /** The compression format of a file, detected by its extension. */
-public enum Compression {
+public enum Compression implements Worded {
   NONE,
   GZ,
   XZ,
@@ -23,11 +24,6 @@ public enum Compression {
   /** The file extension including the dot; empty for no compression. */
   public String extension() {
     return this == NONE ? "" : "." + word();
-  }
-
-  /** The name used in Proxmox's API parameters. */
-  public String word() {
-    return name().toLowerCase(Locale.ROOT);
   }
 
   /** Removes the extension from a file name. */

@@ -1,9 +1,9 @@
 package pivm.engine.kinds.network;
 
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.text.Worded;
 
 /**
  * Makes a node revert a network change by itself if the change is not confirmed in time. To do
@@ -26,7 +26,7 @@ public final class NetworkRollback {
   private NetworkRollback() {}
 
   /** The state of the automatic rollback. */
-  public enum State {
+  public enum State implements Worded {
     /** No change is waiting for confirmation, and no earlier change is recorded. */
     NONE,
     /** A change is waiting for confirmation. */
@@ -36,12 +36,7 @@ public final class NetworkRollback {
     /** The last change was reverted. */
     REVERTED,
     /** The last change was confirmed. */
-    CONFIRMED;
-
-    /** The name of the state in JSON and in the script. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    CONFIRMED
   }
 
   /**

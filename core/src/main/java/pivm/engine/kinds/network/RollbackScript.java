@@ -1,19 +1,15 @@
 package pivm.engine.kinds.network;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 import pivm.engine.text.PackagedText;
+import pivm.engine.text.Worded;
 
 /** The variants of the script behind {@link NetworkRollback}, by what they restore. */
-public enum RollbackScript {
+public enum RollbackScript implements Worded {
   NETWORK,
   FIREWALL,
   SYSTEM;
-
-  private String word() {
-    return name().toLowerCase(Locale.ROOT);
-  }
 
   public String text() {
     String common = read("back.sh");

@@ -2,22 +2,17 @@ package pivm.engine.model.access;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import pivm.engine.text.Worded;
 
 /** A user, token or group. In an answer, a group stands for a user who is only in that group. */
 public record AccessHolder(Type type, String id) {
   private static final int MOST_NAMES = 8;
 
   /** The kinds of holders. */
-  public enum Type {
+  public enum Type implements Worded {
     USER,
     TOKEN,
-    GROUP;
-
-    /** Returns Proxmox's word. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    GROUP
   }
 
   /**

@@ -1,9 +1,9 @@
 package pivm.engine.model.backup;
 
-import java.util.Locale;
+import pivm.engine.text.Worded;
 
 /** The possible shortcomings of a guest's backups, worst first. A guest can have several. */
-public enum BackupGap {
+public enum BackupGap implements Worded {
   /** It failed its last rehearsal. */
   FAILED_REHEARSAL,
   /** No enabled job includes it. */
@@ -23,10 +23,5 @@ public enum BackupGap {
   /** A job includes the guest, but no backup exists on the job's storage. */
   NO_BACKUP_YET,
   /** The guest has a backup, but has never passed a recorded rehearsal. */
-  UNPROVEN;
-
-  /** Returns the word used in JSON and in metric names. */
-  public String word() {
-    return name().toLowerCase(Locale.ROOT);
-  }
+  UNPROVEN
 }

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -14,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.text.SpelledNumbers;
 import pivm.engine.text.SpelledTime;
+import pivm.engine.text.Worded;
 
 /**
  * The health of a cluster.
@@ -58,7 +58,7 @@ public record ClusterHealth(
   }
 
   /** Causes of risks. Front ends need nothing else to show a new one. */
-  public enum Cause {
+  public enum Cause implements Worded {
     OFFLINE(Severity.BROKEN, Scope.CLUSTER),
     NO_QUORUM(Severity.BROKEN, Scope.CLUSTER),
     CPU(Severity.LIMIT, Scope.NODE, "is busy"),
@@ -133,11 +133,6 @@ public record ClusterHealth(
 
     public boolean isBroken() {
       return severity == Severity.BROKEN;
-    }
-
-    /** Its name in JSON and metrics. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
     }
   }
 

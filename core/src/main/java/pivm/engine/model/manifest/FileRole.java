@@ -1,16 +1,16 @@
 package pivm.engine.model.manifest;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.text.Worded;
 
 /** What a guest uses a file from the manifest folder for. */
-public enum FileRole {
+public enum FileRole implements Worded {
   USER,
   NETWORK,
   META,
@@ -31,10 +31,6 @@ public enum FileRole {
   /** True if the file's first characters say how it is read, as {@code #cloud-config} does. */
   public boolean hasHeader() {
     return this != NETWORK && this != META;
-  }
-
-  private String word() {
-    return name().toLowerCase(Locale.ROOT);
   }
 
   /** Its path in a plan: {@code cicustom.user}. */

@@ -1,7 +1,7 @@
 package pivm.engine.model.manifest;
 
 import java.util.List;
-import java.util.Locale;
+import pivm.engine.text.Worded;
 
 /**
  * Whether a promise holds now.
@@ -16,15 +16,10 @@ public record PromiseResult(Kind kind, String promise, Status status, String fin
   }
 
   /** The possible results. */
-  public enum Status {
+  public enum Status implements Worded {
     KEPT,
     BROKEN,
-    UNKNOWN;
-
-    /** Returns the word in JSON. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    UNKNOWN
   }
 
   /**

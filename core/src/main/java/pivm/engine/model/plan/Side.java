@@ -1,19 +1,14 @@
 package pivm.engine.model.plan;
 
-import java.util.Locale;
+import pivm.engine.text.Worded;
 
 /** Where a difference arose, since an entry and the cluster last agreed. */
-public enum Side {
+public enum Side implements Worded {
   MANIFEST,
   PROXMOX,
   BOTH,
   /** This checkout has never seen them agree, or only on another branch. */
   UNKNOWN;
-
-  /** Returns the word in JSON. */
-  public String word() {
-    return name().toLowerCase(Locale.ROOT);
-  }
 
   /** Returns the word that follows "Changed in". */
   public String shown() {

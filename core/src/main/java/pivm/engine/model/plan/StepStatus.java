@@ -1,9 +1,9 @@
 package pivm.engine.model.plan;
 
-import java.util.Locale;
+import pivm.engine.text.Worded;
 
 /** The results that a step can have. */
-public enum StepStatus {
+public enum StepStatus implements Worded {
   /** The step succeeded. */
   DONE,
   /** Proxmox reported an error or refused the call. */
@@ -21,10 +21,5 @@ public enum StepStatus {
   /** The step wasn't sent, because the run stopped before reaching it. */
   CANCELLED,
   /** The step was sent, but its result is unknown. The next run tries to determine the result. */
-  UNSETTLED;
-
-  /** The name of this status in journals and JSON output. */
-  public String word() {
-    return name().toLowerCase(Locale.ROOT);
-  }
+  UNSETTLED
 }

@@ -1,9 +1,9 @@
 package pivm.engine.model.reach;
 
-import java.util.Locale;
+import pivm.engine.text.Worded;
 
 /** Whether a connection passes, in ascending order. */
-public enum Reach {
+public enum Reach implements Worded {
   CLOSED,
   UNKNOWN,
   OPEN;
@@ -11,10 +11,5 @@ public enum Reach {
   /** The answer if a packet has to pass both. */
   public Reach and(Reach other) {
     return compareTo(other) < 0 ? this : other;
-  }
-
-  /** Returns the word in JSON. */
-  public String word() {
-    return name().toLowerCase(Locale.ROOT);
   }
 }

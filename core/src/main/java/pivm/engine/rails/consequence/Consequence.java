@@ -1,7 +1,6 @@
 package pivm.engine.rails.consequence;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.NumberSet;
@@ -9,6 +8,7 @@ import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.rails.Rail;
+import pivm.engine.text.Worded;
 import pivm.proxmox.json.Json;
 
 /**
@@ -72,7 +72,7 @@ public record Consequence(
   }
 
   /** The questions. */
-  public enum Topic {
+  public enum Topic implements Worded {
     /** Which jobs back the guest up, and where to. */
     BACKUP_JOBS,
     BACKUP_INTERVAL,
@@ -102,15 +102,10 @@ public record Consequence(
           ? Section.CONNECTIONS
           : this == ACCESS ? Section.ACCESS : Section.CONSEQUENCES;
     }
-
-    /** Returns the word in JSON. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
   }
 
   /** How an answer changes, in the order in which plans list the changes. */
-  public enum Direction {
+  public enum Direction implements Worded {
     WORSE("-"),
     UNKNOWN("?"),
     /** Worth knowing, although nothing that exists today gets worse. */
@@ -129,11 +124,6 @@ public record Consequence(
 
     public String sign() {
       return sign;
-    }
-
-    /** Returns the word in JSON. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
     }
   }
 

@@ -2,11 +2,11 @@ package pivm.engine.rails.rebuild;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.text.Worded;
 
 /**
  * How one guest would come back.
@@ -25,16 +25,12 @@ public record GuestForecast(
     List<String> missing,
     List<String> notes) {
   /** The outcomes, worst first. */
-  public enum Result {
+  public enum Result implements Worded {
     LOST,
     /** It lacks some of its data, or a file without which it doesn't start. */
     INCOMPLETE,
     UNKNOWN,
-    COMES_BACK;
-
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    COMES_BACK
   }
 
   static GuestForecast lost(ObservedGuest guest, String reason) {

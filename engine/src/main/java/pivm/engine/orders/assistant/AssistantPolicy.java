@@ -1,11 +1,11 @@
 package pivm.engine.orders.assistant;
 
-import java.util.Locale;
 import pivm.engine.answers.RecordQuery;
 import pivm.engine.plan.books.ClusterBooks;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.RecordCodec.Adapter;
 import pivm.engine.store.Store;
+import pivm.engine.text.Worded;
 import pivm.proxmox.json.Json;
 
 /**
@@ -29,17 +29,13 @@ public record AssistantPolicy(Mode mode, boolean stopped, boolean hasRead, Assis
               json -> AssistantLimits.of(json.asObject())));
 
   /** The modes, ordered from the fewest permissions to the most. */
-  public enum Mode {
+  public enum Mode implements Worded {
     /** Reads only, without planning. */
     OBSERVE,
     /** Each plan needs a person's approval. */
     PROPOSE,
     /** Plans that need no approval are applied directly. */
-    OPERATE;
-
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    OPERATE
   }
 
   /** Asks for the rules as they are stored. */

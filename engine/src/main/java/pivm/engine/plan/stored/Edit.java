@@ -2,7 +2,6 @@ package pivm.engine.plan.stored;
 
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -14,6 +13,7 @@ import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.schema.SchemaFields;
+import pivm.engine.text.Worded;
 
 /**
  * A change to the manifests as somebody has asked for it.
@@ -37,7 +37,7 @@ public record Edit(
   public static final String GUEST = "guest";
 
   /** What is done to the object's entry. */
-  public enum Verb {
+  public enum Verb implements Worded {
     CREATE,
     CHANGE,
     REMOVE,
@@ -48,10 +48,6 @@ public record Edit(
     /** True for the three answers to a manual change. */
     public boolean answersDifference() {
       return this == RESET_TO_GIT || this == UPDATE_GIT || this == IGNORE;
-    }
-
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
     }
   }
 

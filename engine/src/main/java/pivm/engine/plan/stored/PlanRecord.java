@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -21,6 +20,7 @@ import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.report.PrintableText;
+import pivm.engine.text.Worded;
 import pivm.proxmox.config.RedactedValue;
 
 /**
@@ -70,16 +70,12 @@ public record PlanRecord(
   }
 
   /** The kind of approval that an assistant's plan needs before it can be applied. */
-  public enum Needs {
+  public enum Needs implements Worded {
     NOTHING,
     PERSON,
     WINDOW,
     RIGHT,
-    RETRY;
-
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    RETRY
   }
 
   /**

@@ -3,12 +3,12 @@ package pivm.engine.run.notice;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Pattern;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.TroubleText;
 import pivm.engine.report.plan.ServicesText;
+import pivm.engine.text.Worded;
 import pivm.proxmox.config.SecretText;
 
 /**
@@ -23,7 +23,7 @@ public record Notice(Event event, String title, List<String> details, String nex
   private static final int DIGITS = 8;
 
   /** The type of event. The settings determine which types of notification are sent. */
-  public enum Event {
+  public enum Event implements Worded {
     /** Changes need a person's approval. */
     APPROVAL,
     /** A safety rail blocks a change. */
@@ -33,11 +33,7 @@ public record Notice(Event event, String title, List<String> details, String nex
     DRIFT,
     /** Some guests aren't in any backup job, or their backups are too old or untested. */
     BACKUP,
-    DONE;
-
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    DONE
   }
 
   public Notice {
