@@ -22,6 +22,15 @@ final class OptionFormats {
           OptionFormats::isRange,
           "a range such as lower=1000,upper=2000, with lower at least 100, and upper (by default 1000000) above it");
 
+  private static final String TOKEN_RULE =
+      "(max-lifetime=[1-9]\\d{0,9}|(require-(expiry|privilege-separation)|disallow-expiry-extension|default-to-max-lifetime|allow-extension-on-regenerate)=[01])";
+
+  /** From pve-cluster, src/PVE/DataCenterConfig.pm. */
+  static final FieldFormat TOKEN_POLICY =
+      FieldFormat.matching(
+          TOKEN_RULE + "(," + TOKEN_RULE + ")*",
+          "rules such as max-lifetime=7776000,require-expiry=1");
+
   static final FieldFormat MAC_PREFIX =
       FieldFormat.matching(
               "\\p{XDigit}[02468ACE](:\\p{XDigit}{2}){0,2}(:\\p{XDigit}?)?",

@@ -66,6 +66,7 @@ public final class OptionRows {
           .field("description", "Notes on the datacenter")
           .parts("ha", "shutdown_policy")
           .parts("token-policy", "")
+          .format("token-policy", OptionFormats.TOKEN_POLICY)
           .format("next-id", OptionFormats.VMID_RANGE)
           .unsetMeans("mac_prefix", OptionsShape.USUAL_PREFIX)
           .format("tag-style", OptionFormats.TAG_STYLE)
