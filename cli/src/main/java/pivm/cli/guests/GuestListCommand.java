@@ -229,7 +229,7 @@ public record GuestListCommand(FollowedCluster followed) implements Command {
   }
 
   public static String state(ObservedGuest guest) {
-    String power = guest.power().name().toLowerCase(Locale.ROOT);
+    String power = guest.power().word();
     String state = guest.template() ? "template" : power;
     return guest.lock() == null ? state : state + " (" + guest.lock() + ")";
   }
@@ -240,7 +240,7 @@ public record GuestListCommand(FollowedCluster followed) implements Command {
         .put("type", guest.type().manifestName())
         .put("name", guest.name())
         .put("node", guest.node())
-        .put("state", guest.template() ? "template" : guest.power().name().toLowerCase(Locale.ROOT))
+        .put("state", guest.template() ? "template" : guest.power().word())
         .put("lock", guest.lock())
         .put("memory", guest.maxMemory())
         .put("uptime", guest.uptime())

@@ -3,7 +3,6 @@ package pivm.cli.nodes;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
@@ -71,7 +70,7 @@ final class NodeShowCommand implements Command {
           report.storages().stream().map(NodeShowCommand::use).collect(Collectors.joining(", ")));
     }
     for (ObservedGuest guest : report.guests()) {
-      String state = guest.template() ? "templates" : guest.power().name().toLowerCase(Locale.ROOT);
+      String state = guest.template() ? "templates" : guest.power().word();
       facts.merge(
           node.online() ? state : "guests",
           guest.asSubject().shortName(),

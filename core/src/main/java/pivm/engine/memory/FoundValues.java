@@ -73,9 +73,8 @@ public record FoundValues(SortedSet<String> hashes) {
     Integer vmid = change.vmid();
     GuestConfig config = vmid == null ? null : seen.config(vmid);
     if (config == null
-        || plan.steps().stream()
-            .noneMatch(
-                step -> Objects.equals(vmid, step.vmid()) && step.operation().stopsGuest())) {
+        || !plan.hasStep(
+            step -> Objects.equals(vmid, step.vmid()) && step.operation().stopsGuest())) {
       return;
     }
     hashes.add(value(change, "ha.state", "stopped"));
@@ -168,11 +167,10 @@ public record FoundValues(SortedSet<String> hashes) {
     GuestConfig config = vmid == null ? null : seen.config(vmid);
     if (config == null
         || !config.pending().containsKey(key)
-        || plan.steps().stream()
-            .noneMatch(step ->
-                step.operation() instanceof Operation.Configure call
-                    && Objects.equals(vmid, call.vmid())
-                    && (call.set().containsKey(key) || call.delete().contains(key)))) {
+        || !plan.hasStep(step ->
+            step.operation() instanceof Operation.Configure call
+                && Objects.equals(vmid, call.vmid())
+                && (call.set().containsKey(key) || call.delete().contains(key)))) {
       return List.of(present);
     }
     return List.of(present, pending(change, key, config.next(key)));

@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -99,7 +98,7 @@ public sealed interface GuestAspect {
     @Override
     public String text(ObservedGuest guest) {
       if (!guest.running()) {
-        return guest.power().name().toLowerCase(Locale.ROOT);
+        return guest.power().word();
       }
       Double cpu = cpus.get(guest.vmid());
       FileSystemUse root = guest.root();

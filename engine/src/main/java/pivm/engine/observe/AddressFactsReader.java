@@ -92,10 +92,9 @@ public final class AddressFactsReader {
     List<NetworkCard> cards =
         use.changed().stream().flatMap(vmid -> use.connected(vmid).stream()).toList();
     boolean ofNodes =
-        plan.steps().stream()
-            .anyMatch(step ->
-                step.operation() instanceof NetworkOperation.Stage stage
-                    && NodeAddressEffects.any(stage.calls()));
+        plan.hasStep(step ->
+            step.operation() instanceof NetworkOperation.Stage stage
+                && NodeAddressEffects.any(stage.calls()));
     if (ofNodes || !cards.isEmpty()) {
       SortedMap<String, NodeInterfaces> nodes = interfaces(inventory.nodes().keySet());
       Set<String> others =

@@ -223,7 +223,7 @@ public final class RefusedValues {
 
   /** True if the plan has a step that may provide what is missing. */
   private boolean plans(Predicate<Step> provides) {
-    return plan.steps().stream().anyMatch(provides);
+    return plan.hasStep(provides);
   }
 
   private static ApiCall onNode(Step step, String path) {

@@ -37,8 +37,7 @@ public final class UnlistedSnapshots {
     }
     List<String> found = new ArrayList<>();
     for (GuestDisk disk : WayBack.disks(target, guest)) {
-      String id = disk.storage();
-      Storage storage = id == null ? null : inventory.storage(id);
+      Storage storage = inventory.storageOf(disk);
       String pool =
           storage == null || !storage.type().equals("zfspool")
               ? null

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
@@ -74,16 +73,7 @@ final class Survivors {
   }
 
   private static PlanningNeeds allStorages(Inventory seen) {
-    var storages = new TreeMap<String, SortedSet<String>>();
-    for (String node : seen.onlineNodes()) {
-      storages.put(
-          node,
-          seen.storages().values().stream()
-              .filter(one -> one.onNode(node))
-              .map(Storage::id)
-              .collect(Collectors.toCollection(TreeSet::new)));
-    }
-    return PlanningNeeds.listed(storages);
+    return PlanningNeeds.listed(seen.storagesOn(seen.onlineNodes()));
   }
 
   Inventory inventory() {
@@ -121,7 +111,7 @@ final class Survivors {
 
   /** Returns null if the node can't list the storage. */
   private @Nullable Map<String, Storage.Volume> content(@Nullable String id, String node) {
-    Storage storage = id == null ? null : inventory.storage(id);
+    Storage storage = inventory.storage(id);
     String listed = storage == null || !storage.usableOn(node) ? null : storage.listedOn(node);
     return storage == null || listed == null ? null : storage.volumes().get(listed);
   }

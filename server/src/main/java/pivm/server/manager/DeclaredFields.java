@@ -2,7 +2,6 @@ package pivm.server.manager;
 
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
@@ -68,9 +67,7 @@ final class DeclaredFields {
         values.put(name, text);
       }
     }
-    values.put(
-        "state",
-        entry.power() == Power.UNMANAGED ? "" : entry.power().name().toLowerCase(Locale.ROOT));
+    values.put("state", entry.power() == Power.UNMANAGED ? "" : entry.power().word());
     values.put("pool", Objects.toString(entry.pool(), ""));
     return values;
   }

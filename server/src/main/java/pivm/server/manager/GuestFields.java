@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
@@ -108,7 +107,7 @@ final class GuestFields {
     }
     if (entry.power() != DesiredGuest.Power.UNMANAGED) {
       boolean absent = entry.power() == DesiredGuest.Power.ABSENT;
-      put("state", entry.power().name().toLowerCase(Locale.ROOT), power(guest), absent);
+      put("state", entry.power().word(), power(guest), absent);
     }
   }
 

@@ -183,7 +183,7 @@ public final class FirewallPlanner {
             drafts,
             state(),
             then,
-            plan.steps().stream().anyMatch(step -> step.operation() instanceof CommitOperation));
+            plan.hasStep(step -> step.operation() instanceof CommitOperation));
     review.blockInvalid();
     removal.blockUsed();
     // If that has blocked the cluster, its new names are missing for the others.

@@ -522,7 +522,8 @@ public final class GuestPlanner implements KindPlanner {
       nodes.addAll(inventory.onlineNodes());
     }
     missing.addAll(existing);
-    return new PlanningNeeds(existing, fresh, volumes(inventory, nodes), nodes, missing);
+    // A leftover volume could be on any storage.
+    return new PlanningNeeds(existing, fresh, inventory.storagesOn(nodes), nodes, missing);
   }
 
   /**
@@ -532,23 +533,6 @@ public final class GuestPlanner implements KindPlanner {
   private static boolean isPowerUncertain(ObservedGuest guest) {
     return guest.power() == PowerState.UNKNOWN
         || (!guest.running() && guest.config() != null && !guest.config().pending().isEmpty());
-  }
-
-  /**
-   * Lists the volumes on every storage of the nodes, since a leftover volume could be on any
-   * storage.
-   */
-  private static SortedMap<String, SortedSet<String>> volumes(
-      Inventory inventory, Set<String> nodes) {
-    var volumes = new TreeMap<String, SortedSet<String>>();
-    for (String node : nodes) {
-      var here = new TreeSet<String>();
-      inventory.storages().values().stream()
-          .filter(storage -> storage.onNode(node))
-          .forEach(storage -> here.add(storage.id()));
-      volumes.put(node, here);
-    }
-    return volumes;
   }
 
   /** The combined plans of all guests. */

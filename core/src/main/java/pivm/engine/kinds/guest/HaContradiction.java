@@ -1,6 +1,5 @@
 package pivm.engine.kinds.guest;
 
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +63,7 @@ final class HaContradiction {
   private static String contradiction(
       DesiredGuest desired, HighAvailability ha, String state, String problem) {
     return "\"state\": \""
-        + desired.power().name().toLowerCase(Locale.ROOT)
+        + desired.power().word()
         + "\" contradicts "
         + source(ha, state)
         + ": "

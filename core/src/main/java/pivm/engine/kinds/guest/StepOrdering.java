@@ -23,14 +23,7 @@ import pivm.engine.rails.NodeMemory;
 import pivm.proxmox.config.GuestConfig;
 
 /** Adds dependencies between the steps of different guests. */
-final class StepOrdering {
-  private final Inventory inventory;
-  private final PlanOptions options;
-
-  StepOrdering(Inventory inventory, PlanOptions options) {
-    this.inventory = inventory;
-    this.options = options;
-  }
+record StepOrdering(Inventory inventory, PlanOptions options) {
 
   /**
    * Changes the list in place: each step waits for the steps of other guests that must run first.

@@ -16,14 +16,7 @@ import pivm.engine.model.plan.VolumeText;
  * Finds the guests that use a stored file, according to either their current configuration or their
  * manifest entries.
  */
-final class ImageUses {
-  private final DesiredState desired;
-  private final ImageObservation.@Nullable Uses seen;
-
-  ImageUses(DesiredState desired, ImageObservation.@Nullable Uses seen) {
-    this.desired = desired;
-    this.seen = seen;
-  }
+record ImageUses(DesiredState desired, ImageObservation.@Nullable Uses seen) {
 
   /** Guests whose current configuration contains the file. */
   List<String> guests(ImagePlace place, String volume) {

@@ -1,7 +1,7 @@
 package pivm.engine.model.firewall;
 
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.text.Worded;
 import pivm.proxmox.GuestType;
 
 /**
@@ -13,7 +13,7 @@ public record FirewallScope(Level level, String id) {
   public static final FirewallScope CLUSTER = new FirewallScope(Level.CLUSTER, "");
 
   /** The kinds of owners. */
-  public enum Level {
+  public enum Level implements Worded {
     CLUSTER,
     NODE,
     GUEST,
@@ -43,7 +43,7 @@ public record FirewallScope(Level level, String id) {
 
   /** Names the owner in commands and requests: {@code cluster}, {@code node:pve-1}. */
   public String word() {
-    return level.name().toLowerCase(Locale.ROOT) + (id.isEmpty() ? "" : ":" + id);
+    return level.word() + (id.isEmpty() ? "" : ":" + id);
   }
 
   /** Returns 0 unless the owner is a guest. */
@@ -54,9 +54,7 @@ public record FirewallScope(Level level, String id) {
   /** {@code the cluster}, {@code node pve-1}. */
   @Override
   public String toString() {
-    return level == Level.CLUSTER
-        ? "the cluster"
-        : level.name().toLowerCase(Locale.ROOT) + " " + id;
+    return level == Level.CLUSTER ? "the cluster" : level.word() + " " + id;
   }
 
   /** Returns the firewall's path in the API. The type and node only count for a guest. */

@@ -5,7 +5,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.access.AccessState;
@@ -87,14 +89,27 @@ public record Inventory(
     return nodes.get(name);
   }
 
-  public @Nullable Storage storage(String id) {
-    return storages.get(id);
+  /** Returns null if no storage is named, or an unknown one. */
+  public @Nullable Storage storage(@Nullable String id) {
+    return id == null ? null : storages.get(id);
   }
 
   /** Returns null if the disk is on no storage, or on an unknown one. */
   public @Nullable Storage storageOf(GuestDisk disk) {
-    String id = disk.storage();
-    return id == null ? null : storage(id);
+    return storage(disk.storage());
+  }
+
+  /** Returns the IDs of the storages that each of the nodes has. */
+  public SortedMap<String, SortedSet<String>> storagesOn(Collection<String> names) {
+    var ids = new TreeMap<String, SortedSet<String>>();
+    for (String node : names) {
+      var here = new TreeSet<String>();
+      storages.values().stream()
+          .filter(storage -> storage.onNode(node))
+          .forEach(storage -> here.add(storage.id()));
+      ids.put(node, here);
+    }
+    return ids;
   }
 
   /** Returns the volumes of all listings that were read. */

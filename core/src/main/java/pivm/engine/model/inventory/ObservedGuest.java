@@ -2,7 +2,6 @@ package pivm.engine.model.inventory;
 
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
@@ -154,7 +153,7 @@ public record ObservedGuest(
   public @Nullable String value(String field) {
     return switch (field) {
       case "" -> null;
-      case "power" -> power.name().toLowerCase(Locale.ROOT);
+      case "power" -> power.word();
       case "node" -> node;
       case "pool" -> pool;
       case "ha.state" -> ha == null ? null : ha.state();

@@ -1,7 +1,9 @@
 package pivm.engine.model.inventory;
 
+import pivm.engine.text.Worded;
+
 /** The power state of a guest. A paused VM counts as running, because it uses memory. */
-public enum PowerState {
+public enum PowerState implements Worded {
   RUNNING,
   STOPPED,
   /** Stopped with its memory saved to disk ({@code lock: suspended}). */

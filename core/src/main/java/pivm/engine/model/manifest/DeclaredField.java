@@ -2,7 +2,6 @@ package pivm.engine.model.manifest;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.GuestType;
 
@@ -26,10 +25,7 @@ public final class DeclaredField {
       case "node" -> entry.node();
       case "pool" -> entry.pool();
       case "backup_job" -> entry.backupJob().id().isEmpty() ? null : entry.backupJob().id();
-      case "state" ->
-          entry.power() == DesiredGuest.Power.UNMANAGED
-              ? null
-              : entry.power().name().toLowerCase(Locale.ROOT);
+      case "state" -> entry.power() == DesiredGuest.Power.UNMANAGED ? null : entry.power().word();
       case "ha" -> ha == null ? null : String.valueOf(ha.state());
       default ->
           switch (entry.settings().get(key(entry.type(), path))) {

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.text.Worded;
 import pivm.proxmox.GuestType;
 
 /**
@@ -85,7 +86,7 @@ public record DesiredGuest(
   private static final Place NO_PLACE = new Place("", 0, 0);
 
   /** The declared state of a guest: its power state, or whether it should exist. */
-  public enum Power {
+  public enum Power implements Worded {
     RUNNING,
     STOPPED,
     TEMPLATE,
@@ -95,7 +96,7 @@ public record DesiredGuest(
   }
 
   /** Permission to restart a running guest to apply pending changes. */
-  public enum Restart {
+  public enum Restart implements Worded {
     NEVER,
     ALLOWED,
     /** Only in the maintenance window. */

@@ -2,7 +2,6 @@ package pivm.engine.model.operation;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -180,6 +179,6 @@ public final class CallFields {
   }
 
   private String power() {
-    return before.power().name().toLowerCase(Locale.ROOT);
+    return before.power().word();
   }
 }

@@ -106,7 +106,6 @@ public record PlanningNeeds(
    * storages on those nodes, which may hold linked clones and backups.
    */
   public static PlanningNeeds forReview(SortedSet<Integer> guests, Inventory inventory) {
-    var volumes = new TreeMap<String, SortedSet<String>>();
     var nodes = new TreeSet<String>();
     for (int vmid : guests) {
       ObservedGuest guest = inventory.guest(vmid);
@@ -114,13 +113,6 @@ public record PlanningNeeds(
       nodes.addAll(guest == null ? inventory.nodes().keySet() : List.of(guest.node()));
     }
     nodes.removeIf(node -> !inventory.online(node));
-    for (String node : nodes) {
-      var here = new TreeSet<String>();
-      inventory.storages().values().stream()
-          .filter(storage -> storage.onNode(node))
-          .forEach(storage -> here.add(storage.id()));
-      volumes.put(node, here);
-    }
-    return new PlanningNeeds(guests, guests, volumes, nodes, guests);
+    return new PlanningNeeds(guests, guests, inventory.storagesOn(nodes), nodes, guests);
   }
 }

@@ -78,7 +78,7 @@ public final class PreflightText {
   }
 
   private static String state(Preflight check) {
-    return check.power().name().toLowerCase(Locale.ROOT);
+    return check.power().word();
   }
 
   private static String load(Preflight check) {

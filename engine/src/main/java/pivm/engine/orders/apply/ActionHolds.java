@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -201,7 +200,7 @@ public record ActionHolds(ClusterBooks books) {
     boolean declared =
         guest.power() == DesiredGuest.Power.RUNNING || guest.power() == DesiredGuest.Power.STOPPED;
     if (declared && guest.power() != power) {
-      assignments.add("state=" + power.name().toLowerCase(Locale.ROOT));
+      assignments.add("state=" + power.word());
     }
     // Starting or stopping a guest under HA changes its requested HA state (pve-ha-manager,
     // src/PVE/HA/Config.pm), unless HA ignores the guest.

@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -169,8 +168,7 @@ final class StepWriter {
 
   private static String counted(Collection<FirewallScope> owners) {
     var counts = new TreeMap<String, Integer>();
-    owners.forEach(
-        one -> counts.merge(one.level().name().toLowerCase(Locale.ROOT), 1, Integer::sum));
+    owners.forEach(one -> counts.merge(one.level().word(), 1, Integer::sum));
     return counts.entrySet().stream()
         .map(one -> CountedNouns.of(one.getValue(), one.getKey()))
         .collect(Collectors.joining(" and "));

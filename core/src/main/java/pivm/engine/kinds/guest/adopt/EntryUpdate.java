@@ -3,7 +3,6 @@ package pivm.engine.kinds.guest.adopt;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
@@ -262,7 +261,7 @@ public final class EntryUpdate {
     }
     if (guest.template()
         && Set.of(DesiredGuest.Power.RUNNING, DesiredGuest.Power.STOPPED).contains(entry.power())) {
-      String declared = entry.power().name().toLowerCase(Locale.ROOT);
+      String declared = entry.power().word();
       fields.add(new FieldChange(GuestValues.POWER, "template", declared));
     }
     var diff =

@@ -25,16 +25,8 @@ import pivm.proxmox.config.GuestConfig;
  * update_vm_api}; pve-container, src/PVE/LXC/Config.pm {@code update_pct_config}), even if the same
  * call turns the protection off.
  */
-final class DiskProtection {
+record DiskProtection(DesiredGuest desired, GuestConfig config) {
   private static final String KEY = "protection";
-
-  private final DesiredGuest desired;
-  private final GuestConfig config;
-
-  DiskProtection(DesiredGuest desired, GuestConfig config) {
-    this.desired = desired;
-    this.config = config;
-  }
 
   /**
    * Returns why the protection blocks these changes; empty if they aren't blocked, or if the

@@ -23,32 +23,16 @@ import pivm.proxmox.config.GuestConfig;
 /**
  * Determines which settings must change before a guest can be migrated to the node that its
  * manifest pins it to.
+ *
+ * @param running true if the guest will be running when it is migrated
  */
-final class PinnedNode {
-  private final DesiredGuest desired;
-  private final ObservedGuest observed;
-  private final GuestConfig config;
-  private final boolean running;
-  private final boolean asked;
-  private final Inventory inventory;
-
-  /**
-   * @param running true if the guest will be running when it is migrated
-   */
-  PinnedNode(
-      DesiredGuest desired,
-      ObservedGuest observed,
-      GuestConfig config,
-      boolean running,
-      boolean asked,
-      Inventory inventory) {
-    this.desired = desired;
-    this.observed = observed;
-    this.config = config;
-    this.running = running;
-    this.asked = asked;
-    this.inventory = inventory;
-  }
+record PinnedNode(
+    DesiredGuest desired,
+    ObservedGuest observed,
+    GuestConfig config,
+    boolean running,
+    boolean asked,
+    Inventory inventory) {
 
   /** The node to migrate to; null if the guest stays. */
   static @Nullable String target(DesiredGuest desired, ObservedGuest observed) {

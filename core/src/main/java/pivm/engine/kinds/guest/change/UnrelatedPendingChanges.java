@@ -17,16 +17,7 @@ import pivm.proxmox.config.GuestConfig;
  * Reports pending changes in Proxmox that are unrelated to the guest's entry. They matter because
  * the next restart applies them too.
  */
-final class UnrelatedPendingChanges {
-  private final DesiredGuest desired;
-  private final ObservedGuest observed;
-  private final GuestConfig config;
-
-  UnrelatedPendingChanges(DesiredGuest desired, ObservedGuest observed, GuestConfig config) {
-    this.desired = desired;
-    this.observed = observed;
-    this.config = config;
-  }
+record UnrelatedPendingChanges(DesiredGuest desired, ObservedGuest observed, GuestConfig config) {
 
   /**
    * Adds the pending changes to the plan.

@@ -85,6 +85,13 @@ public final class CloudInitDrive {
         .orElse(null);
   }
 
+  /** True if one of the settings declares a cloud-init drive. */
+  static boolean isAmong(Map<String, Setting> settings) {
+    return settings.entrySet().stream()
+        .anyMatch(
+            one -> one.getValue() instanceof Setting.Value(String text) && is(one.getKey(), text));
+  }
+
   /** True if the given VM config value describes a cloud-init drive. */
   static boolean is(String name, @Nullable String text) {
     if (text == null || !DiskSetting.isDisk(GuestType.QEMU, name)) {

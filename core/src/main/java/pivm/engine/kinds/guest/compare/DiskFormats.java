@@ -36,7 +36,7 @@ public final class DiskFormats {
    * @return {@code qcow2} if it must be set explicitly, else null
    */
   public @Nullable String forCopy(GuestType type, @Nullable String id) {
-    Storage storage = id == null ? null : inventory.storage(id);
+    Storage storage = inventory.storage(id);
     return type == GuestType.QEMU && storage != null && FILE_STORAGES.contains(storage.type())
         ? "qcow2"
         : null;

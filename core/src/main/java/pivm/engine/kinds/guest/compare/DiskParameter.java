@@ -1,9 +1,10 @@
 package pivm.engine.kinds.guest.compare;
 
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.DiskText;
 import pivm.engine.model.manifest.Size;
 
 /** Formats a declared disk as a parameter for the Proxmox API. */
@@ -24,7 +25,7 @@ public final class DiskParameter {
               + withFormat(options, format);
       case DiskSetting.Import(String storage, Long _, String source, var options) ->
           storage + ":0,import-from=" + source + withFormat(options, format);
-      case DiskSetting.Attach(String volume, Long _, var options) -> volume + options(options);
+      case DiskSetting.Attach(String volume, Long _, var options) -> DiskText.join(volume, options);
       case DiskSetting.CdRom _, DiskSetting.Passthrough _, DiskSetting.BindMount _ -> disk.text();
     };
   }
@@ -42,14 +43,8 @@ public final class DiskParameter {
     return disk;
   }
 
-  private static String withFormat(Map<String, String> options, @Nullable String format) {
-    String text = options(options);
+  private static String withFormat(SequencedMap<String, String> options, @Nullable String format) {
+    String text = DiskText.join("", options);
     return format == null || options.containsKey("format") ? text : text + ",format=" + format;
-  }
-
-  private static String options(Map<String, String> options) {
-    var text = new StringBuilder();
-    options.forEach((name, value) -> text.append(',').append(name).append('=').append(value));
-    return text.toString();
   }
 }

@@ -347,10 +347,6 @@ public final class GuestDiff {
   }
 
   private boolean hasCloudInitDrive() {
-    return CloudInitDrive.present(config)
-        || desired.settings().entrySet().stream()
-            .anyMatch(entry ->
-                entry.getValue() instanceof Setting.Value(String text)
-                    && CloudInitDrive.is(entry.getKey(), text));
+    return CloudInitDrive.present(config) || CloudInitDrive.isAmong(desired.settings());
   }
 }

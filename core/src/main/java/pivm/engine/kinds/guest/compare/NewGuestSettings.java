@@ -109,11 +109,7 @@ public final class NewGuestSettings {
         settings.put(slot, Setting.of(image + ",media=cdrom"));
       }
     }
-    boolean declared =
-        settings.entrySet().stream()
-            .anyMatch(entry ->
-                entry.getValue() instanceof Setting.Value(String text)
-                    && CloudInitDrive.is(entry.getKey(), text));
+    boolean declared = CloudInitDrive.isAmong(settings);
     String slot = CloudInitDrive.freeKey(guest, settings);
     String storage = firstDiskStorage(settings);
     if (guest.cloudInitDrive() && !declared && slot != null && storage != null) {

@@ -11,18 +11,8 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.schema.GuestKey;
 
 /** Compares a declared setting with a guest's config. Disks are compared separately. */
-final class SettingComparison {
+record SettingComparison(GuestConfig config, EffectRules effects, OmittedParts omitted) {
   private static final String CUTS = "may interrupt its connections";
-
-  private final GuestConfig config;
-  private final EffectRules effects;
-  private final OmittedParts omitted;
-
-  SettingComparison(GuestConfig config, EffectRules effects, OmittedParts omitted) {
-    this.config = config;
-    this.effects = effects;
-    this.omitted = omitted;
-  }
 
   /**
    * @param key the definition from the key table; null for an unknown key, which is compared as

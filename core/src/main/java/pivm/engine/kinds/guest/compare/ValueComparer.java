@@ -16,8 +16,10 @@ import pivm.proxmox.schema.ValueKind;
 /**
  * Compares a declared value with a config value. Property strings are compared part by part; {@link
  * OmittedParts} decides what happens to undeclared parts.
+ *
+ * @param name the key including its number, {@code net0}
  */
-final class ValueComparer {
+record ValueComparer(GuestKey key, String name, OmittedParts omitted) {
 
   /** Mutually exclusive parts: declaring one removes the others. */
   private static final List<Set<String>> ALTERNATIVES = List.of(Set.of("host", "mapping"));
@@ -28,19 +30,6 @@ final class ValueComparer {
   /** The settings of a network device that determine how it is connected. */
   private static final Set<String> CONNECTION =
       Set.of("bridge", "tag", "trunks", "ip", "gw", "ip6", "gw6");
-
-  private final GuestKey key;
-  private final String name;
-  private final OmittedParts omitted;
-
-  /**
-   * @param name the key including its number, {@code net0}
-   */
-  ValueComparer(GuestKey key, String name, OmittedParts omitted) {
-    this.key = key;
-    this.name = name;
-    this.omitted = omitted;
-  }
 
   /** True if changing this part of a network device affects its connection. */
   boolean connects(String part) {

@@ -43,26 +43,13 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.Subnet;
 
-/** Plans a guest that is cloned from another one. */
-final class ClonePlanner {
-  private final DesiredGuest guest;
-  private final Origin.Clone origin;
-  private final Inventory inventory;
-  private final @Nullable ObservedGuest source;
-
-  /**
-   * @param source the source's state at the time of cloning; null if it doesn't exist
-   */
-  ClonePlanner(
-      DesiredGuest guest,
-      Origin.Clone origin,
-      Inventory inventory,
-      @Nullable ObservedGuest source) {
-    this.guest = guest;
-    this.origin = origin;
-    this.inventory = inventory;
-    this.source = source;
-  }
+/**
+ * Plans a guest that is cloned from another one.
+ *
+ * @param source the source's state at the time of cloning; null if it doesn't exist
+ */
+record ClonePlanner(
+    DesiredGuest guest, Origin.Clone origin, Inventory inventory, @Nullable ObservedGuest source) {
 
   List<Obstacle> problems() {
     String problem = problem();
@@ -143,7 +130,7 @@ final class ClonePlanner {
           DiskSetting.isDisk(guest.type(), entry.getKey()) && !entry.getKey().startsWith("unused")
               ? storageOf(entry.getKey(), entry.getValue())
               : null;
-      Storage storage = id == null ? null : inventory.storage(id);
+      Storage storage = inventory.storage(id);
       if (storage != null && DiskFormats.FILE_STORAGES.contains(storage.type())) {
         return entry.getKey();
       }
@@ -172,14 +159,14 @@ final class ClonePlanner {
     for (var entry : source.config().values().entrySet()) {
       if (DiskSetting.isDisk(guest.type(), entry.getKey())) {
         String id = storageOf(entry.getKey(), entry.getValue());
-        Storage storage = id == null ? null : inventory.storage(id);
+        Storage storage = inventory.storage(id);
         if (id != null && (storage == null || !storage.shared())) {
           return false;
         }
       }
     }
     String target = fullCopyStorage();
-    Storage storage = target == null ? null : inventory.storage(target);
+    Storage storage = inventory.storage(target);
     return storage == null || storage.shared();
   }
 

@@ -44,7 +44,7 @@ record CloneRoute(@Nullable String storage, @Nullable String format, Operation.M
       @Nullable String format,
       Inventory inventory) {
     GuestType type = source.type();
-    Storage last = storage == null ? null : inventory.storage(storage);
+    Storage last = inventory.storage(storage);
     if (last == null || last.usableOn(source.node())) {
       return new CloneRoute(storage, format, new Operation.Migrate(type, vmid, node, false));
     }

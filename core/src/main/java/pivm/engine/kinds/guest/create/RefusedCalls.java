@@ -66,7 +66,7 @@ final class RefusedCalls {
         take(inventory.guest(clone.source()));
         pool(clone.pool());
         allowed("its disks", clone.storage(), clone.format(), true);
-        Storage storage = clone.storage() == null ? null : inventory.storage(clone.storage());
+        Storage storage = inventory.storage(clone.storage());
         if (storage != null && !storage.usableOn(step.node())) {
           problems.add(
               "it has to be cloned on %s, the node of its template, where the storage %s is not available; choose another storage, or declare a node that has it"
@@ -197,7 +197,7 @@ final class RefusedCalls {
    * @param refusal the words before the storage's name
    */
   private void takes(@Nullable String id, String refusal, String node) {
-    Storage storage = id == null ? null : inventory.storage(id);
+    Storage storage = inventory.storage(id);
     String start = refusal + " " + id + ", which ";
     if (id != null && DiskReach.lacksStorage(id, inventory)) {
       problems.add(start + "doesn't exist; choose another storage");

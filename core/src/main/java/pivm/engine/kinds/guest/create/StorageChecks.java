@@ -18,14 +18,7 @@ import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 
 /** Checks that the storages named in a guest's manifest exist and can hold the guest. */
-final class StorageChecks {
-  private final DesiredGuest guest;
-  private final Inventory inventory;
-
-  StorageChecks(DesiredGuest guest, Inventory inventory) {
-    this.guest = guest;
-    this.inventory = inventory;
-  }
+record StorageChecks(DesiredGuest guest, Inventory inventory) {
 
   /**
    * @param template the volume from which the guest is created; null if there isn't one

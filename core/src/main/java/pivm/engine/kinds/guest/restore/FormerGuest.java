@@ -186,8 +186,7 @@ record FormerGuest(
     private void power(FieldChange field) {
       if ("suspended".equals(field.from())) {
         stays("it isn't hibernated again", "");
-      } else if (!now.template()
-          && isRestorable(field, now.power().name().toLowerCase(Locale.ROOT))) {
+      } else if (!now.template() && isRestorable(field, now.power().word())) {
         power = PowerState.valueOf(known(field).toUpperCase(Locale.ROOT));
         if (ha != null && !ha.ignores()) {
           String state = power == PowerState.RUNNING ? "started" : "stopped";

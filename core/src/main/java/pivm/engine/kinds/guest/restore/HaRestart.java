@@ -42,7 +42,7 @@ public final class HaRestart {
       return plan;
     }
     Plan whole =
-        plan.steps().stream().anyMatch(step -> step.vmid() == vmid)
+        plan.hasStep(step -> step.vmid() == vmid)
             ? plan
             : Planner.together(List.of(plan, new GuestActionPlanner.Start().plan(now, inventory)));
     var disabled = new HighAvailability("disabled", null, null, null, List.of());

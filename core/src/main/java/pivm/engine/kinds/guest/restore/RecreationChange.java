@@ -81,8 +81,7 @@ record RecreationChange(int vmid, List<Step> steps, Inventory inventory) {
 
   /** Names what the new guest lacks or gains. Only a clone gets raw lines: those of its source. */
   List<String> losses(DesiredGuest entry, @Nullable ObservedGuest old, FormerTies ties) {
-    ObservedGuest next = PredictedState.after(inventory, steps, Instant.EPOCH).guest(vmid);
-    GuestConfig config = next == null ? null : next.config();
+    GuestConfig config = PredictedState.after(inventory, steps, Instant.EPOCH).config(vmid);
     if (old == null || config == null) {
       return List.of();
     }

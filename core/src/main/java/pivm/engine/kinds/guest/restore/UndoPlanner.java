@@ -2,7 +2,6 @@ package pivm.engine.kinds.guest.restore;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -542,8 +541,7 @@ public final class UndoPlanner {
             : entry == null || hasOtherPending(now, done)
                 ? DesiredGuest.Restart.NEVER
                 : entry.restart();
-    return ManifestEditor.set(
-        text, vmid, List.of("restart"), Json.of(restart.name().toLowerCase(Locale.ROOT)));
+    return ManifestEditor.set(text, vmid, List.of("restart"), Json.of(restart.word()));
   }
 
   /** The undo's entry declares these values too, but they are no reason for a restart. */

@@ -94,7 +94,7 @@ final class EntryMerge {
       case JsonTree.Num number -> new Json.Num(number.literal());
       case JsonTree.Flag flag -> Json.of(flag.value());
       case JsonTree.Null _ -> Json.Null.NULL;
-      case JsonTree.Arr list -> Json.array(list.elements().stream().map(EntryMerge::json).toList());
+      case JsonTree.Arr list -> Json.array(list.elements(), EntryMerge::json);
       case JsonTree.Obj object -> {
         Json.Builder members = Json.object();
         object.members().forEach(one -> members.put(one.name(), json(one.value())));

@@ -24,9 +24,7 @@ public final class ManifestWriter {
 
   /** Returns a manifest with these entries, as a plain list. */
   public static String manifest(List<Json.Obj> entries) {
-    return ManifestFormatter.layOut(
-            Json.array(entries.stream().map(ManifestWriter::ordered).toList()), 2, 0)
-        + "\n";
+    return ManifestFormatter.layOut(Json.array(entries, ManifestWriter::ordered), 2, 0) + "\n";
   }
 
   /** Escapes strings that would otherwise be read as {@code {vmid}} placeholders. */
@@ -39,8 +37,7 @@ public final class ManifestWriter {
   private static Json literally(Json value) {
     return switch (value) {
       case Json.Str text -> new Json.Str(VmidText.escape(text.value()));
-      case Json.Arr list ->
-          Json.array(list.elements().stream().map(ManifestWriter::literally).toList());
+      case Json.Arr list -> Json.array(list.elements(), ManifestWriter::literally);
       case Json.Obj object -> literally(object);
       case Json.Num _, Json.Bool _, Json.Null _ -> value;
     };

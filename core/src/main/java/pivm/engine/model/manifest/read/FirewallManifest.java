@@ -2,7 +2,6 @@ package pivm.engine.model.manifest.read;
 
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallScope.Level;
 import pivm.engine.model.manifest.DeclaredFirewall;
@@ -50,7 +49,7 @@ public final class FirewallManifest {
                 top.end(),
                 top.members().stream().filter(one -> !one.name().equals("$schema")).toList())));
     for (Level level : List.of(Level.NODE, Level.VNET)) {
-      String noun = level.name().toLowerCase(Locale.ROOT);
+      String noun = level.word();
       for (JsonTree.Member one :
           cluster.members(
               top.find(noun + "s"),

@@ -3,7 +3,6 @@ package pivm.engine.model.manifest.read;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -114,7 +113,7 @@ final class FirewallSections {
                     : Set.of("ips", "ips_queues", "layer2_protocols").contains(name)
                         ? "Proxmox's API can't set " + name + "; keep it in the .fw file"
                         : "a "
-                            + level.name().toLowerCase(Locale.ROOT)
+                            + level.word()
                             + "'s firewall has no option "
                             + name
                             + NearestName.hint(name, known.names()))) {

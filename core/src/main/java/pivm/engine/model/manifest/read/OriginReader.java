@@ -11,7 +11,7 @@ import pivm.engine.text.JsonTree;
 import pivm.proxmox.GuestType;
 
 /** Reads {@code template}. The rules for file names come from pve-storage, src/PVE/Storage.pm. */
-final class OriginReader {
+record OriginReader(GuestType type, Findings findings) {
   private static final Pattern VOLUME =
       Pattern.compile("([A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]):(vztmpl|iso|import)/(\\S+)");
   private static final Pattern CONTAINER_FILE = Pattern.compile(".+\\.tar(\\.(gz|xz|zst|bz2))?");
@@ -19,14 +19,6 @@ final class OriginReader {
   private static final Pattern DISK_FILE =
       Pattern.compile(".+\\.(qcow2|raw|vmdk)|.+\\.ova/.+\\.(qcow2|raw|vmdk)");
   private static final Pattern NUMBER = Pattern.compile("[1-9]\\d{2,8}");
-
-  private final GuestType type;
-  private final Findings findings;
-
-  OriginReader(GuestType type, Findings findings) {
-    this.type = type;
-    this.findings = findings;
-  }
 
   /**
    * Reads the origin.

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -97,8 +96,7 @@ public final class GuestHealthChecks {
     return guest == null || guest.power() == PowerState.UNKNOWN
         ? new HealthDiagnosis(
             HealthDiagnosis.State.UNKNOWN, "it can't be found, or its node is offline")
-        : new HealthDiagnosis(
-            HealthDiagnosis.State.FAILS, "it is " + guest.power().name().toLowerCase(Locale.ROOT));
+        : new HealthDiagnosis(HealthDiagnosis.State.FAILS, "it is " + guest.power().word());
   }
 
   /** True if a guest has a check, runs, and is to keep running. */
@@ -152,9 +150,7 @@ public final class GuestHealthChecks {
       }
       return guest.running()
           ? check.diagnose(guest, health)
-          : new HealthDiagnosis(
-              HealthDiagnosis.State.FAILS,
-              "it is " + guest.power().name().toLowerCase(Locale.ROOT));
+          : new HealthDiagnosis(HealthDiagnosis.State.FAILS, "it is " + guest.power().word());
     } catch (ProxmoxException away) {
       return HealthCheck.of(away);
     }
