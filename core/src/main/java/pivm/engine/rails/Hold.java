@@ -94,7 +94,15 @@ public record Hold(
 
   /** Returns the hold as it binds other machines. */
   public Hold forAnyEntry() {
-    return new Hold(vmid, since, cause, reason, ANY_ENTRY, until, guest);
+    return withEntry(ANY_ENTRY);
+  }
+
+  public Hold withEntry(String other) {
+    return new Hold(vmid, since, cause, reason, other, until, guest);
+  }
+
+  public Hold endingAt(Instant end) {
+    return new Hold(vmid, since, cause, reason, entry, end, guest);
   }
 
   public boolean isForAnyEntry() {

@@ -36,9 +36,7 @@ public final class HealthNotices {
     List<Notice> notices = new ArrayList<>();
     if (sender.sends(Notice.Event.FAILED)) {
       ClusterHealth health = HealthQuery.reader(manager).health(seen, TroubleReader.Depth.QUICK);
-      var text =
-          new TroubleText(
-              new DateText(ZoneId.systemDefault(), manager.context().time().now(), false));
+      var text = new TroubleText(new DateText(ZoneId.systemDefault(), manager.time().now(), false));
       health.risks().stream()
           .filter(one -> !title(one.cause()).isEmpty())
           .collect(
@@ -60,7 +58,7 @@ public final class HealthNotices {
           .forEach(one -> notices.add(one.on(pages)));
     }
     for (Notice notice : notices) {
-      sender.sendOnce(notice, manager.context().time().now());
+      sender.sendOnce(notice, manager.time().now());
     }
   }
 

@@ -54,7 +54,7 @@ public record PromiseReport(List<PromiseResult> results) {
   }
 
   public static PromiseReport read(ClusterSession manager, Inventory seen) {
-    return read(manager.workspace(), manager.connection(), seen, manager.context().time().now());
+    return read(manager.workspace(), manager.connection(), seen, manager.time().now());
   }
 
   /** Reads nothing from the cluster if there are no promises. */

@@ -26,8 +26,12 @@ import pivm.proxmox.TaskQuery;
  * Remembers each guest's newest backup on each backup server. A server reads a file for every
  * backup that it lists, which takes minutes if it holds many. A listing is used again for up to an
  * hour, unless a node has made or deleted a backup since.
+ *
+ * @param reuse false to list every server, and only remember the result
  */
-final class RecentListings implements BackupReader.Listings {
+record RecentListings(
+    ClusterConnection connection, Store store, Inventory seen, Instant now, boolean reuse)
+    implements BackupReader.Listings {
   private static final Duration LONGEST = Duration.ofHours(1);
   private static final Set<String> TASKS = Set.of("vzdump", "imgdel", "prunebackups");
   private static final int MOST_TASKS = 1000;
@@ -39,24 +43,6 @@ final class RecentListings implements BackupReader.Listings {
    * @param source the storage's definition and the reader, which together determine what is listed
    */
   record Listing(String source, Instant at, List<Backup> newest) {}
-
-  private final ClusterConnection connection;
-  private final Store store;
-  private final Inventory seen;
-  private final Instant now;
-  private final boolean reuse;
-
-  /**
-   * @param reuse false to list every server, and only remember the result
-   */
-  RecentListings(
-      ClusterConnection connection, Store store, Inventory seen, Instant now, boolean reuse) {
-    this.connection = connection;
-    this.store = store;
-    this.seen = seen;
-    this.now = now;
-    this.reuse = reuse;
-  }
 
   @Override
   public @Nullable List<Backup> of(Storage storage, Supplier<@Nullable List<Backup>> listing) {
@@ -99,9 +85,7 @@ final class RecentListings implements BackupReader.Listings {
   private boolean isCurrent(Instant listed) {
     return !listed.isAfter(now)
         && listed.plus(LONGEST).isAfter(now)
-        && seen.nodes().keySet().stream()
-            .filter(seen::online)
-            .allMatch(node -> isQuiet(node, listed));
+        && seen.onlineNodes().stream().allMatch(node -> isQuiet(node, listed));
   }
 
   /**

@@ -244,16 +244,7 @@ public record ActionFollowUp(
     // This edit is no answer to a guest's other manual changes, so their holds outlast it.
     manager.declared().forget();
     for (Hold hold : others) {
-      manager
-          .books()
-          .hold(
-              new Hold(
-                  hold.vmid(),
-                  hold.since(),
-                  hold.cause(),
-                  hold.reason(),
-                  Hold.entry(entry(manager, hold)),
-                  hold.until()));
+      manager.books().hold(hold.withEntry(Hold.entry(entry(manager, hold))).on(null));
     }
     return told;
   }

@@ -179,18 +179,8 @@ public record ChangeAdoption(ClusterManager manager, Request.Reconcile request) 
           && edited.contains(hold.vmid())
           && hold.cause() == Hold.Cause.HELD
           && !hold.isForAnyEntry()
-          && hold.isActive(was, manager.context().time().now())) {
-        manager
-            .books()
-            .hold(
-                new Hold(
-                    hold.vmid(),
-                    hold.since(),
-                    hold.cause(),
-                    hold.reason(),
-                    Hold.entry(entry),
-                    hold.until(),
-                    hold.guest()));
+          && hold.isActive(was, manager.time().now())) {
+        manager.books().hold(hold.withEntry(Hold.entry(entry)));
       }
     }
   }

@@ -100,7 +100,7 @@ public record InterruptedPlans(ClusterSession manager) {
                     && plan.approved()
                     && plan.progress().done() > 0
                     && plan.order().start() == null
-                    && !plan.isExpired(manager.context().time().now()))
+                    && !plan.isExpired(manager.time().now()))
             .map(plan ->
                 "Plan "
                     + plan.id()

@@ -105,8 +105,7 @@ public final class PlanNotes {
     var folder = before.systems(manager.context().shell());
     return plan.changes().stream()
         .filter(change ->
-            change.kind().equals(SystemRows.FILES.kind())
-                && plan.steps().stream().anyMatch(change::includes))
+            change.kind().equals(SystemRows.FILES.kind()) && plan.hasStep(change::includes))
         .filter(change ->
             change.fields().stream()
                 .anyMatch(field ->

@@ -146,7 +146,7 @@ public final class PlanRun {
   }
 
   private Instant now() {
-    return manager.context().time().now();
+    return manager.time().now();
   }
 
   private boolean runOrder(PlanRecord plan) throws InterruptedException {

@@ -192,7 +192,7 @@ public record ScheduledPlans(Store store) {
       throws InterruptedException {
     ClusterManager manager = ClusterManager.of(given);
     var records = new PlanRecords(store);
-    TimeSource time = manager.context().time();
+    TimeSource time = manager.time();
     String missed = missed(manager, plan, time.now());
     var run = new PlanRun(manager, observer);
     boolean handled = missed == null ? run.run(plan) : records.miss(plan, missed);
@@ -221,7 +221,7 @@ public record ScheduledPlans(Store store) {
 
   /** Takes care of the due plans that {@linkplain #isForAnyProcess any process} may run. */
   private void runDue(ClusterManager manager, RunObserver observer) throws InterruptedException {
-    TimeSource time = manager.context().time();
+    TimeSource time = manager.time();
     settle(manager, time.now()).forEach(ended -> manager.workspace().remark(result(ended)));
     for (PlanRecord plan : due(time.now())) {
       if (isForAnyProcess(manager, plan, time.now()) && !observer.stop().stopping()) {

@@ -208,7 +208,7 @@ public record UnmetChanges(Order order, PlanningResult compared) {
         unmet.add(change.subject() + " no longer exists");
       } else if (change.waits()) {
         unmet.add(waiting(change));
-      } else if (plan.steps().stream().anyMatch(change::includes)) {
+      } else if (plan.hasStep(change::includes)) {
         unmet.add(
             change.subject() + " still differs" + fields(change, ChangeEffect.REPORTED::equals));
       }

@@ -27,23 +27,14 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
-/** Finds the image that a name such as {@code debian-13} refers to. */
-public final class ImageFinder {
+/**
+ * Finds the image that a name such as {@code debian-13} refers to.
+ *
+ * @param usual the storage to which images are downloaded
+ */
+public record ImageFinder(Proxmox proxmox, Observer observer, String usual) {
   /** A distribution with its version. */
   private static final Pattern NAMED = Pattern.compile("[a-z]+(?:-[a-z]+)*-[0-9][0-9.]*(?=[-_])");
-
-  private final Proxmox proxmox;
-  private final Observer observer;
-  private final String usual;
-
-  /**
-   * @param usual the storage to which images are downloaded
-   */
-  public ImageFinder(Proxmox proxmox, Observer observer, String usual) {
-    this.proxmox = proxmox;
-    this.observer = observer;
-    this.usual = usual;
-  }
 
   /**
    * Finds an image on a storage. If no storage has it, looks for an image that can be downloaded

@@ -1,7 +1,6 @@
 package pivm.engine.plan;
 
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.PlanningNeeds;
@@ -15,13 +14,17 @@ import pivm.engine.procedures.guestupdate.ContainerPatching.Prepared;
 /**
  * Revises the plan if another run has changed some of its containers in the meantime. Packages that
  * are already updated are left out, and the other run's snapshot is kept.
+ *
+ * @param before the preparation that the plan was made from
+ * @param onOvertaken receives the containers that another run has changed
  */
-public final class PatchRenewal implements PlanRenewal {
-  private final ContainerPatching patching;
-  private final Observer observer;
-  private final Prepared before;
-  private final Planner planner;
-  private final Consumer<SortedSet<Integer>> onOvertaken;
+public record PatchRenewal(
+    ContainerPatching patching,
+    Observer observer,
+    Prepared before,
+    PatchRenewal.Planner planner,
+    Consumer<SortedSet<Integer>> onOvertaken)
+    implements PlanRenewal {
 
   /**
    * Plans and reviews the container updates from the prepared data, reusing the answers given for
@@ -32,29 +35,9 @@ public final class PatchRenewal implements PlanRenewal {
     PlanningResult plan(Prepared prepared, PlanningResult approved) throws InterruptedException;
   }
 
-  /**
-   * @param before the preparation that the plan was made from
-   * @param onOvertaken receives the containers that another run has changed
-   */
-  public PatchRenewal(
-      ContainerPatching patching,
-      Observer observer,
-      Prepared before,
-      Planner planner,
-      Consumer<SortedSet<Integer>> onOvertaken) {
-    this.patching = patching;
-    this.observer = observer;
-    this.before = before;
-    this.planner = planner;
-    this.onOvertaken = onOvertaken;
-  }
-
   @Override
   public PlanningResult renew(PlanningResult approved) throws InterruptedException {
-    var planned = new TreeSet<Integer>();
-    approved.plan().steps().stream()
-        .filter(Step::onGuest)
-        .forEach(step -> planned.add(step.vmid()));
+    SortedSet<Integer> planned = approved.plan().ofSteps(Step::onGuest, Step::vmid);
     Inventory now = observer.details(approved.inventory(), PlanningNeeds.snapshotsOf(planned));
     SortedSet<Integer> overtaken =
         ContainerPatching.overtaken(approved.plan(), approved.inventory(), now);

@@ -75,12 +75,7 @@ public final class PermissionCheck {
    */
   public static Collection<String> steps(Plan plan, Question question) {
     QuestionBinding binding = question.binding();
-    return binding == null
-        ? question.steps()
-        : plan.steps().stream()
-            .filter(step -> step.vmid() == binding.vmid())
-            .map(Step::id)
-            .toList();
+    return binding == null ? question.steps() : plan.stepsOf(binding.vmid()).map(Step::id).toList();
   }
 
   /**

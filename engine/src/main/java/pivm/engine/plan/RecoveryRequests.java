@@ -392,7 +392,8 @@ public record RecoveryRequests(
             remains,
             simplify(Stream.concat(edits.stream(), objects.get().memberEdits().stream()).toList()),
             objectEdits,
-            PlanRenewal.none());
+            PlanRenewal.none(),
+            null);
     return TextReturn.addTo(
         byFields, // An assistant's limits cover the plan's steps, but not the edits that no step
         // got to.

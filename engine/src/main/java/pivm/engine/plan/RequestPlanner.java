@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -231,19 +230,13 @@ public final class RequestPlanner {
                 },
                 answers.with(vmids));
     PlanRenewal renewal = holds(vmids, request.rollbackTarget());
-    return new PreparedPlan(request, planned, settled, new TreeMap<>(), null, renewal);
+    return PreparedPlan.of(request, planned, renewal).remarking(settled);
   }
 
   private PreparedPlan restoring(
       Request request, int vmid, @Nullable RestoreOptions options, PlanningResult planned) {
     String target = options == null ? null : new Request.Restore(vmid, options).rollbackTarget();
-    return new PreparedPlan(
-        request,
-        planned,
-        List.of(),
-        new TreeMap<>(),
-        null,
-        holds(new TreeSet<>(List.of(vmid)), target));
+    return PreparedPlan.of(request, planned, holds(new TreeSet<>(List.of(vmid)), target));
   }
 
   /**
@@ -390,13 +383,7 @@ public final class RequestPlanner {
     var requests = new MaintenanceRequests(parts, declared);
     MaintenanceForecast forecast = requests.forecast(request);
     PlanningResult planned = directly(new TreeSet<>(), answers, (_, _) -> forecast.plan());
-    return new PreparedPlan(
-            request,
-            planned,
-            List.of(),
-            new TreeMap<>(),
-            null,
-            requests.unscheduling(request.node()))
+    return PreparedPlan.of(request, planned, requests.unscheduling(request.node()))
         .remarking(forecast.sentences());
   }
 

@@ -201,14 +201,7 @@ public final class RollbackHolds implements PlanRenewal {
       return;
     }
     if (updated.contains(hold.vmid())) {
-      books.hold(
-          new Hold(
-              hold.vmid(),
-              hold.since(),
-              hold.cause(),
-              hold.reason(),
-              hold.entry(),
-              hold.since().plus(AFTER_UPDATE)));
+      books.hold(hold.endingAt(hold.since().plus(AFTER_UPDATE)).on(null));
     } else {
       books.release(hold.vmid());
     }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -162,8 +163,7 @@ record CommitResult(
         stuck.add(unseen.about().address().vmid());
       }
     }
-    var busy = new TreeSet<Integer>();
-    plan.steps().stream().filter(Step::onGuest).forEach(step -> busy.add(step.vmid()));
+    SortedSet<Integer> busy = plan.ofSteps(Step::onGuest, Step::vmid);
     var open = new TreeMap<String, FieldSelection>();
     for (Change change : plan.changes()) {
       Integer vmid = change.vmid();

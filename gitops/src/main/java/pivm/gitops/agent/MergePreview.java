@@ -122,7 +122,7 @@ public record MergePreview(
   public TrialReport tryOut(Commit after, SortedSet<Integer> guests)
       throws GitException, InterruptedException {
     try (ClusterManager manager = ClusterManager.open(tree(after).workspace(), caller(after))) {
-      Instant began = manager.context().time().now();
+      Instant began = manager.time().now();
       var client = new UnattendedClient(new ShutdownSignal(), RunEventListener.none());
       return TrialReport.of(
           manager.apply(new Request.TryOut(guests, false), List.of(), client),

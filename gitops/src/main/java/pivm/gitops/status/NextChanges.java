@@ -152,8 +152,7 @@ public record NextChanges(
 
   /** Returns the guests with differences that need a decision. */
   public static SortedSet<Integer> guests(Plan plan) {
-    var guests = new TreeSet<Integer>();
-    plan.steps().stream().filter(Step::onGuest).forEach(step -> guests.add(step.vmid()));
+    SortedSet<Integer> guests = plan.ofSteps(Step::onGuest, Step::vmid);
     for (Change change : plan.changes()) {
       if (change.vmid() != null && change.action() == ChangeAction.GONE) {
         guests.add(change.vmid());

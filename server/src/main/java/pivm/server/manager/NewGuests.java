@@ -81,7 +81,7 @@ record NewGuests(ClusterCache cache) {
 
   private static CachedInventory seen(Manager manager, Inventory known)
       throws InterruptedException {
-    var nodes = new TreeSet<>(known.nodes().keySet().stream().filter(known::online).toList());
+    var nodes = new TreeSet<>(known.onlineNodes());
     var needs =
         new PlanningNeeds(
             new TreeSet<>(), new TreeSet<>(), PlanningNeeds.room(nodes).volumes(), nodes);

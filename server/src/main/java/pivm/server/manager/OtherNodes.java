@@ -66,7 +66,7 @@ public record OtherNodes(UserPlan userPlan, AccessRights rights) {
     Inventory seen = planned.inventory();
     RailPolicy policy = planned.request().policy();
     DesiredGuest entry = planned.desired().guest(vmid);
-    List<Step> steps = planned.plan().steps().stream().filter(step -> step.vmid() == vmid).toList();
+    List<Step> steps = planned.plan().stepsOf(vmid).toList();
     Operation.Create create =
         steps.stream()
             .map(Step::operation)

@@ -72,9 +72,7 @@ record UpdateApi(ClusterCache cache) implements ManagedKinds.Source {
         .last(
             view,
             List.of(NodeUpdates.class, rights),
-            Arrays.asList(
-                index.runs(view).last(AccessRights.all()),
-                seen.nodes().keySet().stream().filter(seen::online).toList()),
+            Arrays.asList(index.runs(view).last(AccessRights.all()), seen.onlineNodes()),
             _ -> view(rights, null).nodes());
   }
 

@@ -79,8 +79,7 @@ public record HealthReport(
       }
       var store = cluster.context().store();
       var disks = new TreeMap<String, SmartReadings.Disks>();
-      seen.nodes().keySet().stream()
-          .filter(seen::online)
+      seen.onlineNodes().stream()
           .forEach(node -> disks.computeIfAbsent(node, _ -> SmartReadings.last(store, node)));
       return new HealthReport(
           health,

@@ -160,7 +160,7 @@ public record ActionHolds(ClusterBooks books) {
     // An empty selection would mean all guests.
     List<DesiredGuest> entries =
         guests.isEmpty() ? List.of() : manager.declared().guests().only(guests).guests();
-    Instant now = manager.context().time().now();
+    Instant now = manager.time().now();
     Map<Integer, Hold> known = entries.isEmpty() ? Map.of() : manager.books().holds();
     List<Hold> holds = new ArrayList<>();
     for (DesiredGuest entry : entries) {

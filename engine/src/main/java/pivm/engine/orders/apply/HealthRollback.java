@@ -305,8 +305,10 @@ public final class HealthRollback {
     List<Duty.Check> later =
         unhealthy.stream()
             .filter(guest ->
-                approved.planned().plan().steps().stream()
-                    .anyMatch(step -> step.vmid() == guest.vmid() && open.contains(step.id())))
+                approved
+                    .planned()
+                    .plan()
+                    .hasStep(step -> step.vmid() == guest.vmid() && open.contains(step.id())))
             .toList();
     hold(
         unhealthy.stream()

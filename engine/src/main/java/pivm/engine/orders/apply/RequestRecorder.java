@@ -174,9 +174,7 @@ public record RequestRecorder(
         .forEach(one -> context.requests().end(one.open(), Duty.Entries.class::isInstance));
     for (Owed owed : record.open()) {
       for (int vmid : owed.open().restored()) {
-        boolean removed =
-            planned.plan().steps().stream()
-                .anyMatch(step -> step.vmid() == vmid && step.operation().destroysGuest());
+        boolean removed = planned.plan().destroysGuest(vmid);
         context
             .requests()
             .endRestore(

@@ -286,8 +286,10 @@ public record ApprovalNeed(Needs needs, String why, Cause cause) {
       return "The plan reduces a guest's memory or CPU count.";
     }
     if (prepared != null
-        && prepared.planned().plan().steps().stream()
-            .anyMatch(step -> step.operation() instanceof FirewallOperation)) {
+        && prepared
+            .planned()
+            .plan()
+            .hasStep(step -> step.operation() instanceof FirewallOperation)) {
       return "A change of the firewall needs a person's decision.";
     }
     Task task = order.task();

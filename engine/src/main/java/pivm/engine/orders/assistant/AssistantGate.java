@@ -291,11 +291,7 @@ public final class AssistantGate {
     for (var vital :
         SelfProtectionRail.needingPerson(request, step -> !decided.contains(step.id()))
             .entrySet()) {
-      List<String> steps =
-          request.plan().steps().stream()
-              .filter(step -> step.vmid() == vital.getKey())
-              .map(Step::id)
-              .toList();
+      List<String> steps = request.plan().stepsOf(vital.getKey()).map(Step::id).toList();
       rest =
           rest.without(steps)
               .blocking(new Obstacle(request.asSubject(vital.getKey()), vital.getValue()));

@@ -264,8 +264,7 @@ public final class FreeAddresses {
     }
     Proxmox proxmox = manager.connection().proxmox();
     new AddressReader(proxmox).read(neighbours).values().forEach(used::addAll);
-    seen.nodes().keySet().stream()
-        .filter(seen::online)
+    seen.onlineNodes().stream()
         .flatMap(node -> InterfaceEntry.read(proxmox, node).stream())
         .forEach(one ->
             Stream.of("address", "address6", "gateway", "gateway6")
@@ -277,7 +276,7 @@ public final class FreeAddresses {
   }
 
   private @Nullable String take(AddressPool pool, List<String> used, int vmid, NetworkCard card) {
-    Instant now = manager.context().time().now();
+    Instant now = manager.time().now();
     String holder = vmid + "/" + card.key();
     var chosen = new AtomicReference<@Nullable String>();
     manager

@@ -105,7 +105,7 @@ public final class ChangeSurvey {
     this.planned = planned;
     this.again = again;
     this.inventory = planned.inventory();
-    this.now = manager.context().time().now();
+    this.now = manager.time().now();
     this.log = new OfferLog(manager).read();
     this.rules =
         new KeepRules(
@@ -356,8 +356,7 @@ public final class ChangeSurvey {
   private ProxmoxChange explained(ProxmoxChange deleted) {
     int vmid = deleted.address().vmid();
     var storages = new TreeMap<String, SortedSet<String>>();
-    inventory.nodes().keySet().stream()
-        .filter(inventory::online)
+    inventory.onlineNodes().stream()
         .forEach(node ->
             storages.put(
                 node,

@@ -161,7 +161,7 @@ public final class OfferLog {
 
   private void add(
       Map<String, List<String>> ids, List<String> fields, Predicate<String> goneGuest) {
-    Instant now = manager.context().time().now();
+    Instant now = manager.time().now();
     try {
       document.change(form -> {
         Content before = parsed(form);

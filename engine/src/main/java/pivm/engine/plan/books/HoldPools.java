@@ -73,9 +73,7 @@ final class HoldPools {
   }
 
   private static Json form(List<Hold> alike) {
-    Json.Builder form =
-        Json.object()
-            .put("vmids", Json.array(alike.stream().map(hold -> Json.of(hold.vmid())).toList()));
+    Json.Builder form = Json.object().put("vmids", Json.array(alike, hold -> Json.of(hold.vmid())));
     if (!alike.contains(HoldForm.STOP)) {
       HoldForm.inPool(alike.getFirst()).members().forEach(form::put);
       form.put(HoldForm.GUESTS, HoldForm.guests(alike));

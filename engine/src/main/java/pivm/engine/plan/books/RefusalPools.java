@@ -21,7 +21,7 @@ final class RefusalPools {
           "which changes were declined",
           200,
           _ -> "changes that wait for a person",
-          refusals -> Json.array(refusals.stream().map(RefusalPools::form).toList()),
+          refusals -> Json.array(refusals, RefusalPools::form),
           form -> form.objects().stream().map(RefusalPools::refusal).toList());
 
   private RefusalPools() {}

@@ -30,17 +30,9 @@ import pivm.engine.model.reference.Link;
 import pivm.engine.model.settings.SettingKeys;
 
 /** Edits the manifests of resources other than guests on behalf of {@link ManifestTexts}. */
-final class KindTexts {
+record KindTexts(Workspace workspace, EditedTexts texts) {
   private static final List<String> REMOVAL = List.of("state=absent");
   private static final String SETTINGS = "{}\n";
-
-  private final Workspace workspace;
-  private final EditedTexts texts;
-
-  KindTexts(Workspace workspace, EditedTexts texts) {
-    this.workspace = workspace;
-    this.texts = texts;
-  }
 
   void image(UnaryOperator<String> edit) throws IOException {
     edit(ResourceKinds.IMAGES, EditedTexts.EMPTY_LIST, edit);
@@ -48,10 +40,7 @@ final class KindTexts {
 
   /** Sets an object's fields. A removal extends to the entries of what Proxmox deletes with it. */
   void object(ClusterCollection row, String id, List<String> fields) throws IOException {
-    edit(
-        ResourceKinds.of(row),
-        CollectionImport.empty(row),
-        text -> CollectionEditor.set(row, text, id, fields));
+    edit(row, text -> CollectionEditor.set(row, text, id, fields));
     if (row.hasContent()) {
       dropOwnVersion(row, id);
     }
@@ -103,17 +92,11 @@ final class KindTexts {
     if (link.onRemoval() == Link.OnRemoval.UNLISTS) {
       SortedSet<String> words = CollectionField.words(entry.value(link.field()));
       words.removeIf(word -> linked.test(Map.of(link.field(), word)));
-      edit(
-          ResourceKinds.of(row),
-          CollectionImport.empty(row),
-          text -> CollectionEditor.list(row, text, entry, link.field(), words));
+      edit(row, text -> CollectionEditor.list(row, text, entry, link.field(), words));
     } else if (link.required()) {
       object(row, entry.id(), REMOVAL);
     } else {
-      edit(
-          ResourceKinds.of(row),
-          CollectionImport.empty(row),
-          text -> CollectionEditor.without(row, text, List.of(entry.id())));
+      edit(row, text -> CollectionEditor.without(row, text, List.of(entry.id())));
     }
   }
 
@@ -129,10 +112,7 @@ final class KindTexts {
                 row, entry, ManifestFile.of(workspace, ResourceKinds.of(row)).namedFiles())
             .map(DeclaredContent::version)
             .anyMatch(version::equals)) {
-      edit(
-          ResourceKinds.of(row),
-          CollectionImport.empty(row),
-          text -> CollectionEditor.withoutField(row, text, id, DeclaredContent.VERSION));
+      edit(row, text -> CollectionEditor.withoutField(row, text, id, DeclaredContent.VERSION));
     }
   }
 
@@ -153,6 +133,10 @@ final class KindTexts {
         nodes ? ResourceKinds.HOST_UPDATES : ResourceKinds.CONTAINER_UPDATES,
         SETTINGS,
         text -> UpdateEditor.set(text, nodes, fields));
+  }
+
+  void edit(ClusterCollection row, UnaryOperator<String> edit) throws IOException {
+    edit(ResourceKinds.of(row), CollectionImport.empty(row), edit);
   }
 
   /** Edits the manifest for one kind of resource other than guests. */

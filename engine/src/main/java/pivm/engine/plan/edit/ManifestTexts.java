@@ -218,17 +218,11 @@ public final class ManifestTexts {
         }
         case ManifestChange.SetSecret secret -> {
           ClusterCollection row = ClusterCollections.get(secret.collection());
-          kinds.edit(
-              ResourceKinds.of(row),
-              CollectionImport.empty(row),
-              text -> CollectionEditor.set(row, text, secret));
+          kinds.edit(row, text -> CollectionEditor.set(row, text, secret));
         }
         case ManifestChange.RemoveSecret secret -> {
           ClusterCollection row = ClusterCollections.get(secret.collection());
-          kinds.edit(
-              ResourceKinds.of(row),
-              CollectionImport.empty(row),
-              text -> CollectionEditor.remove(row, text, secret));
+          kinds.edit(row, text -> CollectionEditor.remove(row, text, secret));
         }
         case ManifestChange.AddFile(String path, String text) ->
             texts.add(kinds.folder().resolve(path), text);
@@ -241,10 +235,7 @@ public final class ManifestTexts {
                 boolean update,
                 var fields) -> {
           ClusterCollection row = ClusterCollections.get(word);
-          kinds.edit(
-              ResourceKinds.of(row),
-              CollectionImport.empty(row),
-              text -> CollectionImport.into(row, text, objects, update, fields));
+          kinds.edit(row, text -> CollectionImport.into(row, text, objects, update, fields));
         }
       }
     } catch (IllegalArgumentException wrong) {
@@ -261,10 +252,7 @@ public final class ManifestTexts {
     }
     ClusterCollection row = ClusterCollections.get(kind);
     List<String> ids = List.of(entryId(row, id));
-    kinds.edit(
-        ResourceKinds.of(row),
-        CollectionImport.empty(row),
-        text -> CollectionEditor.without(row, text, ids));
+    kinds.edit(row, text -> CollectionEditor.without(row, text, ids));
     leave(row, id);
   }
 

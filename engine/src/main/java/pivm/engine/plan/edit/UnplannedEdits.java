@@ -39,9 +39,10 @@ import pivm.proxmox.config.GuestConfig;
 /**
  * The edits between two versions of the manifests that no plan shows, because they change nothing
  * in Proxmox: deleted declarations, weaker safeguards, the settings of scheduled jobs, and fields
- * that only count at a creation.
+ * that only count at a creation. Both versions must be valid.
  */
-public final class UnplannedEdits {
+public record UnplannedEdits(
+    Workspace earlier, DesiredState was, Workspace later, DesiredState now) {
   private static final String ABSENT = "declare it with \"state\": \"absent\"";
   private static final String NULL = "declare it as null";
   private static final int MOST_NOTES = 30;
@@ -50,19 +51,6 @@ public final class UnplannedEdits {
   private static final Pattern GRANTING =
       Pattern.compile(
           "tags|features|sshkeys|hookscript|(net|mp|dev|usb|hostpci|virtiofs|serial)\\d+");
-
-  private final Workspace earlier;
-  private final Workspace later;
-  private final DesiredState was;
-  private final DesiredState now;
-
-  /** Both versions must be valid. */
-  public UnplannedEdits(Workspace earlier, DesiredState was, Workspace later, DesiredState now) {
-    this.earlier = earlier;
-    this.was = was;
-    this.later = later;
-    this.now = now;
-  }
 
   /** Returns a sentence for each promise that is deleted, or covers less. */
   public static List<String> droppedPromises(Workspace earlier, Workspace later) {

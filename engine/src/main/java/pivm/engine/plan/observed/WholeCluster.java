@@ -70,7 +70,7 @@ record WholeCluster(ClusterConnection connection) {
     }
     List<FirewallScope> owners = new ArrayList<>(List.of(FirewallScope.CLUSTER));
 
-    for (String node : seen.nodes().keySet().stream().filter(seen::online).toList()) {
+    for (String node : seen.onlineNodes()) {
       owners.add(FirewallScope.node(node));
       try {
         readNetwork(node);

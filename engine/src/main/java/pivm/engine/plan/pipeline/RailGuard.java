@@ -249,8 +249,9 @@ final class RailGuard implements StepGuard {
     var all = new TreeMap<>(context.books().holds(seen));
     SortedSet<String> finished = finished();
     boolean destroys = step.operation().destroysGuest();
-    if (reviewed.plan().steps().stream()
-        .filter(one -> one.vmid() == step.vmid())
+    if (reviewed
+        .plan()
+        .stepsOf(step.vmid())
         .anyMatch(one ->
             one.operation() instanceof Operation.Rollback
                 || (!destroys && finished.contains(one.id()) && ends(one)))) {

@@ -152,7 +152,7 @@ record ReviewFacts(PipelineContext context) {
                       : context.requests().owedStartsSinceDrain();
               draft.broken = context.requests().broken(plan, inventory, input.undone());
               draft.memory =
-                  plan.steps().stream().anyMatch(Step::onGuest)
+                  plan.hasStep(Step::onGuest)
                       ? new FormerMemories(context.store())
                           .read(inventory, context.policy(), context.time().now())
                       : Map.of();

@@ -67,6 +67,6 @@ final class SshFacts {
 
   /** Nothing may hold up a shutdown on battery. */
   static boolean isOfPowerCut(Plan plan) {
-    return plan.steps().stream().anyMatch(step -> step.operation() instanceof PowerOperation);
+    return plan.hasStep(step -> step.operation() instanceof PowerOperation);
   }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +100,7 @@ public record ApplyOutcome(
   }
 
   private static boolean hasSteps(PlanningResult planned, int vmid) {
-    return planned.plan().steps().stream().anyMatch(step -> step.vmid() == vmid);
+    return planned.plan().hasStep(step -> step.vmid() == vmid);
   }
 
   /** Returns the guests for which all steps succeeded, even if steps for other guests failed. */
@@ -108,8 +109,7 @@ public record ApplyOutcome(
     if (run != null) {
       Set<String> done = run.done();
       for (int vmid : guests) {
-        List<Step> steps =
-            prepared.planned().plan().steps().stream().filter(step -> step.vmid() == vmid).toList();
+        List<Step> steps = prepared.planned().plan().stepsOf(vmid).toList();
         if (!steps.isEmpty() && steps.stream().allMatch(step -> done.contains(step.id()))) {
           well.add(vmid);
         }
@@ -121,23 +121,12 @@ public record ApplyOutcome(
   /** True if a restore starts its guest. */
   public boolean leavesRunning(Request.Restore restore) {
     return restore.options().isLive()
-        || prepared.planned().plan().steps().stream()
-            .anyMatch(step -> step.operation() instanceof Operation.Start);
+        || prepared.planned().plan().hasStep(step -> step.operation() instanceof Operation.Start);
   }
 
   /** Returns the guests that the run has tried to start or restart, in vain. */
   public Set<Integer> failedStarts() {
-    Set<String> failed =
-        run == null
-            ? Set.of()
-            : run.steps().stream()
-                .filter(step -> step.status() == StepStatus.FAILED)
-                .map(StepResult::step)
-                .collect(Collectors.toSet());
-    return prepared.planned().plan().steps().stream()
-        .filter(step -> failed.contains(step.id()) && OwedStart.bringsUp(step.operation()))
-        .map(Step::vmid)
-        .collect(Collectors.toSet());
+    return guestsWith(StepStatus.FAILED, step -> OwedStart.bringsUp(step.operation()));
   }
 
   /** Returns the operations of the steps that succeeded. */
@@ -183,15 +172,20 @@ public record ApplyOutcome(
 
   /** Returns the guests with a step whose result isn't known. */
   public Set<Integer> unsettled() {
-    Set<String> steps =
+    return guestsWith(StepStatus.UNSETTLED, _ -> true);
+  }
+
+  /** Returns the guests of the wanted steps that have ended in a certain way. */
+  private Set<Integer> guestsWith(StepStatus status, Predicate<Step> wanted) {
+    Set<String> ended =
         run == null
             ? Set.of()
             : run.steps().stream()
-                .filter(step -> step.status() == StepStatus.UNSETTLED)
+                .filter(step -> step.status() == status)
                 .map(StepResult::step)
                 .collect(Collectors.toSet());
     return prepared.planned().plan().steps().stream()
-        .filter(step -> steps.contains(step.id()))
+        .filter(step -> ended.contains(step.id()) && wanted.test(step))
         .map(Step::vmid)
         .collect(Collectors.toSet());
   }

@@ -86,11 +86,7 @@ public record PlanningResult(
   /** Says how the plan would cut off a person who approves it; empty if it wouldn't. */
   public String lockOut(@Nullable Approver person) {
     return ConnectionComparison.against(
-        request,
-        plan().steps().stream()
-            .filter(step -> !reviewed.blockedSteps().contains(step.id()))
-            .toList(),
-        person);
+        request, plan().steps(step -> !reviewed.blockedSteps().contains(step.id())), person);
   }
 
   /** Replaces the review. */

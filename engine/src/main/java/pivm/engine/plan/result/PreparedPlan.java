@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -63,20 +62,6 @@ public record PreparedPlan(
     leftOut = Collections.unmodifiableSortedMap(new TreeMap<>(leftOut));
   }
 
-  /** Constructor for a plan that only changes fields of entries. */
-  public PreparedPlan(
-      Request request,
-      PlanningResult planned,
-      List<String> settled,
-      SortedMap<Integer, String> leftOut,
-      @Nullable TextTable packages,
-      List<UndoRemainder> remains,
-      List<EntryEdit> edits,
-      List<ManifestChange> objectEdits,
-      PlanRenewal renewal) {
-    this(request, planned, settled, leftOut, packages, remains, edits, objectEdits, renewal, null);
-  }
-
   /** Constructor for a plan that doesn't change manifests. */
   public PreparedPlan(
       Request request,
@@ -85,11 +70,17 @@ public record PreparedPlan(
       SortedMap<Integer, String> leftOut,
       @Nullable TextTable packages,
       PlanRenewal renewal) {
-    this(request, planned, settled, leftOut, packages, List.of(), List.of(), List.of(), renewal);
+    this(
+        request, planned, settled, leftOut, packages, List.of(), List.of(), List.of(), renewal,
+        null);
   }
 
   public static PreparedPlan of(Request request, PlanningResult planned) {
-    return new PreparedPlan(request, planned, List.of(), new TreeMap<>(), null, PlanRenewal.none());
+    return of(request, planned, PlanRenewal.none());
+  }
+
+  public static PreparedPlan of(Request request, PlanningResult planned, PlanRenewal renewal) {
+    return new PreparedPlan(request, planned, List.of(), new TreeMap<>(), null, renewal);
   }
 
   /** Adds notes to be shown before the plan. */
@@ -249,9 +240,7 @@ public record PreparedPlan(
 
   /** Returns the guests that the plan changes. */
   public static SortedSet<Integer> guests(PlanningResult planned) {
-    var guests = new TreeSet<Integer>();
-    planned.plan().steps().stream().filter(Step::onGuest).forEach(step -> guests.add(step.vmid()));
-    return guests;
+    return planned.plan().ofSteps(Step::onGuest, Step::vmid);
   }
 
   /** Replaces the judged plan. */

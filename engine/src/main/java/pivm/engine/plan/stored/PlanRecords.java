@@ -422,9 +422,8 @@ public record PlanRecords(Store store) {
         document(plan),
         before ->
             Json.array(
-                before.objects().stream()
-                    .map(form -> plan.id().equals(form.text("id")) ? changed(form, guarded) : form)
-                    .toList()));
+                before.objects(),
+                form -> plan.id().equals(form.text("id")) ? changed(form, guarded) : form));
     return changed.get();
   }
 

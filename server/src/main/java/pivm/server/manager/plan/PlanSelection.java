@@ -63,9 +63,7 @@ public record PlanSelection(
       DesiredGuest entry = planned.desired().guest(vmid);
       return entry == null ? "new" : "new " + Hold.entry(entry);
     }
-    return Fingerprint.of(
-            planned.request().plan().steps().stream().filter(step -> step.vmid() == vmid).toList())
-        .text();
+    return Fingerprint.of(planned.request().plan().stepsOf(vmid).toList()).text();
   }
 
   public boolean isEmpty() {
