@@ -6,7 +6,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.Observer;
@@ -39,19 +37,13 @@ public record ClusterCopies(
   /** Reads the guests' snapshots and backups. */
   public static ClusterCopies read(Observer observer, SortedSet<Integer> vmids) {
     Inventory seen = observer.observe(vmids);
-    var storages = new TreeMap<String, SortedSet<String>>();
-    vmids.stream()
-        .map(vmid -> NamedGuest.in(seen, vmid).node())
-        .distinct()
-        .filter(seen::online)
-        .forEach(node ->
-            storages.put(
-                node,
-                seen.storages().values().stream()
-                    .filter(one -> one.onNode(node) && one.content().contains("backup"))
-                    .map(Storage::id)
-                    .collect(Collectors.toCollection(TreeSet::new))));
-    Inventory listed = observer.details(seen, PlanningNeeds.listed(storages).ofGuests(vmids));
+    List<String> nodes =
+        vmids.stream()
+            .map(vmid -> NamedGuest.in(seen, vmid).node())
+            .distinct()
+            .filter(seen::online)
+            .toList();
+    Inventory listed = observer.details(seen, PlanningNeeds.backupsOn(nodes, seen).ofGuests(vmids));
     ClusterCopies copies = snapshots(observer, listed, vmids, _ -> true);
     Stream<UnreadPart> unlisted =
         listed.unknown().stream().filter(one -> !seen.unknown().contains(one));

@@ -78,8 +78,8 @@ public final class PlanDraft implements AutoCloseable {
    *
    * @throws PivmException if it can't be declared or planned
    */
-  public static PlanDraft of(ClusterSession manager, PlanRecord plan) throws InterruptedException {
-    return of(manager, plan, null, Map.of());
+  public static Query<PlanDraft> of(PlanRecord plan) {
+    return (cluster, _) -> of(cluster, plan, null, Map.of());
   }
 
   /**
@@ -465,10 +465,6 @@ public final class PlanDraft implements AutoCloseable {
         .filter(why -> !why.isEmpty())
         .findFirst()
         .orElse("");
-  }
-
-  public static Query<PlanDraft> of(PlanRecord plan) {
-    return (cluster, _) -> of(cluster, plan);
   }
 
   public static Query<PlanDraft> toApprove(PlanRecord plan) {

@@ -7,12 +7,17 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.settings.RailPolicy;
@@ -491,5 +496,15 @@ public final class PlanApprovals {
         ? "That account can no longer log in, or PIVM isn't allowed to check the account; to allow that, grant Sys.Audit on /access."
         : PermissionCheck.of(planned.request(), rights)
             .against("They", PermissionCheck.steps(planned.plan(), approval.question()));
+  }
+
+  /** Plans a command that acts on the named guests, and reviews it with these answers. */
+  PlanningResult planDirectly(
+      Pipeline pipeline,
+      DeclaredResources declared,
+      SortedSet<Integer> named,
+      BiFunction<Inventory, DesiredState, Plan> make)
+      throws InterruptedException {
+    return pipeline.planDirectly(declared.guests(), named, make, with(named));
   }
 }

@@ -10,7 +10,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -133,9 +132,10 @@ public record RecoveryRequests(
         && guest != null
         && (open.options() != null || DiskKeeper.of(vmid, seen) == null)
         && !(open.hasLeft(guest) && open.settling() != null)) {
-      return directly(
+      return answers.planDirectly(
+          pipeline,
+          declared,
           withKeeper(vmid, seen),
-          answers,
           (inventory, all) ->
               open.finish(NamedGuest.in(inventory, vmid), all.guest(vmid), inventory));
     }
@@ -202,7 +202,8 @@ public record RecoveryRequests(
     var planning =
         new CopyPlanner(
             request.vmid(), copy, options, parts.context().actor() instanceof Actor.Assistant);
-    return directly(named, answers, (inventory, all) -> planning.plan(all, inventory, reader));
+    return answers.planDirectly(
+        pipeline, declared, named, (inventory, all) -> planning.plan(all, inventory, reader));
   }
 
   private PlanningResult inPlace(
@@ -215,9 +216,10 @@ public record RecoveryRequests(
     var planning =
         new RestorePlanner(
             request.vmid(), request.options(), ties(request.vmid()), Set.of(), spare);
-    return directly(
+    return answers.planDirectly(
+        pipeline,
+        declared,
         named,
-        answers,
         (inventory, all) ->
             planning.plan(
                 all, inventory, pipeline.options(request.vmid(), all, inventory), reader));
@@ -239,9 +241,10 @@ public record RecoveryRequests(
 
   PlanningResult backUp(Request.BackUp request, PlanApprovals answers) throws InterruptedException {
     var planning = new BackupPlanner(request.storage(), request.note(), parts.context().policy());
-    return directly(
+    return answers.planDirectly(
+        pipeline,
+        declared,
         request.vmids(),
-        answers,
         (inventory, _) ->
             Planner.together(
                 request.vmids().stream()
@@ -462,14 +465,6 @@ public record RecoveryRequests(
             .warnOfUnusable(write.id(), write.values());
       }
     }
-  }
-
-  private PlanningResult directly(
-      SortedSet<Integer> named,
-      PlanApprovals answers,
-      BiFunction<Inventory, DesiredState, Plan> make)
-      throws InterruptedException {
-    return pipeline.planDirectly(declared.guests(), named, make, answers.with(named));
   }
 
   private List<EntryEdit> simplify(List<EntryEdit> edits) {

@@ -215,24 +215,11 @@ public record RehearsalPlanning(
   }
 
   private Inventory withBackups(Inventory seen) {
-    var storages = new TreeMap<String, SortedSet<String>>();
-    for (String node : seen.nodes().keySet()) {
-      if (seen.online(node)) {
-        storages.put(
-            node,
-            new TreeSet<>(
-                seen.storages().values().stream()
-                    .filter(one -> one.onNode(node) && one.content().contains("backup"))
-                    .map(Storage::id)
-                    .toList()));
-      }
-    }
+    PlanningNeeds backups = PlanningNeeds.backupsOn(seen.onlineNodes(), seen);
     var unreported = new TreeSet<Integer>();
     seen.guests().values().stream()
         .filter(one -> one.power() == PowerState.UNKNOWN && seen.online(one.node()))
         .forEach(one -> unreported.add(one.vmid()));
-    return context
-        .observer()
-        .details(seen, PlanningNeeds.listed(storages).and(PlanningNeeds.power(unreported)));
+    return context.observer().details(seen, backups.and(PlanningNeeds.power(unreported)));
   }
 }

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
@@ -153,7 +152,8 @@ public final class RequestPlanner {
       case Request.Maintenance maintenance -> maintenance(maintenance, answers);
       case Request.RebootNode reboot -> {
         Plan plan = new MaintenanceRequests(parts, declared).reboot(reboot);
-        yield PreparedPlan.of(reboot, directly(new TreeSet<>(), answers, (_, _) -> plan));
+        yield PreparedPlan.of(
+            reboot, answers.planDirectly(pipeline, declared, new TreeSet<>(), (_, _) -> plan));
       }
       case Request.RevertNetwork revert -> PreparedPlan.of(revert, revert(revert, answers));
     };
@@ -319,14 +319,6 @@ public final class RequestPlanner {
         : runOptions;
   }
 
-  private PlanningResult directly(
-      SortedSet<Integer> named,
-      PlanApprovals answers,
-      BiFunction<Inventory, DesiredState, Plan> make)
-      throws InterruptedException {
-    return pipeline.planDirectly(declared.guests(), named, make, answers.with(named));
-  }
-
   private PlanningResult changeOnce(Request.ChangeOnce request, PlanApprovals answers)
       throws InterruptedException {
     SortedSet<Integer> named = new TreeSet<>(List.of(request.vmid()));
@@ -382,7 +374,8 @@ public final class RequestPlanner {
       throws InterruptedException {
     var requests = new MaintenanceRequests(parts, declared);
     MaintenanceForecast forecast = requests.forecast(request);
-    PlanningResult planned = directly(new TreeSet<>(), answers, (_, _) -> forecast.plan());
+    PlanningResult planned =
+        answers.planDirectly(pipeline, declared, new TreeSet<>(), (_, _) -> forecast.plan());
     return PreparedPlan.of(request, planned, requests.unscheduling(request.node()))
         .remarking(forecast.sentences());
   }

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKinds;
@@ -12,7 +11,6 @@ import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.ContainerUpdates;
-import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.observe.preflight.AgentShell;
@@ -44,7 +42,8 @@ record UpdateRequests(
 
   PreparedPlan hosts(Request.UpdateHosts request) throws InterruptedException {
     HostUpdate.Prepared prepared = prepare(request);
-    PlanningResult planned = reviewed(new TreeSet<>(), (_, _) -> prepared.plan());
+    PlanningResult planned =
+        answers.planDirectly(pipeline, declared, new TreeSet<>(), (_, _) -> prepared.plan());
     return new PreparedPlan(
         request, planned, List.of(), new TreeMap<>(), prepared.packages(), PlanRenewal.none());
   }
@@ -140,7 +139,9 @@ record UpdateRequests(
   private PlanningResult reviewed(
       ContainerPatching.Prepared guests, HostUpdate.@Nullable Prepared nodes)
       throws InterruptedException {
-    return reviewed(
+    return answers.planDirectly(
+        pipeline,
+        declared,
         guests.guests(),
         (inventory, entries) -> {
           Plan plan =
@@ -152,12 +153,6 @@ record UpdateRequests(
           }
           return nodes == null ? plan : UpdateAllRun.together(plan, nodes.after(plan));
         });
-  }
-
-  private PlanningResult reviewed(
-      SortedSet<Integer> named, BiFunction<Inventory, DesiredState, Plan> make)
-      throws InterruptedException {
-    return pipeline.planDirectly(declared.guests(), named, make, answers.with(named));
   }
 
   private static String overtaken(SortedSet<Integer> vmids, Inventory seen) {

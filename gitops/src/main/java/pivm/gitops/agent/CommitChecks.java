@@ -97,13 +97,7 @@ final class CommitChecks {
       boolean grown = applied != null && mirror.descends(head, applied);
       return tree(repository.proposed().with(mirror, head, grown ? applied : null));
     } catch (GitException unusable) {
-      if (unusable.kind() != GitException.Kind.UNUSABLE) {
-        throw unusable;
-      }
-      throw new CommitRefusal(
-          StatusSentence.of(
-              "Commit " + head.title() + " was not applied: " + unusable.reason() + "."),
-          List.of());
+      throw refusal(head, unusable);
     }
   }
 
@@ -212,13 +206,19 @@ final class CommitChecks {
     try {
       mirror.signer(head, repository.signers());
     } catch (GitException unsigned) {
-      if (unsigned.kind() != GitException.Kind.UNUSABLE) {
-        throw unsigned;
-      }
-      throw new CommitRefusal(
-          StatusSentence.of(
-              "Commit " + head.title() + " was not applied: " + unsigned.reason() + "."),
-          List.of());
+      throw refusal(head, unsigned);
     }
+  }
+
+  /**
+   * @throws GitException the given one, unless the commit itself is at fault
+   */
+  private static CommitRefusal refusal(Commit head, GitException cause) throws GitException {
+    if (cause.kind() != GitException.Kind.UNUSABLE) {
+      throw cause;
+    }
+    return new CommitRefusal(
+        StatusSentence.of("Commit " + head.title() + " was not applied: " + cause.reason() + "."),
+        List.of());
   }
 }

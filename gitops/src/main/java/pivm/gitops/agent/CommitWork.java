@@ -109,22 +109,25 @@ public final class CommitWork {
    * @return null if nothing is left
    */
   public static @Nullable PreparedPlan open(ClusterSession manager) throws InterruptedException {
-    return open(manager, ResourceKinds.applied());
+    return open(manager, ResourceKinds.applied(), requested(manager));
   }
 
   /** Like {@link #open(ClusterSession)}, for guests and the given kinds. */
-  public static @Nullable PreparedPlan open(ClusterSession manager, List<ResourceKind<?>> kinds)
-      throws InterruptedException {
-    return open(manager, kinds, AgentState.of(manager.context().store()).requested());
+  public static Query<Optional<PreparedPlan>> open(List<ResourceKind<?>> kinds) {
+    return (cluster, _) -> Optional.ofNullable(open(cluster, kinds, requested(cluster)));
   }
 
   /** Like {@link #open(ClusterSession)}, for some guests alone. */
   public static @Nullable PreparedPlan open(ClusterSession manager, Set<Integer> vmids)
       throws InterruptedException {
-    RequestedFields left = AgentState.of(manager.context().store()).requested();
+    RequestedFields left = requested(manager);
     SortedSet<Integer> guests = left.guests();
     guests.retainAll(vmids);
     return open(manager, List.of(), left.ofGuests(guests).withCommitsOf(left));
+  }
+
+  private static RequestedFields requested(ClusterSession manager) {
+    return AgentState.of(manager.context().store()).requested();
   }
 
   private static @Nullable PreparedPlan open(
@@ -168,9 +171,5 @@ public final class CommitWork {
       fields = fields.and(left.withoutGuests()).and(left.ofGuests(free));
     }
     return new RequestedFields.CommitPart(commit.id(), fields);
-  }
-
-  public static Query<Optional<PreparedPlan>> open(List<ResourceKind<?>> kinds) {
-    return (cluster, _) -> Optional.ofNullable(open(cluster, kinds));
   }
 }

@@ -7,8 +7,10 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
 
 /**
  * Facts that are needed to plan and review a change, and that the first inventory doesn't contain.
@@ -58,6 +60,20 @@ public record PlanningNeeds(
   /** The contents of storages, by node. */
   public static PlanningNeeds listed(SortedMap<String, SortedSet<String>> storages) {
     return new PlanningNeeds(new TreeSet<>(), new TreeSet<>(), storages, new TreeSet<>());
+  }
+
+  /** Requests the contents of the nodes' storages that allow backups. */
+  public static PlanningNeeds backupsOn(Collection<String> nodes, Inventory inventory) {
+    var storages = new TreeMap<String, SortedSet<String>>();
+    for (String node : nodes) {
+      storages.put(
+          node,
+          inventory.storages().values().stream()
+              .filter(one -> one.onNode(node) && one.content().contains("backup"))
+              .map(Storage::id)
+              .collect(Collectors.toCollection(TreeSet::new)));
+    }
+    return listed(storages);
   }
 
   /** Requests the snapshots of certain guests, and nothing else. */

@@ -79,7 +79,7 @@ public record HealthReport(
       }
       var store = cluster.context().store();
       var disks = new TreeMap<String, SmartReadings.Disks>();
-      seen.onlineNodes().stream()
+      seen.onlineNodes()
           .forEach(node -> disks.computeIfAbsent(node, _ -> SmartReadings.last(store, node)));
       return new HealthReport(
           health,

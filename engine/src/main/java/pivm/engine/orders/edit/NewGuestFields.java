@@ -76,18 +76,19 @@ public final class NewGuestFields {
   }
 
   /** Completes those of an assistant's edits that create guests. */
-  public static List<Edit> inEdits(ClusterSession manager, List<Edit> edits) {
-    return edits.stream()
-        .map(edit ->
-            edit.createsGuest()
-                ? edit.with(
-                    new NewGuestFields(
-                            manager.workspace(),
-                            new ManifestChange.AddGuest(edit.guests().first(), edit.set()))
-                        .from(manager)
-                        .fields())
-                : edit)
-        .toList();
+  public static Query<List<Edit>> inEdits(List<Edit> edits) {
+    return (manager, _) ->
+        FreeAddresses.inEdits(manager, edits).stream()
+            .map(edit ->
+                edit.createsGuest()
+                    ? edit.with(
+                        new NewGuestFields(
+                                manager.workspace(),
+                                new ManifestChange.AddGuest(edit.guests().first(), edit.set()))
+                            .from(manager)
+                            .fields())
+                    : edit)
+            .toList();
   }
 
   /** Leaves out a first disk that is only a size, which an entry can't have. */
@@ -229,10 +230,6 @@ public final class NewGuestFields {
       }
     }
     return List.of();
-  }
-
-  public static Query<List<Edit>> inEdits(List<Edit> edits) {
-    return (cluster, _) -> inEdits(cluster, FreeAddresses.inEdits(cluster, edits));
   }
 
   public static Query<ManifestChange.AddGuest> of(ManifestChange.AddGuest added) {

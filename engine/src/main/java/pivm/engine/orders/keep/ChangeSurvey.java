@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -44,7 +43,6 @@ import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.RawLines;
-import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -355,21 +353,12 @@ public final class ChangeSurvey {
    */
   private ProxmoxChange explained(ProxmoxChange deleted) {
     int vmid = deleted.address().vmid();
-    var storages = new TreeMap<String, SortedSet<String>>();
-    inventory.onlineNodes().stream()
-        .forEach(node ->
-            storages.put(
-                node,
-                inventory.storages().values().stream()
-                    .filter(one -> one.onNode(node) && one.content().contains("backup"))
-                    .map(Storage::id)
-                    .collect(Collectors.toCollection(TreeSet::new))));
+    PlanningNeeds backups = PlanningNeeds.backupsOn(inventory.onlineNodes(), inventory);
     Inventory read =
         manager
             .connection()
             .observer()
-            .details(
-                inventory, PlanningNeeds.listed(storages).ofGuests(new TreeSet<>(Set.of(vmid))));
+            .details(inventory, backups.ofGuests(new TreeSet<>(Set.of(vmid))));
     List<String> clauses = new ArrayList<>();
     manager
         .declared()
@@ -388,7 +377,7 @@ public final class ChangeSurvey {
     boolean moved = Objects.requireNonNull(planned.plan().guests().of(vmid)).elsewhere() != null;
     clauses.add(
         moved
-                || storages.size() < inventory.nodes().size()
+                || backups.volumes().size() < inventory.nodes().size()
                 || !read.unknown().isEmpty()
                 || KnownBackups.of(vmid, read).findAny().isPresent()
             ? deleted.remark()

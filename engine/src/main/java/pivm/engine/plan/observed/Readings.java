@@ -128,7 +128,7 @@ public final class Readings {
 
   static boolean isCurrent(Inventory seen) {
     Boolean quorate = seen.cluster().quorate();
-    long online = seen.onlineNodes().stream().count();
+    long online = seen.onlineNodes().size();
     return quorate == null ? online * 2 > seen.nodes().size() : quorate && online > 0;
   }
 
