@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.request.Request;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.PageRequest;
@@ -19,7 +20,9 @@ import pivm.server.service.PageRequest;
 class PageRequestsTest {
 
   @ParameterizedTest
-  @EnumSource(names = "UPDATE", mode = EnumSource.Mode.EXCLUDE)
+  @EnumSource(
+      names = {"UPDATE", "UPDATE_VMS"},
+      mode = EnumSource.Mode.EXCLUDE)
   void everyActionOfThePageIsOneOfTheEngine(Action verb) {
     String detail =
         verb.parameters().stream()
@@ -29,6 +32,12 @@ class PageRequestsTest {
     String object = verb.target() == Action.Target.VOLUMES ? "local:iso/a.iso" : "100";
     assertThat(PageRequests.request(new PageRequest(verb, object, detail))).isNotNull();
     assertThat(new PageRequest(verb, "100", "").heading("web-1")).isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"UPDATE", "UPDATE_VMS"})
+  void theOthersAreRefused(Action verb) {
+    assertThat(PageRequests.may(new PageRequest(verb, "100", ""), AccessRights.all())).isFalse();
   }
 
   @Test
