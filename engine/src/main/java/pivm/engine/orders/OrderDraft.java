@@ -23,6 +23,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.orders.assistant.EntryChange;
 import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.orders.edit.EditChanges;
@@ -83,8 +84,10 @@ public final class OrderDraft implements AutoCloseable {
     this.order = order;
     this.follows = follows;
     this.depth = Depth.of(order, follows);
+    boolean isCheckout =
+        workspace.option("--manifest") != null && workspace.settings().text(GitKeys.URL) != null;
     ManifestRepository git =
-        order.task() == null ? null : ManifestRepository.provided().orElse(null);
+        order.task() == null || isCheckout ? null : ManifestRepository.provided().orElse(null);
     Workspace commit =
         git == null ? workspace : git.inForce(workspace, caller, order.is(Action.UPDATE));
     boolean inFolder = commit.equals(workspace);

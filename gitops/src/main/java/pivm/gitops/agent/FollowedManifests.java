@@ -38,7 +38,7 @@ public final class FollowedManifests {
   /** See {@link pivm.engine.orders.ManifestRepository#inForce}. */
   public static Workspace inForce(Workspace own, ManagerCaller caller, boolean updates)
       throws InterruptedException {
-    Workspace settings = own.settings().text(GitKeys.URL) == null ? settings(own) : null;
+    Workspace settings = settings(own);
     if (settings == null) {
       return own;
     }
@@ -47,7 +47,9 @@ public final class FollowedManifests {
       if (agent.activeSource() == null) {
         return own;
       }
-      return updates ? applied(settings, store).with(own, own.manifests()) : shown(settings, store);
+      return updates && own.settings().text(GitKeys.URL) == null
+          ? applied(settings, store).with(own, own.manifests())
+          : shown(settings, store);
     }
   }
 
