@@ -15,7 +15,6 @@ import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.plan.pipeline.Pipeline;
 import pivm.engine.plan.pipeline.PipelineContext;
@@ -81,7 +80,7 @@ final class ApplyBenchmark {
             new FileStore(state),
             new PreflightReader(
                     proxmox,
-                    ContainerShell.none(),
+                    NodeShell.none(),
                     proxmox,
                     new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
                 ::read,

@@ -1,6 +1,10 @@
 package pivm.benchmarks;
 
-import java.util.function.Consumer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 import pivm.proxmox.command.NodeShell;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.command.Terminal;
@@ -14,10 +18,13 @@ record InProcessNodes(SimulatedCluster cluster) implements NodeShell {
   }
 
   @Override
-  public Result run(String node, Task task, Consumer<String> lines) {
-    var terminal = new Terminal.Buffered();
+  public int stream(
+      String node, Task task, @Nullable InputStream in, OutputStream out, OutputStream err)
+      throws IOException {
+    var terminal = new Terminal.Buffered(in == null ? task.open() : in);
     int code = cluster.shell(node).run(task.command(), terminal);
-    terminal.output().lines().forEach(lines);
-    return new Result(code, terminal.output(), terminal.errors());
+    out.write(terminal.outputBytes());
+    err.write(terminal.errors().getBytes(StandardCharsets.UTF_8));
+    return code;
   }
 }

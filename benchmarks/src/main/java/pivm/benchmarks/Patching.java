@@ -25,8 +25,7 @@ import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
-import pivm.engine.observe.preflight.AgentShell;
-import pivm.engine.observe.preflight.ContainerShell;
+import pivm.engine.observe.inside.GuestShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.plan.pipeline.Pipeline;
 import pivm.engine.plan.pipeline.PipelineContext;
@@ -118,10 +117,7 @@ final class Patching {
         time,
         new FileStore(state),
         new PreflightReader(
-                proxmox,
-                ContainerShell.over(nodes),
-                time,
-                new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+                proxmox, nodes, time, new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
             ::read,
         (_, _) -> ClusterLock.NONE,
         NodeShell.none());
@@ -239,7 +235,7 @@ final class Patching {
     ContainerPatching.Prepared prepared =
         patching.prepare(
             context.observer(),
-            new AgentShell(context.proxmox(), context.time()),
+            new GuestShell(context.proxmox(), context.shell(), context.time()),
             manifest,
             PatchScope.of(GuestType.LXC, new TreeSet<>(), false));
     PlanningResult planned =

@@ -1,6 +1,9 @@
 package pivm.benchmarks;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,15 +16,15 @@ import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Random;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.read.UpdateReader;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.settings.RailPolicy;
-import pivm.engine.observe.preflight.AgentShell;
+import pivm.engine.observe.inside.GuestShell;
 import pivm.engine.plan.UpdateAllRun;
 import pivm.engine.plan.pipeline.Pipeline;
 import pivm.engine.plan.pipeline.PipelineContext;
@@ -141,7 +144,7 @@ final class UpdatingAll {
     ContainerPatching.Prepared prepared =
         patching.prepare(
             context.observer(),
-            new AgentShell(proxmox, clock),
+            new GuestShell(proxmox, nodes, clock),
             UpdateReader.containers(
                     "",
                     "{\"reboot\": \"if-required\", \"vms\": \"*\", \"parallel_per_storage\": 32}")
@@ -190,17 +193,24 @@ final class UpdatingAll {
     }
 
     @Override
-    public Result run(String node, NodeShell.Task task, Consumer<String> lines)
+    public int stream(
+        String node,
+        NodeShell.Task task,
+        @Nullable InputStream in,
+        OutputStream out,
+        OutputStream err)
         throws IOException, InterruptedException {
       var words = new ArrayList<>(task.command());
-      if (!words.getFirst().equals("pct") || !words.contains("poll")) {
-        return nodes.run(node, task, lines);
+      if (!words.contains("pivm-attach") || !words.contains("poll")) {
+        return nodes.stream(node, task, in, out, err);
       }
       int left = Integer.parseInt(words.set(words.size() - 1, "0"));
       while (true) {
-        Result result = nodes.run(node, NodeShell.Task.of(words.toArray(String[]::new)), lines);
+        Result result = nodes.run(node, NodeShell.Task.of(words.toArray(String[]::new)));
         if (left-- == 0 || !result.output().startsWith("state running")) {
-          return result;
+          out.write(result.output().getBytes(StandardCharsets.UTF_8));
+          err.write(result.errors().getBytes(StandardCharsets.UTF_8));
+          return result.exitCode();
         }
         clock.sleep(Duration.ofSeconds(1));
       }

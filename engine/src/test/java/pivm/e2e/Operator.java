@@ -26,7 +26,6 @@ import pivm.engine.model.plan.Sides;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.ObservationRequest;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.plan.pipeline.Pipeline;
 import pivm.engine.plan.pipeline.PipelineContext;
@@ -74,7 +73,7 @@ final class Operator {
             new FileStore(state),
             new PreflightReader(
                     site.proxmox(),
-                    ContainerShell.none(),
+                    NodeShell.none(),
                     TimeSource.system(),
                     new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
                 ::read,

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
@@ -125,6 +130,23 @@ class ShellContractTest {
     }
     assertThat(shell.run(node, Task.of("sleep", "600").within(Duration.ofMillis(300))).exitCode())
         .isEqualTo(Result.TIMED_OUT);
+    bytesArriveUnchanged(shell, node);
+  }
+
+  private static void bytesArriveUnchanged(NodeShell shell, String node) throws Exception {
+    byte[] bytes = new byte[300_000];
+    new Random(1).nextBytes(bytes);
+    var out = new ByteArrayOutputStream();
+    var err = new ByteArrayOutputStream();
+    Task both = Task.of("sh", "-c", "cat; printf 'a\\r\\0--' >&2; exit 255");
+    assertThat(shell.stream(node, both, new ByteArrayInputStream(bytes), out, err)).isEqualTo(255);
+    assertThat(out.toByteArray()).isEqualTo(bytes);
+    assertThat(err.toString(StandardCharsets.UTF_8)).isEqualTo("a\r\0--");
+
+    OutputStream closed = OutputStream.nullOutputStream();
+    closed.close();
+    assertThatThrownBy(() -> shell.stream(node, Task.of("yes"), null, closed, err))
+        .isInstanceOf(NodeShell.BrokenStream.class);
   }
 
   @Test

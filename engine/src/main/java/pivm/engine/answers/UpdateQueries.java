@@ -14,7 +14,6 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.HostUpdates;
-import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.report.UpdateStatus;
 import pivm.engine.report.UpdateStatus.LastUpdate;
@@ -101,8 +100,8 @@ public final class UpdateQueries {
               .filter(guest -> guest.running() && viewer.seesGuest(guest.vmid()))
               .filter(which)
               .toList();
-      var agent = new AgentShell(cluster.connection().proxmox(), cluster.time());
-      return cluster.updateAll().patching().waiting(agent, running, seen.rights());
+      var inside = cluster.connection().guests(cluster.time());
+      return cluster.updateAll().patching().waiting(inside, running, seen.rights());
     }
   }
 

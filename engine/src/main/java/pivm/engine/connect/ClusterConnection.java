@@ -23,6 +23,7 @@ import pivm.engine.model.settings.Settings;
 import pivm.engine.observe.ClusterIdentity;
 import pivm.engine.observe.FilesOnly;
 import pivm.engine.observe.Observer;
+import pivm.engine.observe.inside.GuestShell;
 import pivm.engine.run.history.UnfinishedJournal;
 import pivm.engine.run.lock.ClusterLock;
 import pivm.engine.run.lock.PoolLock;
@@ -293,6 +294,11 @@ public record ClusterConnection(
   /** Returns a root shell on the nodes; without {@linkplain #hasRoot root}, it reaches none. */
   public NodeShell shell() {
     return shell(node, simulated, ssh);
+  }
+
+  /** Returns the way into guests, with whatever access this connection has. */
+  public GuestShell guests(TimeSource time) {
+    return new GuestShell(proxmox(), shell(), time);
   }
 
   private static NodeShell shell(

@@ -2,6 +2,8 @@ package pivm.engine.connect;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,7 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -171,9 +172,10 @@ public final class SshNodes implements NodeShell {
   }
 
   @Override
-  public Result run(String node, Task task, Consumer<String> lines)
+  public int stream(
+      String node, Task task, @Nullable InputStream in, OutputStream out, OutputStream err)
       throws IOException, InterruptedException {
-    return shell().run(node, task, lines);
+    return shell().stream(node, task, in, out, err);
   }
 
   @Override

@@ -48,7 +48,6 @@ import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.VmidPolicy;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.observe.preflight.ThisMachine;
 import pivm.engine.plan.books.ClusterBooks;
@@ -134,7 +133,7 @@ public final class ClusterParts {
     var preflights =
         new PreflightReader(
             connection.proxmox(),
-            ContainerShell.over(shell),
+            shell,
             TimeSource.system(),
             new GuestRoles(
                 workspace.settings().text(GitKeys.URL), Stores.hosts(workspace), machine));

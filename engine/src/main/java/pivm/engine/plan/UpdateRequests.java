@@ -13,7 +13,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Plan;
-import pivm.engine.observe.preflight.AgentShell;
+import pivm.engine.observe.inside.GuestShell;
 import pivm.engine.plan.pipeline.EntryIdentities;
 import pivm.engine.plan.pipeline.Pipeline;
 import pivm.engine.plan.pipeline.PipelineContext;
@@ -122,7 +122,7 @@ record UpdateRequests(
             .patching()
             .prepare(
                 context.observer(),
-                new AgentShell(context.proxmox(), context.time()),
+                new GuestShell(context.proxmox(), context.shell(), context.time()),
                 declared.of(ResourceKinds.CONTAINER_UPDATES),
                 scope);
     PlanningResult planned = reviewed(prepared, nodes);

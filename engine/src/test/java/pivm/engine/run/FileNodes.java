@@ -1,14 +1,16 @@
 package pivm.engine.run;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.proxmox.command.NodeShell;
 import pivm.simulator.SimulatedCluster;
 
@@ -58,7 +60,8 @@ final class FileNodes implements NodeShell {
   }
 
   @Override
-  public Result run(String node, Task task, Consumer<String> lines)
+  public int stream(
+      String node, Task task, @Nullable InputStream in, OutputStream out, OutputStream err)
       throws IOException, InterruptedException {
     before.run();
     before = () -> {};
@@ -68,14 +71,15 @@ final class FileNodes implements NodeShell {
     Files.setPosixFilePermissions(pvesm, PosixFilePermissions.fromString("rwxr-xr-x"));
     var command = new ArrayList<>(List.of("env", "PATH=" + own + ":" + System.getenv("PATH")));
     command.addAll(task.command());
-    Result result =
-        NodeShell.ofCluster(node, folder, null)
-            .run(
-                node,
-                new Task(command, task.input(), task.file(), task.limit(), task.access()),
-                lines);
+    int code =
+        NodeShell.ofCluster(node, folder, null).stream(
+            node,
+            new Task(command, task.input(), task.file(), task.limit(), task.access()),
+            in,
+            out,
+            err);
     show(node, task.command().get(4));
-    return result;
+    return code;
   }
 
   private void show(String node, String volume) {

@@ -1,10 +1,12 @@
 package pivm.engine.testing;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.command.NodeShell;
 import pivm.simulator.SimulatedCluster;
@@ -40,7 +42,9 @@ public final class SimulatedNodes implements NodeShell {
   }
 
   @Override
-  public NodeShell.Result run(String node, Task task, Consumer<String> lines) throws IOException {
+  public int stream(
+      String node, Task task, @Nullable InputStream in, OutputStream out, OutputStream err)
+      throws IOException {
     String failure = fault.apply(node, task);
     if (failure != null) {
       throw new IOException(failure);
@@ -51,11 +55,15 @@ public final class SimulatedNodes implements NodeShell {
     if (away[0]) {
       throw new IOException("ssh: connect to host " + node + " port 22: No route to host");
     }
-    var terminal = new Terminal.Buffered(task.input() == null ? "" : task.input());
+    var terminal = new Terminal.Buffered(in == null ? task.open() : in);
     int code = cluster.shell(node).run(task.command(), terminal);
-    terminal.output().lines().forEach(lines);
-    var output = new StringBuilder(terminal.output());
-    task.command().forEach(word -> output.append(added.getOrDefault(word, "")));
-    return new NodeShell.Result(code, output.toString(), terminal.errors());
+    task.command().forEach(word -> terminal.out(added.getOrDefault(word, "")));
+    try {
+      out.write(terminal.outputBytes());
+      err.write(terminal.errors().getBytes(StandardCharsets.UTF_8));
+    } catch (IOException closed) {
+      throw new BrokenStream(closed);
+    }
+    return code;
   }
 }

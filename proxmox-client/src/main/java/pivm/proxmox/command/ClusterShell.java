@@ -1,6 +1,8 @@
 package pivm.proxmox.command;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -8,7 +10,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.json.JsonText;
 
@@ -18,24 +19,19 @@ import pivm.proxmox.json.JsonText;
  * the cluster's known hosts.
  */
 record ClusterShell(String local, Path pmxcfs, @Nullable Path folder) implements NodeShell {
-  /**
-   * This limit is large enough for the output of any PIVM script, yet small enough that scripts can
-   * run in many containers at once.
-   */
-  static final int MAX_OUTPUT = 4 << 20;
-
   @Override
   public boolean reaches(String node) {
     return node.equals(local) || address(node) != null;
   }
 
   @Override
-  public Result run(String node, Task task, Consumer<String> lines)
+  public int stream(
+      String node, Task task, @Nullable InputStream in, OutputStream out, OutputStream err)
       throws IOException, InterruptedException {
     return node.equals(local)
-        ? RunningCommand.run(here(task.command()), task, lines, MAX_OUTPUT)
+        ? RunningCommand.run(here(task.command()), task, in, out, err)
         : RunningCommand.run(
-            here(sshCommand(node, task.command())), task.needing(null), lines, MAX_OUTPUT);
+            here(sshCommand(node, task.command())), task.needing(null), in, out, err);
   }
 
   private List<String> here(List<String> command) {

@@ -58,8 +58,13 @@ record LocalRunner(@Nullable Path folder, @Nullable WriteAccess access) implemen
       line.set(0, folder.resolve(line.getFirst()).toString());
     }
     // Only reads have a time limit. A full disk mustn't keep a guest from being stopped.
-    return task.limit() == null && OutputFile.hasRoom()
-        ? RunningCommand.runLasting(line, task.needing(access), lines, MAX_OUTPUT)
-        : RunningCommand.run(line, task.needing(access), lines, MAX_OUTPUT);
+    boolean lasts = task.limit() == null && OutputFile.hasRoom();
+    return CommandText.of(
+        lines,
+        MAX_OUTPUT,
+        (out, err) ->
+            lasts
+                ? RunningCommand.runLasting(line, task.needing(access), out, err)
+                : RunningCommand.run(line, task.needing(access), null, out, err));
   }
 }

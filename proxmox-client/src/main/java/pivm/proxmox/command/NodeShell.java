@@ -1,6 +1,11 @@
 package pivm.proxmox.command;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -17,17 +22,57 @@ public interface NodeShell {
   boolean reaches(String node);
 
   /**
-   * Runs a command as root and waits for it to exit.
+   * Runs a command as root and waits for it to exit. Its bytes pass unchanged, as they come.
    *
-   * @param lines receives each line of standard output and standard error as it arrives, from one
-   *     thread at a time
+   * @param in replaces the task's input; null to use that
+   * @return the exit code; {@link Result#TIMED_OUT} if it exceeded its time limit
    * @throws IOException if it can't be run; the message is a sentence fragment: {@code no shell on
-   *     pve-02}
+   *     pve-02}. Only after {@link Lost} and {@link BrokenStream} may it have begun
    * @throws InterruptedException if the thread is interrupted; the command is stopped if possible,
    *     but may continue on a remote node
    */
-  Result run(String node, Task task, Consumer<String> lines)
+  int stream(String node, Task task, @Nullable InputStream in, OutputStream out, OutputStream err)
       throws IOException, InterruptedException;
+
+  /**
+   * Like {@link #stream}, for text, of which it keeps 4 MiB from each stream.
+   *
+   * @param lines receives each line of standard output and standard error as it arrives, from one
+   *     thread at a time
+   */
+  default Result run(String node, Task task, Consumer<String> lines)
+      throws IOException, InterruptedException {
+    return CommandText.of(
+        lines, CommandText.USUAL, (out, err) -> stream(node, task, null, out, err));
+  }
+
+  /** True if ssh's last words say that it never logged in, so that no command has begun. */
+  static boolean isFailedLogin(String lastLine) {
+    return lastLine.matches(
+        "ssh: .*|.*(Permission denied \\(|Host key verification failed|during banner exchange).*");
+  }
+
+  /** Thrown if it is unknown how a command has ended. */
+  final class Lost extends IOException {
+    Lost(String message, @Nullable Throwable cause) {
+      super(message, cause);
+    }
+  }
+
+  /** Thrown if one of the caller's streams has failed. The command was stopped then. */
+  final class BrokenStream extends IOException {
+    private final IOException cause;
+
+    public BrokenStream(IOException cause) {
+      super(cause.getMessage());
+      this.cause = cause;
+    }
+
+    @Override
+    public synchronized IOException getCause() {
+      return cause;
+    }
+  }
 
   /** Thrown if PIVM has no way to run commands on a node. */
   final class Missing extends IOException {
@@ -94,6 +139,14 @@ public interface NodeShell {
       return new Task(List.of("/bin/sh", "-s"), script, null);
     }
 
+    /** Opens its standard input. */
+    public InputStream open() throws IOException {
+      if (input != null) {
+        return new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
+      }
+      return file == null ? InputStream.nullInputStream() : Files.newInputStream(file);
+    }
+
     public Task within(Duration longest) {
       return new Task(command, input, file, longest, access);
     }
@@ -111,6 +164,9 @@ public interface NodeShell {
   record Result(int exitCode, String output, String errors) {
     /** The exit code that the coreutils command {@code timeout} uses. */
     public static final int TIMED_OUT = 124;
+
+    /** The exit code of ssh if it can't connect. */
+    public static final int NO_SSH = 255;
 
     public boolean ok() {
       return exitCode == 0;
@@ -146,7 +202,9 @@ public interface NodeShell {
       }
 
       @Override
-      public Result run(String node, Task task, Consumer<String> lines) throws IOException {
+      public int stream(
+          String node, Task task, @Nullable InputStream in, OutputStream out, OutputStream err)
+          throws IOException {
         throw new Missing("no shell on " + node);
       }
     };

@@ -68,13 +68,17 @@ public final class ServiceSandbox {
     }
 
     /** The command is systemd's child, so it would survive the end of {@code systemd-run}. */
-    void kill() throws IOException {
-      Process killing =
-          new ProcessBuilder("systemctl", "kill", "--signal=KILL", name)
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      killing.onExit().completeOnTimeout(killing, 10, TimeUnit.SECONDS).join();
+    void signal(String signal) {
+      try {
+        Process killing =
+            new ProcessBuilder("systemctl", "kill", "--signal=" + signal, name)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        killing.onExit().completeOnTimeout(killing, 10, TimeUnit.SECONDS).join();
+      } catch (IOException noProcess) {
+        // The command then ends when it writes to its closed pipe.
+      }
     }
   }
 

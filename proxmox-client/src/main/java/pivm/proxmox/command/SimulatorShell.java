@@ -2,17 +2,17 @@ package pivm.proxmox.command;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends commands to the simulator's nodes over a local socket. It never starts a process, so even a
@@ -40,54 +40,60 @@ record SimulatorShell(Path socket) implements NodeShell {
   }
 
   @Override
-  public Result run(String node, Task task, Consumer<String> lines)
+  public int stream(
+      String node, Task task, @Nullable InputStream in, OutputStream out, OutputStream err)
       throws IOException, InterruptedException {
     List<String> words = new ArrayList<>(List.of("ssh", "root@" + node, "--"));
     task.command().forEach(word -> words.add(NodeCommand.quoted(word)));
-    return send(words, task, lines);
+    return send(words, task, in, out, err);
   }
 
-  /** Runs a command on the first node. */
-  Result send(List<String> words, Task task, Consumer<String> lines)
+  /** Runs a command on the first node. The folder of its program doesn't count. */
+  int send(
+      List<String> command, Task task, @Nullable InputStream in, OutputStream out, OutputStream err)
       throws IOException, InterruptedException {
-    var exchange = new FutureTask<>(() -> exchange(words, task, lines));
+    var words = new ArrayList<>(command);
+    words.set(0, command.getFirst().substring(command.getFirst().lastIndexOf('/') + 1));
+    var exchange =
+        new FutureTask<>(() -> {
+          try (InputStream own = task.open()) {
+            return exchange(words, new BufferedInputStream(in == null ? own : in), out, err);
+          }
+        });
     Thread.ofVirtual().start(exchange);
     Duration limit = task.limit();
     try {
       return limit == null ? exchange.get() : exchange.get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException late) {
-      return new Result(Result.TIMED_OUT, "", "");
+      return Result.TIMED_OUT;
     } catch (ExecutionException broken) {
-      throw new IOException("the simulator doesn't answer", broken);
+      throw switch (broken.getCause()) {
+        case BrokenStream callers -> callers;
+        case EOFException _ -> new Lost("the simulator doesn't answer", broken);
+        case null, default -> new IOException("the simulator doesn't answer", broken);
+      };
     } finally {
       exchange.cancel(true);
     }
   }
 
-  private Result exchange(List<String> words, Task task, Consumer<String> lines)
+  private int exchange(List<String> words, InputStream input, OutputStream out, OutputStream err)
       throws IOException {
-    try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
-        InputStream input = input(task)) {
+    try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
       var from = new DataInputStream(new BufferedInputStream(Channels.newInputStream(channel)));
       var to = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
       to.writeInt(words.size());
       for (String word : words) {
         write(to, word.getBytes(StandardCharsets.UTF_8));
       }
-      var output = new StringBuilder();
-      var errors = new StringBuilder();
       while (true) {
         to.flush();
         int kind = from.readByte();
         switch (kind) {
-          case OUT, ERR -> {
-            var text = new String(from.readNBytes(from.readInt()), StandardCharsets.UTF_8);
-            (kind == OUT ? output : errors).append(text);
-            text.lines().forEach(lines);
-          }
+          case OUT, ERR -> pass(from.readNBytes(from.readInt()), kind == OUT ? out : err);
           case READ -> write(to, line(input));
           case EXIT -> {
-            return new Result(from.readInt(), output.toString(), errors.toString());
+            return from.readInt();
           }
           default -> throw new IOException("unknown message " + kind);
         }
@@ -95,13 +101,13 @@ record SimulatorShell(Path socket) implements NodeShell {
     }
   }
 
-  private static InputStream input(Task task) throws IOException {
-    if (task.input() != null) {
-      return new ByteArrayInputStream(task.input().getBytes(StandardCharsets.UTF_8));
+  private static void pass(byte[] bytes, OutputStream to) throws BrokenStream {
+    try {
+      to.write(bytes);
+      to.flush();
+    } catch (IOException closed) {
+      throw new BrokenStream(closed);
     }
-    return task.file() == null
-        ? InputStream.nullInputStream()
-        : new BufferedInputStream(Files.newInputStream(task.file()));
   }
 
   /** Returns the next line, including its line break; no bytes at the end of the input. */

@@ -1,6 +1,11 @@
 package pivm.proxmox.command;
 
+import static pivm.proxmox.command.SshCommand.BEGIN;
+import static pivm.proxmox.command.SshCommand.ENDED;
+
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,8 +18,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +26,6 @@ import pivm.proxmox.https.CertificateFingerprint;
 
 /** One login to a node, which all commands share. It ends when it is idle, or with this process. */
 final class SshConnection implements AutoCloseable {
-  /** Whatever a login script prints comes before this line. */
-  private static final String BEGIN = "-- pivm: begin --";
-
-  /** Follows a command whose exit code is the one with which ssh reports a lost connection. */
-  private static final String ENDED = "-- pivm: ended --";
-
   private static final String MARK = "echo; echo \"" + BEGIN + "\"";
 
   /** Its {@code $0} limits the time, since a command outlives its ssh. */
@@ -58,12 +55,9 @@ final class SshConnection implements AutoCloseable {
           + "; awk 1 /etc/pve/nodes/*/ssh_known_hosts; echo; echo \""
           + ENDED
           + "\"; exec cat";
-  private static final int LOST = 255;
 
   /** Sshd allows ten, unless it is hardened. */
   private static final int MOST_SESSIONS = 8;
-
-  private static final String NO_SESSION = "Session open refused by peer";
 
   /** Sshd frees a session a moment after its command has ended. */
   private static final Duration FREEING = Duration.ofMillis(100);
@@ -205,7 +199,7 @@ final class SshConnection implements AutoCloseable {
                 .replace("%", "%%"));
   }
 
-  NodeShell.Result run(NodeShell.Task task, Consumer<String> lines)
+  int run(NodeShell.Task task, @Nullable InputStream in, OutputStream out, OutputStream err)
       throws IOException, InterruptedException {
     Duration limit = task.limit();
     List<String> line =
@@ -224,9 +218,18 @@ final class SshConnection implements AutoCloseable {
       boolean isRefused = false;
       sessions.acquire();
       try {
-        NodeShell.Result result = inSession(line, task, lines);
-        if (result != null) {
-          return result;
+        var session = new SshCommand(out, err);
+        int code = session.run(line, task, in);
+        if (code != NodeShell.Result.NO_SSH || session.hasEnded()) {
+          return code;
+        }
+        if (!session.wasRefused()) {
+          close();
+          throw new NodeShell.Lost(
+              "the ssh connection to "
+                  + identity.node()
+                  + " was lost, so it is unknown how the command has ended",
+              null);
         }
         isRefused = true;
         Thread.sleep(FREEING);
@@ -240,37 +243,6 @@ final class SshConnection implements AutoCloseable {
 
   private static String onOneLine(String word) {
     return word.replace("\\", "\\\\").replace("\n", "\\n");
-  }
-
-  /** Returns null if sshd has refused the session, so that the command never began. */
-  private NodeShell.@Nullable Result inSession(
-      List<String> line, NodeShell.Task task, Consumer<String> lines)
-      throws IOException, InterruptedException {
-    var hasPrinted = new AtomicBoolean();
-    NodeShell.Result result =
-        RunningCommand.runAfter(
-            BEGIN,
-            line,
-            task,
-            one -> {
-              hasPrinted.set(true);
-              if (!one.equals(ENDED)) {
-                lines.accept(one.replace(ENDED, ""));
-              }
-            },
-            ClusterShell.MAX_OUTPUT);
-    if (result.exitCode() != LOST || result.errors().endsWith(ENDED + "\n")) {
-      return new NodeShell.Result(
-          result.exitCode(), result.output(), result.errors().replace(ENDED + "\n", ""));
-    }
-    if (!hasPrinted.get() && result.errors().contains(NO_SESSION)) {
-      return null;
-    }
-    close();
-    throw new IOException(
-        "the ssh connection to "
-            + identity.node()
-            + " was lost, so it is unknown how the command has ended");
   }
 
   /** After a refusal, one command fewer runs at a time. */

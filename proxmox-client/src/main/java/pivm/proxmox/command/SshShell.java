@@ -1,6 +1,8 @@
 package pivm.proxmox.command;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
@@ -8,7 +10,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.command.NodeShell.Result;
@@ -67,9 +68,10 @@ public final class SshShell implements NodeShell, AutoCloseable {
   }
 
   @Override
-  public Result run(String node, Task task, Consumer<String> lines)
+  public int stream(
+      String node, Task task, @Nullable InputStream in, OutputStream out, OutputStream err)
       throws IOException, InterruptedException {
-    return to(node).run(task.needing(null), lines);
+    return to(node).run(task.needing(null), in, out, err);
   }
 
   /** A shared login outlives a lock-out, so this logs in anew, on the same route. */
@@ -80,7 +82,9 @@ public final class SshShell implements NodeShell, AutoCloseable {
       return run(node, task);
     }
     try (var fresh = new SshShell(settings, authority)) {
-      return checked(node, route, fresh.connection(route)).run(task.needing(null), _ -> {});
+      SshConnection login = checked(node, route, fresh.connection(route));
+      return CommandText.of(
+          _ -> {}, CommandText.USUAL, (out, err) -> login.run(task.needing(null), null, out, err));
     }
   }
 

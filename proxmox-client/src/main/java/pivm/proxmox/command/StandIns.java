@@ -4,11 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,23 +28,18 @@ public final class StandIns {
     }
   }
 
-  /** Returns null if the command has to be run as a process. */
-  static NodeShell.@Nullable Result run(
-      List<String> command, NodeShell.Task task, Consumer<String> lines)
-      throws IOException, InterruptedException {
-    FileTime written = KNOWN.get(command.getFirst());
+  /** Returns null if the program has to be run as a process. */
+  static @Nullable SimulatorShell simulator(String name) throws IOException {
+    FileTime written = KNOWN.get(name);
     if (written == null) {
       return null;
     }
-    Path program = Path.of(command.getFirst());
+    Path program = Path.of(name);
     Path socket = program.resolveSibling(".socket");
-    if (!Files.exists(socket)
-        || !Files.isExecutable(program)
-        || !written.equals(Files.getLastModifiedTime(program))) {
-      return null;
-    }
-    var words = new ArrayList<>(command);
-    words.set(0, String.valueOf(program.getFileName()));
-    return new SimulatorShell(socket).send(words, task, lines);
+    return Files.exists(socket)
+            && Files.isExecutable(program)
+            && written.equals(Files.getLastModifiedTime(program))
+        ? new SimulatorShell(socket)
+        : null;
   }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -124,9 +126,14 @@ class NodeCommandTest {
               }
 
               @Override
-              public NodeShell.Result run(String node, Task task, Consumer<String> lines) {
+              public int stream(
+                  String node,
+                  Task task,
+                  @Nullable InputStream in,
+                  OutputStream out,
+                  OutputStream err) {
                 ran.add(node + " " + String.join(" ", task.command()) + " < " + task.input());
-                return new NodeShell.Result(0, "", "");
+                return 0;
               }
             },
             folder);

@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs simulated node commands. Each command is a script that sends its arguments to the simulation
@@ -147,29 +146,27 @@ public final class CommandServer implements AutoCloseable {
   /** Sends a command's output back to the script that invoked the command. */
   private record Wire(DataInputStream in, DataOutputStream out) implements Terminal {
     @Override
-    public void out(String text) {
-      send(OUT, text);
+    public void out(byte[] bytes) {
+      send(OUT, bytes);
     }
 
     @Override
-    public void err(String text) {
-      send(ERR, text);
+    public void err(byte[] bytes) {
+      send(ERR, bytes);
     }
 
     @Override
-    public @Nullable String line() {
+    public byte[] read() {
       try {
         out.writeByte(READ);
         out.flush();
-        String line = new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
-        return line.isEmpty() ? null : line.stripTrailing();
+        return in.readNBytes(in.readInt());
       } catch (IOException e) {
         throw new java.io.UncheckedIOException(e);
       }
     }
 
-    private void send(int stream, String text) {
-      byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    private void send(int stream, byte[] bytes) {
       try {
         out.writeByte(stream);
         out.writeInt(bytes.length);

@@ -16,6 +16,7 @@ import pivm.simulator.state.Node;
 import pivm.simulator.state.NodeFiles;
 import pivm.simulator.state.NodeNetwork;
 import pivm.simulator.state.Storage;
+import pivm.simulator.state.UpgradeScript;
 import pivm.simulator.state.Volume;
 
 /**
@@ -41,6 +42,9 @@ final class NodeScripts {
       return unknown(terminal);
     }
     List<String> verb = words.subList(given ? 2 : 3, words.size());
+    if (!given && words.get(2).equals("pivm-attach")) {
+      return new GuestEntry(caller, terminal).attach(verb);
+    }
     if (!given && words.get(2).equals("pivm-reach")) {
       return new GuestConnection(caller).run(verb, terminal);
     }
@@ -48,10 +52,7 @@ final class NodeScripts {
       Node node = cluster.node(caller.node());
       return switch (given ? "pivm-network" : words.get(2)) {
         case "pivm-patch" ->
-            ContainerScripts.patch(
-                new ContainerScripts.Machine(cluster, node.system(), node.bootedMillis()),
-                verb,
-                terminal);
+            new UpgradeScript(cluster, node.system(), node.bootedMillis()).run(verb, terminal::out);
         case "pivm-host" -> host(cluster, node, verb, terminal);
         case "pivm-network" -> network(cluster, node, verb, terminal);
         case "pivm-firewall" -> firewall(cluster, verb, terminal);

@@ -93,12 +93,12 @@ public final class NodeShell {
       return new NodeScripts(caller).run(rest, terminal);
     }
     if (command.equals("pct") && rest.getFirst().equals("exec")) {
-      return new ContainerScripts(caller).run(rest.subList(1, rest.size()), terminal);
+      return new GuestEntry(caller, terminal).pct(rest.subList(1, rest.size()));
     }
     if (command.equals("qm")
         && rest.size() > 1
-        && rest.subList(0, 2).equals(List.of("guest", "exec"))) {
-      return new ContainerScripts(caller).runInVm(rest.subList(2, rest.size()), terminal);
+        && String.join(" ", rest.subList(0, 2)).matches("guest exec(-status)?")) {
+      return new GuestEntry(caller, terminal).qm(rest.subList(1, rest.size()));
     }
     int imports = command.equals("qm") ? importWords(rest) : 0;
     if (imports > 0) {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.json.Doc;
 
@@ -81,21 +80,42 @@ public final class ContainerSystem {
 
   private final List<Setup> setups = new ArrayList<>();
 
-  private final Map<Long, Supplier<@Nullable Doc>> processes = new HashMap<>();
+  private final Map<Long, Spawned> processes = new HashMap<>();
   private long pid = 999;
+  private boolean allowsExec = true;
+  private final SortedMap<String, GuestFile> files = new TreeMap<>();
+  private final Map<String, Map<String, GuestFile>> savedFiles = new HashMap<>();
 
-  /**
-   * Records a process that the guest agent started, and returns its id.
-   *
-   * @param status returns null while the process runs
-   */
-  public long spawn(Supplier<@Nullable Doc> status) {
-    processes.put(++pid, status);
+  /** Its files by their absolute paths. A folder exists if it has one. */
+  public SortedMap<String, GuestFile> files() {
+    return files;
+  }
+
+  /** False if its agent runs no commands, as in the Red Hat family. */
+  public boolean allowsExec() {
+    return allowsExec;
+  }
+
+  public void allowsExec(boolean allowed) {
+    allowsExec = allowed;
+  }
+
+  /** A process that the guest agent has started. */
+  public interface Spawned {
+    /** Returns the agent's report of its end; null while it runs. */
+    @Nullable Doc end();
+
+    void stop();
+  }
+
+  /** Records a process, and returns its id. */
+  public long spawn(Spawned process) {
+    processes.put(++pid, process);
     return pid;
   }
 
   /** The processes that the guest agent started and hasn't yet reported as exited. */
-  public Map<Long, Supplier<@Nullable Doc>> processes() {
+  public Map<Long, Spawned> processes() {
     return processes;
   }
 
@@ -133,6 +153,8 @@ public final class ContainerSystem {
     }
     fixes.add("openssl");
     services.addAll(ALWAYS);
+    files.put("/etc/motd", GuestFile.of("Welcome to " + name + "\n"));
+    files.put("/etc/os-release", GuestFile.of("PRETTY_NAME=\"" + name + "\"\nID=" + id + "\n"));
   }
 
   public String id() {
@@ -297,6 +319,8 @@ public final class ContainerSystem {
     var copy = new ContainerSystem(1, id);
     copy.packages = new TreeMap<>(packages);
     copy.newer.putAll(newer);
+    copy.files.clear();
+    copy.files.putAll(files);
     copy.installed.addAll(installed);
     copy.services.addAll(installed);
     copy.trouble = trouble;
@@ -308,6 +332,7 @@ public final class ContainerSystem {
   /** Saves the state for a snapshot. */
   public void save(String snapshot) {
     saved.put(snapshot, new TreeMap<>(packages));
+    savedFiles.put(snapshot, Map.copyOf(files));
   }
 
   /** Restores the state of a snapshot. */
@@ -315,6 +340,8 @@ public final class ContainerSystem {
     SortedMap<String, String> then = saved.get(snapshot);
     if (then != null) {
       packages = new TreeMap<>(then);
+      files.clear();
+      files.putAll(savedFiles.getOrDefault(snapshot, Map.of()));
     }
     upgrade = null;
     if (!services.contains("ssh")) {

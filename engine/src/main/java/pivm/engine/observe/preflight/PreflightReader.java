@@ -18,17 +18,19 @@ import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.observe.AddressReader;
+import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.SnapshotList;
+import pivm.engine.observe.inside.GuestShell;
 import pivm.engine.rails.GuestRole;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.backup.WayBack;
 import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.ApiCall;
-import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.TimeSource;
+import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.ReadValues;
 
@@ -39,19 +41,20 @@ import pivm.proxmox.json.ReadValues;
 public final class PreflightReader {
   private static final int AT_ONCE = 8;
   private static final int LONGEST_NAME = 32;
+  private static final Duration FOR_SERVICES = Duration.ofSeconds(30);
 
   private final Proxmox proxmox;
-  private final ContainerShell shell;
+  private final GuestShell shell;
   private final TimeSource time;
   private final GuestRoles roles;
 
   /**
    * @param roles detects guests that PIVM depends on
    */
-  public PreflightReader(Proxmox proxmox, ContainerShell shell, TimeSource time, GuestRoles roles) {
+  public PreflightReader(Proxmox proxmox, NodeShell nodes, TimeSource time, GuestRoles roles) {
     this.roles = roles;
     this.proxmox = proxmox;
-    this.shell = shell;
+    this.shell = new GuestShell(proxmox, nodes, time);
     this.time = time;
   }
 
@@ -208,10 +211,11 @@ public final class PreflightReader {
   private Services services(ObservedGuest guest) throws InterruptedException {
     String output;
     try {
+      var listing = GuestShell.Command.script("pivm-services", ServiceListing.SCRIPT, FOR_SERVICES);
       output =
-          guest.type() == GuestType.LXC
-              ? shell.run(guest.node(), guest.vmid(), ServiceListing.SCRIPT)
-              : new AgentShell(proxmox, time).run(guest.path(), ServiceListing.SCRIPT).output();
+          shell
+              .run(new GuestLocation(guest.type(), guest.vmid(), guest.node()), listing.inSandbox())
+              .output();
     } catch (IOException failed) {
       String message = failed.getMessage();
       return Services.unreadable(guest, message == null ? "no reason given" : message);

@@ -27,7 +27,7 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.Observer;
-import pivm.engine.observe.preflight.AgentShell;
+import pivm.engine.observe.inside.GuestShell;
 import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.report.TextTable;
@@ -67,11 +67,11 @@ public final class ContainerPatching {
   /**
    * Reads the cluster and queries the running guests.
    *
-   * @param agent runs commands inside VMs
+   * @param inside runs commands in the guests
    * @throws InterruptedException if the thread is interrupted
    */
   public Prepared prepare(
-      Observer observer, AgentShell agent, ContainerUpdates manifest, PatchScope scope)
+      Observer observer, GuestShell inside, ContainerUpdates manifest, PatchScope scope)
       throws InterruptedException {
     Inventory listed = observer.outline();
     // The cluster's list lags behind, so a guest that has just started would be skipped.
@@ -93,7 +93,7 @@ public final class ContainerPatching {
             .toList();
     SortedMap<Integer, Long> took = records.took();
     var found =
-        new ContainerProbe(shell, agent)
+        new ContainerProbe(shell, inside)
             .ask(
                 selected.stream().filter(ObservedGuest::running).toList(),
                 first.rights(),
@@ -102,7 +102,7 @@ public final class ContainerPatching {
     selected.stream()
         .filter(guest -> guest.power() != PowerState.STOPPED || manifest.startStopped())
         .forEach(guest -> guests.add(guest.vmid()));
-    return new Prepared(manifest, scope, agent, guests, found, took, new TreeMap<>());
+    return new Prepared(manifest, scope, inside, guests, found, took, new TreeMap<>());
   }
 
   /**
@@ -141,7 +141,7 @@ public final class ContainerPatching {
   public Prepared again(
       Observer observer, Prepared before, SortedSet<Integer> planned, SortedSet<Integer> overtaken)
       throws InterruptedException {
-    Prepared now = prepare(observer, before.agent, before.manifest, before.scope);
+    Prepared now = prepare(observer, before.inside, before.manifest, before.scope);
     var reasons = new TreeMap<>(before.left);
     now.guests.stream()
         .filter(vmid -> !planned.contains(vmid))
@@ -154,7 +154,7 @@ public final class ContainerPatching {
       }
     }
     return new Prepared(
-        now.manifest, now.scope, now.agent, now.guests, now.found, now.took, reasons);
+        now.manifest, now.scope, now.inside, now.guests, now.found, now.took, reasons);
   }
 
   private static boolean patched(
@@ -169,7 +169,7 @@ public final class ContainerPatching {
   public static final class Prepared {
     private final ContainerUpdates manifest;
     private final PatchScope scope;
-    private final AgentShell agent;
+    private final GuestShell inside;
     private final SortedSet<Integer> guests;
     private final SortedMap<Integer, ContainerProbe.ProbeResult> found;
     private final SortedMap<Integer, Long> took;
@@ -183,14 +183,14 @@ public final class ContainerPatching {
     private Prepared(
         ContainerUpdates manifest,
         PatchScope scope,
-        AgentShell agent,
+        GuestShell inside,
         SortedSet<Integer> guests,
         SortedMap<Integer, ContainerProbe.ProbeResult> found,
         SortedMap<Integer, Long> took,
         SortedMap<Integer, String> settled) {
       this.manifest = manifest;
       this.scope = scope;
-      this.agent = agent;
+      this.inside = inside;
       this.guests = guests;
       this.found = found;
       this.took = took;
@@ -217,9 +217,9 @@ public final class ContainerPatching {
 
   /** Asks running guests for the number of their upgradable packages. */
   public List<WaitingUpdates> waiting(
-      AgentShell agent, List<ObservedGuest> running, AccessRights rights)
+      GuestShell inside, List<ObservedGuest> running, AccessRights rights)
       throws InterruptedException {
-    var found = new ContainerProbe(shell, agent).ask(running, rights, _ -> true);
+    var found = new ContainerProbe(shell, inside).ask(running, rights, _ -> true);
     return running.stream().map(guest -> waiting(guest, found.get(guest.vmid()))).toList();
   }
 

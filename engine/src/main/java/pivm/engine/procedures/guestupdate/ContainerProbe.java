@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.GuestLocation;
-import pivm.engine.observe.preflight.AgentShell;
+import pivm.engine.observe.inside.GuestShell;
 import pivm.engine.run.workers.script.GuestScript;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
@@ -23,15 +23,13 @@ import pivm.proxmox.command.NodeShell;
 final class ContainerProbe {
   private static final int PER_NODE = 4;
 
-  private final GuestScript script;
   private final NodeShell shell;
 
-  private final AgentShell agent;
+  private final GuestShell guests;
 
-  ContainerProbe(NodeShell shell, AgentShell agent) {
-    this.agent = agent;
+  ContainerProbe(NodeShell shell, GuestShell guests) {
+    this.guests = guests;
     this.shell = shell;
-    this.script = new GuestScript(shell);
   }
 
   /** The result for one container. */
@@ -97,14 +95,12 @@ final class ContainerProbe {
       place.acquire();
       try {
         String[] words = lists ? new String[] {"probe", "pending"} : new String[] {"probe"};
-        boolean vm = guest.type() == GuestType.QEMU;
-        if (vm
-            && agent.isWindows(
-                new GuestLocation(guest.type(), guest.vmid(), guest.node()).path())) {
+        var location = new GuestLocation(guest.type(), guest.vmid(), guest.node());
+        if (guests.isWindows(location)) {
           return new ProbeResult.Windows();
         }
-        GuestScript inside = vm ? GuestScript.throughAgent(agent) : script;
-        return parse(inside.run(guest.node(), guest.vmid(), null, words));
+        return parse(
+            guests.run(location, GuestScript.UPGRADE.command(words)).orFail("its script").output());
       } finally {
         place.release();
       }

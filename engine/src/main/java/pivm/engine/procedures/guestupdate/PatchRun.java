@@ -6,19 +6,18 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.PatchOperation;
-import pivm.engine.observe.preflight.AgentShell;
+import pivm.engine.observe.GuestLocation;
 import pivm.engine.procedures.guestupdate.PatchRecords.Entry;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.engine.run.workers.script.GuestScript;
 import pivm.engine.run.workers.script.GuestSession;
-import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 
 /** The state shared by all steps of a run. Thread-safe. */
 final class PatchRun {
-  private final GuestScript script;
+  private final NodeShell shell;
   private final PatchRecords records;
   private final Instant start;
 
@@ -32,7 +31,7 @@ final class PatchRun {
    * @param start start time of the run, to distinguish its snapshots from older ones
    */
   PatchRun(NodeShell shell, PatchRecords records, Instant start) {
-    this.script = new GuestScript(shell);
+    this.shell = shell;
     this.records = records;
     this.start = start;
   }
@@ -43,12 +42,7 @@ final class PatchRun {
 
   GuestSession guest(WorkContext context, PatchOperation work, String node) {
     return new GuestSession(
-        work.type() == GuestType.LXC
-            ? script
-            : GuestScript.throughAgent(new AgentShell(context.proxmox(), context.time())),
-        context,
-        work.vmid(),
-        node);
+        GuestScript.UPGRADE, shell, context, new GuestLocation(work.type(), work.vmid(), node));
   }
 
   /**

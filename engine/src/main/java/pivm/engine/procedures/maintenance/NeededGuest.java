@@ -9,7 +9,6 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.GuestHealth;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.workers.health.HealthCheck;
@@ -40,8 +39,7 @@ public record NeededGuest(WorkContext context, NodeShell shell) {
    * Waits until the guest passes its checks, and adds a remark to the result if the wait times out.
    */
   public void await(ObservedGuest guest, GuestHealth health) throws InterruptedException {
-    var check =
-        new HealthCheck(context.proxmox(), ContainerShell.over(shell), context.time(), shell);
+    var check = new HealthCheck(context.proxmox(), context.time(), shell);
     String name = guest.type().manifestName() + " " + guest.vmid();
     String problem =
         context.await(

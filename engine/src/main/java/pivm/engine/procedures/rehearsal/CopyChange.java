@@ -11,7 +11,6 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.observe.GuestLocation;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.workers.health.HealthDiagnosis;
@@ -94,7 +93,7 @@ record CopyChange(NodeShell shell, WorkContext context, CopyNetwork network, Gue
           CountedNouns.of(Integer.parseInt(last), "package") + " upgraded",
           List.of());
     }
-    return result.exitCode() == NOT_TRIED || result.exitCode() == ContainerShell.NO_SSH
+    return result.exitCode() == NOT_TRIED || result.exitCode() == NodeShell.Result.NO_SSH
         ? new InsideCheck.Result(
             HealthDiagnosis.State.UNKNOWN, "its upgrades couldn't be downloaded", lines)
         : new InsideCheck.Result(HealthDiagnosis.State.FAILS, "its upgrade fails", lines);

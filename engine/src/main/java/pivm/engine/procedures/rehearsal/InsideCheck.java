@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestAgent;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.observe.GuestLocation;
+import pivm.engine.observe.inside.GuestShell;
 import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.workers.health.HealthDiagnosis;
-import pivm.engine.run.workers.script.GuestScript;
 import pivm.engine.text.PackagedText;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
@@ -28,6 +28,7 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
 
   private static final String SCRIPT = script("inside.sh");
   private static final Duration PAUSE = Duration.ofSeconds(2);
+  private static final Duration LONGEST = Duration.ofSeconds(60);
   private static final Duration VM_BOOT = Duration.ofMinutes(2);
   private static final int WEB = 80;
 
@@ -138,8 +139,10 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
   }
 
   private List<String> run(String... words) throws IOException, InterruptedException {
-    return GuestScript.of(shell, copy.type(), "pivm-inside", SCRIPT)
-        .run(copy.node(), copy.vmid(), null, words)
+    return new GuestShell(context.proxmox(), shell, context.time())
+        .run(copy, GuestShell.Command.script("pivm-inside", SCRIPT, LONGEST, words))
+        .orFail("the check")
+        .output()
         .lines()
         .toList();
   }

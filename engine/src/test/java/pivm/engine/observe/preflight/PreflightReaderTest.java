@@ -2,6 +2,10 @@ package pivm.engine.observe.preflight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -9,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Clusters;
@@ -25,10 +30,15 @@ import pivm.engine.observe.GuestRoles;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.review.PreflightText;
 import pivm.engine.testing.FakeProxmox;
+import pivm.engine.testing.SimulatedProxmox;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.Proxmox;
 import pivm.proxmox.TimeSource;
+import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.JsonText;
+import pivm.simulator.SimulatedCluster;
+import pivm.simulator.config.Kind;
 
 class PreflightReaderTest {
   private static final Instant NOW = Instant.parse("2026-01-17T12:00:00Z");
@@ -151,7 +161,27 @@ class PreflightReaderTest {
             "[{\"pos\":0,\"type\":\"in\",\"action\":\"ACCEPT\"}]");
   }
 
-  private static Preflight read(FakeProxmox proxmox, ContainerShell shell, GuestType type)
+  /** A node whose containers answer with {@link #LISTING}, after a delay. */
+  private static NodeShell listing(Runnable delay) {
+    return new NodeShell() {
+      @Override
+      public boolean reaches(String node) {
+        return true;
+      }
+
+      @Override
+      public int stream(
+          String node, Task task, @Nullable InputStream in, OutputStream out, OutputStream err)
+          throws IOException {
+        delay.run();
+        out.write(LISTING.getBytes(StandardCharsets.UTF_8));
+        err.write("pivm-attach exit 0\n".getBytes(StandardCharsets.UTF_8));
+        return 0;
+      }
+    };
+  }
+
+  private static Preflight read(Proxmox proxmox, NodeShell shell, GuestType type)
       throws InterruptedException {
     return new PreflightReader(
             proxmox, shell, new Clock(), new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
@@ -160,7 +190,7 @@ class PreflightReaderTest {
 
   @Test
   void allThatAPersonHasToKnowIsShown() throws Exception {
-    Preflight check = read(container(), (_, _, _) -> LISTING, GuestType.LXC);
+    Preflight check = read(container(), listing(() -> {}), GuestType.LXC);
     assertThat(PreflightText.lines(check, NOW))
         .containsExactly(
             "Pre-flight check of lxc 210 web on pve-01",
@@ -188,11 +218,7 @@ class PreflightReaderTest {
   @Test
   void theUptimeIsThatOfItsReadingHoweverLongTheGuestTakesToAnswer() throws Exception {
     var clock = new Clock();
-    ContainerShell slow =
-        (_, _, _) -> {
-          clock.sleep(Duration.ofSeconds(30));
-          return LISTING;
-        };
+    NodeShell slow = listing(() -> clock.sleep(Duration.ofSeconds(30)));
 
     Preflight check =
         new PreflightReader(
@@ -213,7 +239,7 @@ class PreflightReaderTest {
                     + "{\"volid\":\"local:backup/odd\",\"ctime\":2,\"subtype\":\"unknown\"},"
                     + "{\"volid\":\"local:backup/vm\",\"ctime\":3,\"subtype\":\"qemu\"}]");
 
-    Preflight check = read(proxmox, (_, _, _) -> LISTING, GuestType.LXC);
+    Preflight check = read(proxmox, listing(() -> {}), GuestType.LXC);
 
     assertThat(check.backup())
         .isEqualTo(
@@ -236,7 +262,7 @@ class PreflightReaderTest {
   }
 
   private static List<String> backups(FakeProxmox proxmox, GuestType type) throws Exception {
-    return switch (read(proxmox, (_, _, _) -> LISTING, type).backup()) {
+    return switch (read(proxmox, listing(() -> {}), type).backup()) {
       case Reading.Known(var all) -> {
         assertThat(all).allMatch(Preflight.Backup::certain);
         yield all.stream().map(Preflight.Backup::volume).toList();
@@ -258,7 +284,7 @@ class PreflightReaderTest {
   void theBackupsOfARestoredContainerStayItsOwn() throws Exception {
     FakeProxmox restored = with(with(container(), "vzcreate", 1768640000), "vzrestore", 1768650000);
 
-    assertThat(read(restored, (_, _, _) -> LISTING, GuestType.LXC).backup())
+    assertThat(read(restored, listing(() -> {}), GuestType.LXC).backup())
         .isEqualTo(
             Reading.of(
                 List.of(
@@ -275,7 +301,7 @@ class PreflightReaderTest {
 
   @Test
   void whatCannotBeReadIsSaid() throws Exception {
-    Preflight check = read(new FakeProxmox(), ContainerShell.none(), GuestType.LXC);
+    Preflight check = read(new FakeProxmox(), NodeShell.none(), GuestType.LXC);
     assertThat(String.join("\n", PreflightText.lines(check, NOW)))
         .contains("services of lxc 210 web can't be read: no shell on pve-01")
         .contains("addresses of lxc 210 web can't be read: ")
@@ -290,26 +316,17 @@ class PreflightReaderTest {
 
   @Test
   void aVmIsAskedThroughItsAgent() throws Exception {
-    var proxmox =
-        new FakeProxmox()
-            .answering("/nodes/pve-01/qemu/210/status/current", "{\"status\":\"running\"}")
-            .answering(
-                "/nodes/pve-01/qemu/210/agent/network-get-interfaces",
-                "{\"result\":[{\"name\":\"eth0\",\"ip-addresses\":[{\"ip-address\":\"10.0.0.9\"}]}]}")
-            .answering(
-                "/nodes/pve-01/qemu/210/agent/exec?command=/bin/sh&input-data="
-                    + ServiceListing.SCRIPT,
-                "{\"pid\":77}")
-            .answering(
-                "/nodes/pve-01/qemu/210/agent/exec-status?pid=77",
-                "{\"exited\":1,\"out-data\":" + quoted(LISTING) + "}");
-    Preflight check = read(proxmox, ContainerShell.none(), GuestType.QEMU);
-    assertThat(check.services()).isEqualTo(Reading.of(List.of("cron", "nginx")));
-    assertThat(check.addresses()).isEqualTo(Reading.of(List.of("10.0.0.9")));
-  }
+    SimulatedCluster cluster =
+        SimulatedCluster.builder()
+            .nodes("pve-01")
+            .guest(Kind.QEMU, 210, "pve-01", "agent: 1\nnet0: virtio,bridge=vmbr0\n", true)
+            .build();
+    cluster.advance(Duration.ofMinutes(2));
 
-  private static String quoted(String text) {
-    return JsonText.write(pivm.proxmox.json.Json.of(text));
+    Preflight check = read(new SimulatedProxmox(cluster, null), NodeShell.none(), GuestType.QEMU);
+
+    assertThat(check.services()).isEqualTo(Reading.of(List.of("cron", "dbus", "ssh")));
+    assertThat(check.addresses()).isEqualTo(Reading.of(List.of("10.213.0.212")));
   }
 
   @Test
@@ -317,7 +334,7 @@ class PreflightReaderTest {
     var proxmox =
         new FakeProxmox()
             .answering("/nodes/pve-01/lxc/210/status/current", "{\"status\":\"stopped\"}");
-    Preflight check = read(proxmox, ContainerShell.none(), GuestType.LXC);
+    Preflight check = read(proxmox, NodeShell.none(), GuestType.LXC);
     assertThat(check.complete()).isTrue();
     assertThat(PreflightText.lines(check, NOW)).contains("  uptime      does not run");
   }
@@ -346,7 +363,7 @@ class PreflightReaderTest {
     Preflight check =
         new PreflightReader(
                 container(),
-                ContainerShell.none(),
+                NodeShell.none(),
                 new Clock(),
                 new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
             .read(guest(GuestType.LXC), inventory());
@@ -367,7 +384,7 @@ class PreflightReaderTest {
     Preflight check =
         new PreflightReader(
                 container(),
-                ContainerShell.none(),
+                NodeShell.none(),
                 new Clock(),
                 new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
             .read(guest(GuestType.LXC), seen);
@@ -384,7 +401,7 @@ class PreflightReaderTest {
     Preflight check =
         new PreflightReader(
                 container(),
-                (_, _, _) -> LISTING,
+                listing(() -> {}),
                 new Clock(),
                 new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
             .read(guest, seen);

@@ -20,7 +20,6 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Actor;
@@ -123,7 +122,7 @@ class CreationSeriesAgeTest {
         new FileStore(folder),
         new PreflightReader(
                 proxmox,
-                ContainerShell.none(),
+                NodeShell.none(),
                 proxmox,
                 new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
             ::read,

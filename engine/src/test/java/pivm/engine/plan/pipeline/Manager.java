@@ -12,7 +12,6 @@ import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Actor;
@@ -101,7 +100,7 @@ public final class Manager {
             store,
             new PreflightReader(
                     proxmox,
-                    ContainerShell.none(),
+                    NodeShell.none(),
                     proxmox,
                     new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
                 ::read,

@@ -3,11 +3,13 @@ package pivm.engine.plan.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.plan.result.PlanningResult;
@@ -64,12 +66,14 @@ class NetworkKilledTest extends NetworkScene {
     }
 
     @Override
-    public Result run(String node, Task task, Consumer<String> lines) throws IOException {
+    public int stream(
+        String node, Task task, @Nullable InputStream in, OutputStream out, OutputStream err)
+        throws IOException {
       boolean dying = dies();
       if (dying && !heard) {
         throw new Killed();
       }
-      Result result = shells.run(node, task, lines);
+      int result = shells.stream(node, task, in, out, err);
       if (dying) {
         throw new Killed();
       }

@@ -22,8 +22,7 @@ import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
-import pivm.engine.observe.preflight.AgentShell;
-import pivm.engine.observe.preflight.ContainerShell;
+import pivm.engine.observe.inside.GuestShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.plan.PatchRenewal;
 import pivm.engine.plan.pipeline.Pipeline;
@@ -190,14 +189,6 @@ final class PatchingWorld {
 
   PipelineContext context(NodeShell shell) {
     Proxmox seen = way.apply(proxmox);
-    ContainerShell inside =
-        (node, vmid, script) ->
-            shell
-                .run(
-                    node,
-                    NodeShell.Task.of(
-                        "pct", "exec", Integer.toString(vmid), "--", "/bin/sh", "-c", script))
-                .output();
     return new PipelineContext(
         new RunConnection(seen, Observer.overAsRoot(seen), "root@pam", null),
         new RunSettings(
@@ -213,7 +204,7 @@ final class PatchingWorld {
         proxmox,
         new FileStore(folder.resolve("state")),
         new PreflightReader(
-                seen, inside, proxmox, new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+                seen, shell, proxmox, new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
             ::read,
         lock,
         shell);
@@ -236,7 +227,7 @@ final class PatchingWorld {
     return patching()
         .prepare(
             context().observer(),
-            new AgentShell(proxmox, proxmox),
+            new GuestShell(proxmox, nodes, proxmox),
             manifest(manifest),
             PatchScope.of(type, new TreeSet<>(Arrays.asList(named)), byTimer));
   }

@@ -13,12 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.run.workers.script.GuestScript;
 import pivm.engine.run.workers.script.ScriptAnswer;
-import pivm.proxmox.GuestType;
-import pivm.proxmox.command.NodeShell;
 
 /** Tests the setup script with a real dpkg and apt; skipped without root. */
 class RealSetupTest {
-  private final GuestScript script = GuestScript.ofSetup(NodeShell.none(), GuestType.LXC);
+  private final GuestScript script = GuestScript.SETUP;
 
   @TempDir Path folder;
   private ThrowAwaySystem system;
@@ -38,10 +36,8 @@ class RealSetupTest {
   }
 
   private String said(String input, String... words) throws IOException, InterruptedException {
-    List<String> command = script.command(1, false, words);
-    Process process =
-        system.start(
-            command.subList(command.indexOf("--") + 1, command.size()).toArray(String[]::new));
+    List<String> command = script.command(words).words();
+    Process process = system.start(command.toArray(String[]::new));
     try (var typed = process.getOutputStream()) {
       typed.write(input.getBytes(StandardCharsets.UTF_8));
     } catch (IOException unread) {

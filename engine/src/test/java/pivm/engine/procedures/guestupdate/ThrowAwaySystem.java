@@ -20,7 +20,6 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import pivm.engine.run.workers.script.GuestScript;
 import pivm.engine.run.workers.script.ScriptAnswer;
-import pivm.proxmox.command.NodeShell;
 
 /**
  * A disposable system with a real package manager in its own namespaces, based on this machine's
@@ -115,8 +114,7 @@ public final class ThrowAwaySystem implements AutoCloseable {
   }
 
   String verb(String... words) throws IOException, InterruptedException {
-    List<String> command = new GuestScript(NodeShell.none()).command(1, false, words);
-    return run(command.subList(command.indexOf("--") + 1, command.size()).toArray(String[]::new));
+    return run(GuestScript.UPGRADE.command(words).words().toArray(String[]::new));
   }
 
   /** Runs an upgrade and waits for its end. */

@@ -2,9 +2,6 @@ package pivm.engine.procedures.guestupdate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -21,11 +18,9 @@ import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.run.progress.RunResult;
-import pivm.engine.run.workers.script.GuestScript;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.command.NodeShell;
 import pivm.simulator.state.ContainerSystem;
 
 class VmPatchingTest {
@@ -148,21 +143,5 @@ class VmPatchingTest {
     assertThat(world.settle().getFirst().findings().getFirst().decision()).isEqualTo("done");
     world.system(9001, system -> assertThat(system.begun()).isOne());
     assertThat(world.versions("openssl")).isEqualTo(Map.of(9001, NEW));
-  }
-
-  @Test
-  void aRealShellGetsTheWordsAsTheyAreAndTheScriptFitsIntoOneCall()
-      throws IOException, InterruptedException {
-    var script = new GuestScript(NodeShell.none());
-    assertThat(script.forAgent("begin", "1-1", "300", "x".repeat(1000), GuestScript.upgradeText()))
-        .hasSizeLessThan(50_000);
-    Path input =
-        Files.writeString(
-            folder.resolve("input"), script.forAgent("health", "echo \"it's\" '$script … ä'"));
-    Process shell = new ProcessBuilder("/bin/sh").redirectInput(input.toFile()).start();
-    assertThat(shell.getInputStream().readAllBytes())
-        .asString(StandardCharsets.UTF_8)
-        .isEqualTo("health 0 it's $script … ä\n");
-    assertThat(shell.waitFor()).isZero();
   }
 }

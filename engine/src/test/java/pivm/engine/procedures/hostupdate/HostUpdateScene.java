@@ -20,7 +20,6 @@ import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.plan.pipeline.Pipeline;
 import pivm.engine.plan.pipeline.PipelineContext;
@@ -130,10 +129,7 @@ abstract class HostUpdateScene {
         proxmox,
         new FileStore(folder.resolve("state")),
         new PreflightReader(
-                proxmox,
-                ContainerShell.over(nodes),
-                proxmox,
-                new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+                proxmox, nodes, proxmox, new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
             ::read,
         (_, _) -> ClusterLock.NONE,
         nodes);

@@ -3,6 +3,8 @@ package pivm.engine.procedures.hostupdate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +27,6 @@ import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.plan.pipeline.Pipeline;
 import pivm.engine.plan.pipeline.PipelineContext;
@@ -171,7 +172,7 @@ class KilledHostUpdateTest {
               new FileStore(state),
               new PreflightReader(
                       world.proxmox,
-                      ContainerShell.over(NodeShell.none()),
+                      NodeShell.none(),
                       world.proxmox,
                       new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
                   ::read,
@@ -263,13 +264,15 @@ class KilledHostUpdateTest {
     }
 
     @Override
-    public Result run(String node, Task task, Consumer<String> lines) throws IOException {
+    public int stream(
+        String node, Task task, @Nullable InputStream in, OutputStream out, OutputStream err)
+        throws IOException {
       String verb = task.command().get(4);
       if (List.of("facts", "look", "state", "poll", "refresh").contains(verb) && said < last) {
-        return nodes.run(node, task, lines);
+        return nodes.stream(node, task, in, out, err);
       }
       boolean dying = dies();
-      Result result = nodes.run(node, task, lines);
+      int result = nodes.stream(node, task, in, out, err);
       if (dying) {
         throw new Killed();
       }

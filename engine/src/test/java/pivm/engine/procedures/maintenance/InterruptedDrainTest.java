@@ -5,10 +5,12 @@ import static pivm.engine.procedures.maintenance.MaintainedCluster.done;
 import static pivm.engine.rails.move.StayingGuests.NONE;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,13 +97,15 @@ class InterruptedDrainTest extends MaintenanceScene {
     }
 
     @Override
-    public Result run(String node, Task task, Consumer<String> lines) throws IOException {
+    public int stream(
+        String node, Task task, @Nullable InputStream in, OutputStream out, OutputStream err)
+        throws IOException {
       return send(
           task.command().getLast(),
           !task.command().contains("maintenance"),
           () -> {
             try {
-              return shell.run(node, task, lines);
+              return shell.stream(node, task, in, out, err);
             } catch (InterruptedException interrupted) {
               throw new IOException(interrupted);
             }

@@ -27,7 +27,6 @@ import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.plan.pipeline.Pipeline;
 import pivm.engine.plan.pipeline.PipelineContext;
@@ -246,10 +245,7 @@ public final class MaintainedCluster {
         proxmox,
         new FileStore(state),
         new PreflightReader(
-                connection,
-                ContainerShell.over(shell),
-                proxmox,
-                new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+                connection, shell, proxmox, new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
             ::read,
         (_, _) -> ClusterLock.NONE,
         shell);

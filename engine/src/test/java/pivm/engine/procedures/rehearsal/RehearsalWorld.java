@@ -23,8 +23,7 @@ import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
-import pivm.engine.observe.preflight.AgentShell;
-import pivm.engine.observe.preflight.ContainerShell;
+import pivm.engine.observe.inside.GuestShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.orders.apply.TrialReport;
 import pivm.engine.plan.RehearsalPlanning;
@@ -54,6 +53,7 @@ import pivm.engine.testing.SimulatedProxmox;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
+import pivm.proxmox.command.NodeShell;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.Guest;
@@ -201,10 +201,7 @@ final class RehearsalWorld {
         proxmox,
         records.store(),
         new PreflightReader(
-                seen,
-                ContainerShell.none(),
-                proxmox,
-                new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+                seen, NodeShell.none(), proxmox, new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
             ::read,
         (_, _) -> ClusterLock.NONE,
         nodes);
@@ -233,7 +230,7 @@ final class RehearsalWorld {
         patching()
             .prepare(
                 context().observer(),
-                new AgentShell(proxmox, proxmox),
+                new GuestShell(proxmox, nodes, proxmox),
                 UpdateReader.containers("updates", "{}").value(),
                 PatchScope.of(GuestType.LXC, new TreeSet<>(), false));
     PlanningResult planned =

@@ -3,6 +3,9 @@ package pivm.engine.run.activity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,7 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.model.inventory.Inventory;
@@ -56,8 +59,11 @@ class ChangeAuthorsTest {
       }
 
       @Override
-      public Result run(String node, Task task, Consumer<String> heard) throws IOException {
-        return new Result(0, lines, "");
+      public int stream(
+          String node, Task task, @Nullable InputStream in, OutputStream out, OutputStream err)
+          throws IOException {
+        out.write(lines.getBytes(StandardCharsets.UTF_8));
+        return 0;
       }
     };
   }

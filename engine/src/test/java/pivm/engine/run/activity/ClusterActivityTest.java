@@ -3,6 +3,8 @@ package pivm.engine.run.activity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.observe.ObservationRequest;
@@ -57,8 +59,11 @@ class ClusterActivityTest {
       }
 
       @Override
-      public Result run(String node, Task task, Consumer<String> lines) throws IOException {
-        return new Result(0, node.equals("pve-01") ? output : "", "");
+      public int stream(
+          String node, Task task, @Nullable InputStream in, OutputStream out, OutputStream err)
+          throws IOException {
+        out.write((node.equals("pve-01") ? output : "").getBytes(StandardCharsets.UTF_8));
+        return 0;
       }
     };
   }

@@ -12,7 +12,8 @@ import pivm.engine.model.operation.FileSystemGrowth;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.LoadReader;
-import pivm.engine.observe.preflight.AgentShell;
+import pivm.engine.observe.inside.GuestShell;
+import pivm.engine.observe.inside.GuestShell.Command;
 import pivm.engine.report.plan.DiskGrowth;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
@@ -21,6 +22,7 @@ import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.TimeSource;
+import pivm.proxmox.command.NodeShell;
 
 /** Enlarges a file system through the guest agent, and checks that it has grown. */
 public final class FileSystemWorker implements OperationWorker {
@@ -43,12 +45,15 @@ public final class FileSystemWorker implements OperationWorker {
     FileSystemUse before = resizable.getFirst();
     String left = disk + " has grown, but its file system has not: ";
     String next = "; run this in the VM: " + before.growCommands();
-    var shell = new AgentShell(context.proxmox(), TimeSource.system());
-    String path = new GuestLocation(guest.type(), vmid, guest.node()).path();
+    var shell = new GuestShell(context.proxmox(), NodeShell.none(), TimeSource.system());
+    var vm = new GuestLocation(guest.type(), vmid, guest.node());
     try {
       LastPartition last =
           LastPartition.of(
-              shell.run(path, LastPartition.SCRIPT, TIMEOUT).output(), before.device());
+              shell
+                  .run(vm, Command.script("pivm-partitions", LastPartition.SCRIPT, TIMEOUT))
+                  .output(),
+              before.device());
       if (last != null) {
         before = on(last.device(), resizable);
         if (before == null) {
@@ -57,7 +62,8 @@ public final class FileSystemWorker implements OperationWorker {
       }
       next = "; run this in the VM: " + before.growCommands();
       context.log(before.growCommands());
-      long exit = shell.run(path, before.growScript(), TIMEOUT).exitCode();
+      int exit =
+          shell.run(vm, Command.script("pivm-grow", before.growScript(), TIMEOUT)).exitCode();
       if (exit != 0) {
         return WorkEnd.failed(
             left

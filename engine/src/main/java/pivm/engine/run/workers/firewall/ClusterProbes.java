@@ -14,7 +14,6 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.operation.FirewallOperation;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.workers.health.HealthCheck;
 import pivm.engine.run.workers.network.ReachabilityCheck;
@@ -93,7 +92,7 @@ public record ClusterProbes(
 
   private Probe ofHealth(
       ObservedGuest guest, GuestHealth health, WorkContext context, PlannedClosings plan) {
-    var check = new HealthCheck(context.proxmox(), ContainerShell.none(), context.time(), shell);
+    var check = new HealthCheck(context.proxmox(), context.time(), shell);
     var ports = new GuestHealth(health.tcp(), health.http(), false, null, health.within());
     return new Probe(
         "the health port of guest " + guest.vmid(),

@@ -9,6 +9,7 @@ import pivm.engine.model.inventory.GuestAgent;
 import pivm.engine.model.inventory.SetupSnippet;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.SetupHandOver;
+import pivm.engine.observe.GuestLocation;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
@@ -37,11 +38,11 @@ final class CloudInit {
    */
   private static final Duration READING = Duration.ofMinutes(3);
 
-  private final GuestScript script;
+  private final NodeShell shell;
   private final Snippets snippets;
 
   CloudInit(NodeShell shell) {
-    this.script = GuestScript.ofSetup(shell, GuestType.QEMU);
+    this.shell = shell;
     this.snippets = new Snippets(shell);
   }
 
@@ -54,7 +55,8 @@ final class CloudInit {
   record Result(@Nullable ScriptAnswer answer, boolean agent, String reason) {}
 
   GuestSession inside(int vmid, String node, WorkContext context) {
-    return new GuestSession(script, context, vmid, node);
+    return new GuestSession(
+        GuestScript.SETUP, shell, context, new GuestLocation(GuestType.QEMU, vmid, node));
   }
 
   /**
@@ -67,8 +69,7 @@ final class CloudInit {
       throws IOException, InterruptedException {
     GuestConfig config = config(setup.vmid(), node, context);
     String text =
-        VendorData.text(
-            script, id, setup.packages(), own, GuestAgent.on(config), config.next("citype"));
+        VendorData.text(id, setup.packages(), own, GuestAgent.on(config), config.next("citype"));
     if (text.length() > VendorData.LARGEST) {
       throw new IOException(setup.script() + " is too large for cloud-init, whose limit is 1 MiB");
     }

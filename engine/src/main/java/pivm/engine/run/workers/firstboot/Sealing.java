@@ -2,6 +2,7 @@ package pivm.engine.run.workers.firstboot;
 
 import java.time.Duration;
 import pivm.engine.model.operation.SetupSeal;
+import pivm.engine.observe.GuestLocation;
 import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
@@ -16,7 +17,8 @@ record Sealing(NodeShell shell) {
 
   WorkEnd run(SetupSeal seal, String node, WorkContext context) throws InterruptedException {
     var guest =
-        new GuestSession(GuestScript.ofSeal(shell, seal.type()), context, seal.vmid(), node);
+        new GuestSession(
+            GuestScript.SEAL, shell, context, new GuestLocation(seal.type(), seal.vmid(), node));
     try {
       String answer =
           context.await(

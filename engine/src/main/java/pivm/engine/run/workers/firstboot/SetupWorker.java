@@ -14,6 +14,7 @@ import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.operation.SetupSeal;
 import pivm.engine.model.operation.SetupTakeBack;
 import pivm.engine.model.plan.Step;
+import pivm.engine.observe.GuestLocation;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
@@ -46,7 +47,7 @@ public final class SetupWorker implements OperationWorker {
   /** Maximum time to wait for a locked package manager, in seconds. */
   static final String LOCK_WAIT = "300";
 
-  private final GuestScript script;
+  private final NodeShell shell;
   private final CloudInit cloudInit;
   private final Sealing sealing;
   private final DueSetups due;
@@ -59,7 +60,7 @@ public final class SetupWorker implements OperationWorker {
   }
 
   public SetupWorker(NodeShell shell, DueSetups due, Scripts scripts) {
-    this.script = GuestScript.ofSetup(shell, GuestType.LXC);
+    this.shell = shell;
     this.cloudInit = new CloudInit(shell);
     this.sealing = new Sealing(shell);
     this.due = due;
@@ -157,7 +158,11 @@ public final class SetupWorker implements OperationWorker {
   private GuestSession inside(SetupOperation setup, String node, WorkContext context) {
     return setup.type() == GuestType.QEMU
         ? cloudInit.inside(setup.vmid(), node, context)
-        : new GuestSession(script, context, setup.vmid(), node);
+        : new GuestSession(
+            GuestScript.SETUP,
+            shell,
+            context,
+            new GuestLocation(GuestType.LXC, setup.vmid(), node));
   }
 
   private WorkEnd run(SetupOperation setup, String text, GuestSession guest, WorkContext context)
@@ -188,7 +193,9 @@ public final class SetupWorker implements OperationWorker {
     String bytes = Integer.toString(text.getBytes(StandardCharsets.UTF_8).length);
     String packages = String.join(" ", setup.packages());
     // Passes the script on standard input, because other users can see a command's arguments.
-    return guest.askWith(text, "begin", id, LOCK_WAIT, script.text(), packages, bytes).strip();
+    return guest
+        .askWith(text, "begin", id, LOCK_WAIT, GuestScript.SETUP.text(), packages, bytes)
+        .strip();
   }
 
   @Override

@@ -24,18 +24,12 @@ final class VendorData {
   /**
    * Returns the content of the file.
    *
-   * @param setup the setup script
    * @param own the manifest's script; may be empty
    * @param agent true if the VM gets a guest agent, which reports the result
    * @param format the VM's {@code citype}; null for Proxmox's default
    */
   static String text(
-      GuestScript setup,
-      String id,
-      List<String> packages,
-      String own,
-      boolean agent,
-      @Nullable String format) {
+      String id, List<String> packages, String own, boolean agent, @Nullable String format) {
     String bytes = Integer.toString(own.getBytes(StandardCharsets.UTF_8).length);
     String script =
         """
@@ -48,7 +42,7 @@ final class VendorData {
         grep -q '^outcome done$' /var/lib/pivm-setup/%s/result
         """
             .formatted(
-                quoted(setup.text()),
+                quoted(GuestScript.SETUP.text()),
                 quoted(own),
                 GuestScript.SETUP_NAME,
                 id,

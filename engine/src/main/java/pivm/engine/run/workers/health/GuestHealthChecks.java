@@ -18,7 +18,6 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.observe.Observer;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.rails.rule.PrivilegedCommands;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
@@ -167,7 +166,8 @@ public final class GuestHealthChecks {
       NodeShell nodes,
       TimeSource time) {
     return new GuestHealthChecks(
-        new HealthCheck(proxmox, shell(rights, fromGit, observer, nodes), time, nodes),
+        new HealthCheck(proxmox, time, nodes)
+            .refusing(guest -> refusal(guest.vmid(), rights, fromGit, observer)),
         observer,
         time);
   }
@@ -176,21 +176,13 @@ public final class GuestHealthChecks {
    * The health check's command runs as root in the guest, so the user who wrote the entry must have
    * permission to run commands in that guest. In a privileged container, only root has that.
    */
-  private static ContainerShell shell(
-      AccessRights rights, boolean fromGit, Observer observer, NodeShell nodes) {
-    ContainerShell shell = ContainerShell.over(nodes);
-    return (node, vmid, script) -> {
-      if (!rights.has("/vms/" + vmid, "VM.Console")) {
-        throw new ContainerShell.Unavailable(
-            "running a command in the guest requires VM.Console on /vms/" + vmid);
-      }
-      if (fromGit
-          && !rights.everything()
-          && PrivilegedCommands.isPrivileged(observer.guest(vmid))) {
-        throw new ContainerShell.Unavailable(
-            "a command from git isn't run in a privileged container; check it with tcp or http instead");
-      }
-      return shell.run(node, vmid, script);
-    };
+  private static @Nullable String refusal(
+      int vmid, AccessRights rights, boolean fromGit, Observer observer) {
+    if (!rights.has("/vms/" + vmid, "VM.Console")) {
+      return "running a command in the guest requires VM.Console on /vms/" + vmid;
+    }
+    return fromGit && !rights.everything() && PrivilegedCommands.isPrivileged(observer.guest(vmid))
+        ? "a command from git isn't run in a privileged container; check it with tcp or http instead"
+        : null;
   }
 }

@@ -3,7 +3,7 @@ package pivm.engine.run.workers.health;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import pivm.engine.observe.preflight.ContainerShell;
+import pivm.engine.observe.inside.GuestShell;
 import pivm.proxmox.command.NodeShell;
 
 /**
@@ -60,9 +60,8 @@ record GuestReachFromNode(NodeShell nodes, String node) implements GuestReach {
             SCRIPT);
     try {
       NodeShell.Result result = asked(command);
-      if (result.exitCode() == ContainerShell.NO_SSH) {
-        throw new ContainerShell.Unavailable(
-            "can't reach " + node + ": " + result.errors().strip());
+      if (result.exitCode() == NodeShell.Result.NO_SSH) {
+        throw new GuestShell.Unavailable("can't reach " + node + ": " + result.errors().strip());
       }
       if (!result.ok()) {
         throw new IOException(reason(result));
@@ -79,7 +78,7 @@ record GuestReachFromNode(NodeShell nodes, String node) implements GuestReach {
     try {
       return nodes.run(node, new NodeShell.Task(command, null, LONGEST));
     } catch (IOException away) {
-      throw new ContainerShell.Unavailable(String.valueOf(away.getMessage()));
+      throw new GuestShell.Unavailable(String.valueOf(away.getMessage()));
     }
   }
 

@@ -1,15 +1,17 @@
 package pivm.engine.run.workers.health;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.observe.AddressReader;
-import pivm.engine.observe.preflight.AgentShell;
-import pivm.engine.observe.preflight.ContainerShell;
+import pivm.engine.observe.GuestLocation;
+import pivm.engine.observe.inside.GuestShell;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
@@ -21,35 +23,49 @@ import pivm.proxmox.config.Subnet;
 /** Runs a single health check on a guest. */
 public final class HealthCheck {
 
+  private static final Duration FOR_A_COMMAND = Duration.ofSeconds(30);
+
   private final Proxmox proxmox;
-  private final ContainerShell shell;
   private final TimeSource time;
+  private final NodeShell nodes;
   private final Function<String, GuestReach> networks;
+  private final Function<ObservedGuest, @Nullable String> refusal;
 
   /**
    * @param nodes used to connect from the guest's node if PIVM has shell access to that node;
    *     otherwise the connection is made from this machine
    */
-  public HealthCheck(Proxmox proxmox, ContainerShell shell, TimeSource time, NodeShell nodes) {
+  public HealthCheck(Proxmox proxmox, TimeSource time, NodeShell nodes) {
     this(
         proxmox,
-        shell,
         time,
-        node -> nodes.reaches(node) ? new GuestReachFromNode(nodes, node) : GuestReach.real());
+        nodes,
+        node -> nodes.reaches(node) ? new GuestReachFromNode(nodes, node) : GuestReach.real(),
+        _ -> null);
   }
 
   /**
    * @param networks provides the connection for a guest's node
+   * @param refusal says why a container's command mustn't be run; null if it may
    */
   HealthCheck(
       Proxmox proxmox,
-      ContainerShell shell,
       TimeSource time,
-      Function<String, GuestReach> networks) {
+      NodeShell nodes,
+      Function<String, GuestReach> networks,
+      Function<ObservedGuest, @Nullable String> refusal) {
     this.proxmox = proxmox;
-    this.shell = shell;
     this.time = time;
+    this.nodes = nodes;
     this.networks = networks;
+    this.refusal = refusal;
+  }
+
+  /**
+   * @param reason says why a container's command mustn't be run; null if it may
+   */
+  HealthCheck refusing(Function<ObservedGuest, @Nullable String> reason) {
+    return new HealthCheck(proxmox, time, nodes, networks, reason);
   }
 
   public HealthDiagnosis diagnose(ObservedGuest guest, GuestHealth health)
@@ -65,14 +81,17 @@ public final class HealthCheck {
         reach(guest, health);
       }
       return HealthDiagnosis.GOOD;
-    } catch (ContainerShell.Unavailable unseen) {
-      return new HealthDiagnosis(
-          HealthDiagnosis.State.UNKNOWN, String.valueOf(unseen.getMessage()));
     } catch (IOException | IllegalArgumentException failed) {
       // An entry may contain an invalid path or port.
-      return failed.getCause() instanceof ProxmoxException refused
-          ? of(refused)
-          : new HealthDiagnosis(HealthDiagnosis.State.FAILS, String.valueOf(failed.getMessage()));
+      if (failed.getCause() instanceof ProxmoxException refused) {
+        return of(refused);
+      }
+      boolean unseen =
+          (failed instanceof GuestShell.Unavailable never && !never.isInGuest())
+              || (failed instanceof GuestShell.Unanswered lost && !lost.isLate());
+      return new HealthDiagnosis(
+          unseen ? HealthDiagnosis.State.UNKNOWN : HealthDiagnosis.State.FAILS,
+          String.valueOf(failed.getMessage()));
     } catch (ProxmoxException refused) {
       return of(refused);
     }
@@ -89,15 +108,19 @@ public final class HealthCheck {
         String.valueOf(refused.getMessage()).strip());
   }
 
+  /** In a VM, Proxmox itself checks the right, so root's way around the API stays unused. */
   private void run(ObservedGuest guest, String command) throws IOException, InterruptedException {
-    if (guest.type() == GuestType.LXC) {
-      shell.run(guest.node(), guest.vmid(), command);
-      return;
+    boolean container = guest.type() == GuestType.LXC;
+    String refused = container ? refusal.apply(guest) : null;
+    if (refused != null) {
+      throw new GuestShell.Unavailable(refused);
     }
-    long exit = new AgentShell(proxmox, time).run(guest.path(), command).exitCode();
-    if (exit != 0) {
-      throw new IOException("'" + command + "' exits with " + exit);
-    }
+    var _ =
+        new GuestShell(proxmox, container ? nodes : NodeShell.none(), time)
+            .run(
+                new GuestLocation(guest.type(), guest.vmid(), guest.node()),
+                GuestShell.Command.script("pivm-health", command, FOR_A_COMMAND).inSandbox())
+            .orFail("its health command");
   }
 
   /**

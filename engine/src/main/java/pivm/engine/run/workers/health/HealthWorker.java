@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.plan.Step;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
@@ -29,8 +28,7 @@ public final class HealthWorker implements OperationWorker {
     if (!(step.operation() instanceof HealthOperation healthOperation)) {
       return WorkEnd.failed("not a health check");
     }
-    var check =
-        new HealthCheck(context.proxmox(), ContainerShell.over(nodes), TimeSource.system(), nodes);
+    var check = new HealthCheck(context.proxmox(), TimeSource.system(), nodes);
     String fault =
         context.await(
             Wait.upTo(healthOperation.health().within()),

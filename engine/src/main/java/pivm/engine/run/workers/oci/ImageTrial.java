@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
@@ -72,8 +71,7 @@ record ImageTrial(ImageContainer container, NodeShell nodes, Duration steady) {
 
   HealthDiagnosis diagnosis(GuestHealth health, Duration within) {
     WorkContext context = container.context();
-    var check =
-        new HealthCheck(context.proxmox(), ContainerShell.over(nodes), context.time(), nodes);
+    var check = new HealthCheck(context.proxmox(), context.time(), nodes);
     return context.await(
         Wait.upTo(within),
         () -> {

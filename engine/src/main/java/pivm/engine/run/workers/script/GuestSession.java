@@ -8,12 +8,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.observe.GuestLocation;
+import pivm.engine.observe.inside.GuestShell;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 
 /** Runs a script in one guest and controls that guest's power state. */
@@ -37,18 +40,23 @@ public final class GuestSession {
   private static final Duration BETWEEN_WAITS = Duration.ofSeconds(1);
 
   private final GuestScript script;
+  private final GuestShell shell;
   private final WorkContext context;
+  private final GuestType type;
   private final int vmid;
   private String node;
   private final List<String> log = new ArrayList<>();
   private String followed = "";
   private int seen;
 
-  public GuestSession(GuestScript script, WorkContext context, int vmid, String node) {
+  public GuestSession(
+      GuestScript script, NodeShell nodes, WorkContext context, GuestLocation guest) {
     this.script = script;
     this.context = context;
-    this.vmid = vmid;
-    this.node = node;
+    this.shell = new GuestShell(context.proxmox(), nodes, context.time());
+    this.type = guest.type();
+    this.vmid = guest.vmid();
+    this.node = guest.node();
   }
 
   /** Thrown if neither the guest nor its node responds, so that the state is not known. */
@@ -65,7 +73,7 @@ public final class GuestSession {
   }
 
   public GuestType type() {
-    return script.type();
+    return type;
   }
 
   public String node() {
@@ -107,18 +115,19 @@ public final class GuestSession {
             Wait.upTo(SILENCE).every(PAUSE),
             () -> {
               try {
-                output[0] = script.run(node, vmid, input, words);
+                output[0] =
+                    shell
+                        .run(
+                            new GuestLocation(type, vmid, node),
+                            script.command(words).reading(input))
+                        .orFail("its script")
+                        .output();
                 return null;
               } catch (IOException failed) {
                 String reason = String.valueOf(failed.getMessage());
                 if (!running()) {
                   throw new NoResponseException(
-                      script.type().manifestName()
-                          + " "
-                          + vmid
-                          + " is no longer running ("
-                          + reason
-                          + ")");
+                      type.manifestName() + " " + vmid + " is no longer running (" + reason + ")");
                 }
                 return reason;
               }
@@ -232,6 +241,6 @@ public final class GuestSession {
   }
 
   public String path() {
-    return "/nodes/" + node + "/" + script.type().apiName() + "/" + vmid;
+    return type.path(node, vmid);
   }
 }

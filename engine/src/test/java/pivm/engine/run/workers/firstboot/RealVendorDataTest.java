@@ -12,17 +12,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.procedures.guestupdate.ThrowAwaySystem;
-import pivm.engine.run.workers.script.GuestScript;
-import pivm.proxmox.GuestType;
-import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.JsonText;
 
 /** Runs the vendor data for cloud-init with a real dpkg and apt; skipped without root. */
 class RealVendorDataTest {
   private static final String OWN =
       "#!/bin/sh\necho \"it's $((1 + 1)) \\ in $PWD\" >>/root/count\n";
-
-  private final GuestScript setup = GuestScript.ofSetup(NodeShell.none(), GuestType.QEMU);
 
   @TempDir Path folder;
   private ThrowAwaySystem system;
@@ -54,7 +49,7 @@ class RealVendorDataTest {
 
   @Test
   void itInstallsTheAgentFirstAndEndsWhenAllIsDone() throws IOException, InterruptedException {
-    String text = VendorData.text(setup, "310-1", List.of("pivm-web"), OWN, true, null);
+    String text = VendorData.text("310-1", List.of("pivm-web"), OWN, true, null);
     assertThat(run(text)).isEqualTo("begun 310-1\n0");
     assertThat(system.run("cat", "/root/count")).isEqualTo("agent\nweb\nit's 2 \\ in /\n");
     assertThat(system.run("cat", "/var/lib/pivm-setup/310-1/result")).contains("outcome done");
@@ -62,7 +57,7 @@ class RealVendorDataTest {
 
   @Test
   void cloudInitHearsOfAFailure() throws IOException, InterruptedException {
-    String text = VendorData.text(setup, "310-2", List.of(), "exit 3\n", false, "configdrive2");
+    String text = VendorData.text("310-2", List.of(), "exit 3\n", false, "configdrive2");
     String script = JsonText.read(text).asObject().text("cloud-init", "");
     assertThat(run(script)).isEqualTo("begun 310-2\n1");
     assertThat(system.run("cat", "/var/lib/pivm-setup/310-2/result"))

@@ -22,7 +22,6 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.plan.pipeline.Pipeline;
 import pivm.engine.plan.pipeline.PipelineContext;
@@ -99,10 +98,7 @@ final class SetupWorld {
         proxmox,
         store,
         new PreflightReader(
-                proxmox,
-                ContainerShell.over(nodes),
-                proxmox,
-                new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+                proxmox, nodes, proxmox, new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
             ::read,
         (_, _) -> ClusterLock.NONE,
         nodes);

@@ -10,7 +10,6 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.observe.Observer;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.testing.SimulatedProxmox;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
@@ -58,9 +57,7 @@ class GuestHealthChecksTest {
     var health = new TreeMap<>(Map.of(101, ANSWERS));
     var patients =
         new GuestHealthChecks(
-            new HealthCheck(proxmox, ContainerShell.none(), time, NodeShell.none()),
-            Observer.over(proxmox),
-            time);
+            new HealthCheck(proxmox, time, NodeShell.none()), Observer.over(proxmox), time);
     HealthDiagnosis found = patients.after(health, time.now()).get(101);
     assertThat(found).isNotNull();
     return found == null ? HealthDiagnosis.GOOD : found;

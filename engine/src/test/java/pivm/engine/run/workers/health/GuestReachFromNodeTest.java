@@ -6,13 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,21 +61,18 @@ class GuestReachFromNodeTest {
           }
 
           @Override
-          public Result run(String node, Task task, Consumer<String> lines)
+          public int stream(
+              String node, Task task, @Nullable InputStream in, OutputStream out, OutputStream err)
               throws IOException, InterruptedException {
             var builder = new ProcessBuilder(task.command());
             builder.environment().merge("PATH", folder + ":", (path, own) -> own + path);
             Process process = builder.start();
-            String output = read(process.getInputStream().readAllBytes());
-            String errors = read(process.getErrorStream().readAllBytes());
-            return new Result(process.waitFor(), output, errors);
+            process.getInputStream().transferTo(out);
+            process.getErrorStream().transferTo(err);
+            return process.waitFor();
           }
         },
         "pve-1");
-  }
-
-  private static String read(byte[] text) {
-    return new String(text, StandardCharsets.UTF_8);
   }
 
   @Test

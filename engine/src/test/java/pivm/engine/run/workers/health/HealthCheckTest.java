@@ -19,7 +19,9 @@ import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
+import pivm.engine.testing.SimulatedNodes;
 import pivm.engine.testing.SimulatedProxmox;
+import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.api.call.SimResponse;
@@ -74,16 +76,7 @@ class HealthCheckTest {
         Observer.over(proxmox).observe(ObservationRequest.of(new TreeSet<>())).guest(102);
     assertThat(guest).isNotNull();
     var check =
-        new HealthCheck(
-            proxmox,
-            (_, _, script) -> {
-              if (!script.equals("true")) {
-                throw new IOException("pct exec failed: exit 1");
-              }
-              return "";
-            },
-            proxmox,
-            _ -> network);
+        new HealthCheck(proxmox, proxmox, new SimulatedNodes(cluster), _ -> network, _ -> null);
     if (guest == null) {
       return "gone";
     }
@@ -100,7 +93,8 @@ class HealthCheckTest {
     assertThat(fault(443, ":8080/other", null)).isEqualTo(":8080/other answers with 503");
     assertThat(fault(null, "/status", null)).isEqualTo("Connection refused");
     assertThat(fault(null, "/100%", null)).startsWith("Malformed");
-    assertThat(fault(null, null, "false")).isEqualTo("pct exec failed: exit 1");
+    cluster.change(all -> Objects.requireNonNull(all.findGuest(102)).system().healthy(false));
+    assertThat(fault(null, null, "false")).isEqualTo("its health command exits with 1");
   }
 
   @Test
@@ -126,7 +120,7 @@ class HealthCheckTest {
         "pve-01",
         "memory: 512\nnet0: virtio=BC:24:11:00:00:03,bridge=vmbr0\nide2: local-lvm:vm-103-cloudinit,media=cdrom\nipconfig0: ip=192.0.2.7/24\n",
         true);
-    var check = new HealthCheck(proxmox, (_, _, _) -> "", proxmox, _ -> network);
+    var check = new HealthCheck(proxmox, proxmox, NodeShell.none(), _ -> network, _ -> null);
 
     assertThat(
             check
@@ -144,7 +138,7 @@ class HealthCheckTest {
     ObservedGuest guest = Objects.requireNonNull(Observer.over(proxmox).guest(103));
     cluster.intercept((_, _) ->
         SimResponse.empty(403, "Permission check failed (/vms/103, VM.GuestAgent.Unrestricted)"));
-    var check = new HealthCheck(proxmox, (_, _, _) -> "", proxmox, _ -> network);
+    var check = new HealthCheck(proxmox, proxmox, NodeShell.none(), _ -> network, _ -> null);
 
     assertThat(
             check

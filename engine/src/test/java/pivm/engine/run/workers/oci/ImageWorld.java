@@ -17,7 +17,6 @@ import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.plan.pipeline.Manager;
 import pivm.engine.plan.pipeline.Pipeline;
@@ -111,7 +110,7 @@ final class ImageWorld implements Proxmox {
         store,
         new PreflightReader(
                 proxmox,
-                ContainerShell.none(),
+                NodeShell.none(),
                 proxmox,
                 new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
             ::read,

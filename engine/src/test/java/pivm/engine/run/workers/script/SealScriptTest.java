@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.proxmox.GuestType;
-import pivm.proxmox.command.NodeShell;
 
 /** Runs the script on a folder that stands for a guest's file system. */
 @Tag("user")
@@ -39,13 +38,7 @@ final class SealScriptTest {
   private String seal(GuestType type) throws IOException {
     Process shell =
         new ProcessBuilder(
-                "sh",
-                "-c",
-                GuestScript.ofSeal(NodeShell.none(), type).text(),
-                "seal",
-                "210",
-                type.apiName(),
-                root.toString())
+                "sh", "-c", GuestScript.SEAL.text(), "seal", "210", type.apiName(), root.toString())
             .redirectErrorStream(true)
             .start();
     return new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
@@ -83,7 +76,6 @@ final class SealScriptTest {
 
   @Test
   void aSlowVmGetsMinutesForIt() {
-    assertThat(GuestScript.ofSeal(NodeShell.none(), GuestType.QEMU).command(210, false))
-        .containsSequence("--timeout", "290");
+    assertThat(GuestScript.SEAL.command().limit()).hasMinutes(5);
   }
 }

@@ -32,7 +32,6 @@ import pivm.engine.model.plan.Sides;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.plan.pipeline.Pipeline;
 import pivm.engine.plan.pipeline.PipelineContext;
@@ -313,7 +312,7 @@ class SdnWorkerTest {
         new FileStore(folder),
         new PreflightReader(
                 proxmox,
-                ContainerShell.none(),
+                NodeShell.none(),
                 proxmox,
                 new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
             ::read,

@@ -1,5 +1,6 @@
-package pivm.simulator.command;
+package pivm.simulator.inside;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -10,25 +11,30 @@ import pivm.simulator.state.ContainerSystem.Trouble;
 
 /** Simulates the script that sets up a new guest. */
 final class SetupScript {
-  static final String NAME = "pivm-setup";
 
   /** A script that consists of exactly these two lines fails; any other script succeeds. */
   private static final Pattern FAILURE = Pattern.compile("echo (.*)\nexit ([1-9]\\d*)\n");
 
-  private final ContainerScripts.Machine machine;
+  private final GuestProcess process;
   private final ContainerSystem system;
 
-  SetupScript(ContainerScripts.Machine machine) {
-    this.machine = machine;
-    this.system = machine.system();
+  SetupScript(GuestProcess process) {
+    this.process = process;
+    this.system = process.guest().system();
   }
 
-  int run(List<String> words, Terminal terminal) {
+  int run(List<String> words) {
     switch (words.getFirst()) {
-      case "begin" -> terminal.out(begin(words, terminal));
-      case "poll" -> terminal.out(poll(words.get(1)));
+      case "begin" -> {
+        byte[] script = process.read();
+        if (script == null) {
+          return GuestProcess.WAITS;
+        }
+        process.out(begin(words, new String(script, StandardCharsets.UTF_8)));
+      }
+      case "poll" -> process.out(poll(words.get(1)));
       case "missed" ->
-          terminal.out(
+          process.out(
               find(words.get(1)) == null ? "cloud-init has ended without it (status: done)\n" : "");
       default -> {
         return 64;
@@ -37,23 +43,15 @@ final class SetupScript {
     return 0;
   }
 
-  private String begin(List<String> words, Terminal terminal) {
+  private String begin(List<String> words, String script) {
     String id = words.get(1);
     if (running()) {
       return "busy " + system.setups().getLast().name() + "\n";
     }
     if (find(id) == null) {
-      var text = new StringBuilder();
-      for (long left = Long.parseLong(words.get(5)); left > text.length(); ) {
-        String line = terminal.line();
-        if (line == null) {
-          break;
-        }
-        text.append(line).append('\n');
-      }
       List<String> packages = words.get(4).isEmpty() ? List.of() : List.of(words.get(4).split(" "));
-      long now = machine.cluster().time().millis();
-      system.setups().add(new Setup(id, now, packages, text.toString()));
+      long now = process.cluster().time().millis();
+      system.setups().add(new Setup(id, now, packages, script));
     }
     return "begun " + id + "\n";
   }
@@ -68,8 +66,8 @@ final class SetupScript {
       return false;
     }
     Setup last = system.setups().getLast();
-    return machine.startedMillis() <= last.beganMillis()
-        && machine.cluster().time().millis() - last.beganMillis() < system.seconds() * 1000;
+    return process.guest().startedMillis() <= last.beganMillis()
+        && process.cluster().time().millis() - last.beganMillis() < system.seconds() * 1000;
   }
 
   private String poll(String id) {
@@ -80,7 +78,7 @@ final class SetupScript {
     if (setup.equals(system.setups().getLast()) && running()) {
       return "state running\n";
     }
-    long started = machine.startedMillis() - setup.beganMillis();
+    long started = process.guest().startedMillis() - setup.beganMillis();
     if (started > 0 && started < system.seconds() * 1000) {
       return "state died\n";
     }
