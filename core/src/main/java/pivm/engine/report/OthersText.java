@@ -24,6 +24,9 @@ public final class OthersText {
   /** Starts each line of such text in whatever an assistant is shown. */
   public static final String MARK = "    | ";
 
+  /** The member for a line that is shown as it is, and counts however short it is. */
+  public static final String WHOLE_LINE = "whole line";
+
   private static final Set<String> LOGS = Set.of("t", "log", "line", "out-data", "err-data");
 
   /** An object with one of these members describes the field that the member names. */
@@ -60,6 +63,7 @@ public final class OthersText {
   private final Set<String> pieces = new HashSet<>();
   private final Set<String> shorter = new HashSet<>();
   private final Set<String> words = new HashSet<>();
+  private final Set<String> lines = new HashSet<>();
 
   /** True if a config key or manifest field holds free text. */
   public static boolean isField(String key) {
@@ -97,7 +101,9 @@ public final class OthersText {
         value,
         "",
         (member, text) -> {
-          if (isField(member) || member.equals("title") || LOGS.contains(member)) {
+          if (member.equals(WHOLE_LINE)) {
+            lines.add(text.strip());
+          } else if (isField(member) || member.equals("title") || LOGS.contains(member)) {
             text.lines().forEach(line -> add(line, LOGS.contains(member)));
           } else if (member.equals("changes") || member.equals("asked")) {
             int start = startInSentence(text);
@@ -183,7 +189,8 @@ public final class OthersText {
       }
     }
     Matcher label = LABEL.matcher(line);
-    return COMMIT.matcher(line).find()
+    return lines.contains(line.strip())
+        || COMMIT.matcher(line).find()
         || COMMENTED_LINE.matcher(line).find()
         || shorter.stream().anyMatch(letters::contains)
         || (label.find() && containsWord(line.substring(label.end())));

@@ -27,18 +27,21 @@ public record TroubleText(DateText dates) {
   /** Returns the end of a message, with the change that came before; empty if none is known. */
   public String before(ClusterHealth.Risk risk) {
     ClusterHealth.Preceding change = risk.before();
-    return change == null
-        ? ""
-        : BEFORE
-            + PrintableText.line(
-                (risk.subject().contains(change.subject()) ? "" : change.subject() + ": ")
-                    + change.what())
-            + " ("
-            + (ObservedChange.isId(change.id()) ? "change " : "run ")
-            + change.id()
-            + ", "
-            + ObservedText.span(change.earliest(), change.latest(), dates)
-            + ")";
+    return change == null ? "" : BEFORE + change(change, risk.subject());
+  }
+
+  /**
+   * @param subject what the trouble is about, which isn't named again
+   */
+  public String change(ClusterHealth.Preceding change, String subject) {
+    return PrintableText.line(
+            (subject.contains(change.subject()) ? "" : change.subject() + ": ") + change.what())
+        + " ("
+        + (ObservedChange.isId(change.id()) ? "change " : "run ")
+        + change.id()
+        + ", "
+        + ObservedText.span(change.earliest(), change.latest(), dates)
+        + ")";
   }
 
   /** Returns the message as a sentence, for a place that has named its guest or node. */

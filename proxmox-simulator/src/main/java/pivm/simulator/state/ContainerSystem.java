@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.json.Doc;
 
@@ -53,6 +54,8 @@ public final class ContainerSystem {
   private final List<String> services = new ArrayList<>();
   private final List<String> installed = new ArrayList<>();
   private final Map<String, SortedMap<String, String>> saved = new HashMap<>();
+  private final Map<String, Applications> savedApplications = new HashMap<>();
+  private Applications applications = new Applications(this);
   private Trouble trouble = Trouble.NONE;
   private long seconds = 30;
   private @Nullable Upgrade upgrade;
@@ -244,7 +247,24 @@ public final class ContainerSystem {
 
   /** Returns true if a service accepts connections on a port. */
   public boolean listens(int port) {
-    return healthy && services.stream().anyMatch(one -> PORTS.getOrDefault(one, 0) == port);
+    return healthy
+        && services.stream()
+            .anyMatch(one -> new Applications.Socket(port, false).equals(socket(one)));
+  }
+
+  Applications.@Nullable Socket socket(String service) {
+    Integer usual = PORTS.get(service);
+    return applications.sockets.getOrDefault(
+        service, usual == null ? null : new Applications.Socket(usual, false));
+  }
+
+  /** The services that start with the system. */
+  List<String> enabled() {
+    return Stream.concat(ALWAYS.stream(), installed.stream()).toList();
+  }
+
+  public Applications applications() {
+    return applications;
   }
 
   /** How long its services keep a connection waiting after a start. */
@@ -312,6 +332,7 @@ public final class ContainerSystem {
       services.addAll(ALWAYS);
       services.addAll(installed);
     }
+    applications.started();
   }
 
   /** Returns the copy of the system that a backup would contain. */
@@ -323,6 +344,7 @@ public final class ContainerSystem {
     copy.files.putAll(files);
     copy.installed.addAll(installed);
     copy.services.addAll(installed);
+    copy.applications = applications.copyFor(copy);
     copy.trouble = trouble;
     copy.seconds = seconds;
     copy.healthy = healthy;
@@ -333,6 +355,7 @@ public final class ContainerSystem {
   public void save(String snapshot) {
     saved.put(snapshot, new TreeMap<>(packages));
     savedFiles.put(snapshot, Map.copyOf(files));
+    savedApplications.put(snapshot, applications.copyFor(this));
   }
 
   /** Restores the state of a snapshot. */
@@ -343,6 +366,7 @@ public final class ContainerSystem {
       files.clear();
       files.putAll(savedFiles.getOrDefault(snapshot, Map.of()));
     }
+    applications = savedApplications.getOrDefault(snapshot, applications).copyFor(this);
     upgrade = null;
     if (!services.contains("ssh")) {
       services.add("ssh");

@@ -1,6 +1,9 @@
 package pivm.engine.model.inside;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param checkedPorts the ports that were tried from outside, and whether each answers
  * @param killed the processes that were killed for lack of memory since the guest's start
  * @param unread why each missing part wasn't read, as a fragment: {@code it has no guest agent}
+ * @param mounts the paths of all mounts that hold data, also the read-only and repeated ones; part
+ *     of the file systems
  */
 public record GuestInside(
     Instant at,
@@ -23,8 +28,57 @@ public record GuestInside(
     List<Port> ports,
     Map<Integer, Boolean> checkedPorts,
     List<Kill> killed,
-    List<Process> busiest,
-    Map<Part, String> unread) {
+    List<BusyProcess> busiest,
+    Map<Part, String> unread,
+    List<String> mounts,
+    List<Defect> defects) {
+
+  /** A look without mounts and defects. */
+  public GuestInside(
+      Instant at,
+      Machine machine,
+      Network network,
+      List<FileSystem> fileSystems,
+      List<Service> services,
+      List<DockerContainer> containers,
+      List<Port> ports,
+      Map<Integer, Boolean> checkedPorts,
+      List<Kill> killed,
+      List<BusyProcess> busiest,
+      Map<Part, String> unread) {
+    this(
+        at,
+        machine,
+        network,
+        fileSystems,
+        services,
+        containers,
+        ports,
+        checkedPorts,
+        killed,
+        busiest,
+        unread,
+        List.of(),
+        List.of());
+  }
+
+  /** A guest of which nothing could be read. */
+  public static GuestInside unread(Instant at, String reason) {
+    var unread = new EnumMap<Part, String>(Part.class);
+    EnumSet.allOf(Part.class).forEach(part -> unread.put(part, reason));
+    return new GuestInside(
+        at,
+        new Machine("", null, 0, 0, 0, "", ""),
+        new Network("", List.of(), List.of(), List.of()),
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(),
+        Map.of(),
+        List.of(),
+        List.of(),
+        unread);
+  }
 
   /** What can be read or missed as a whole. */
   public enum Part {
@@ -100,9 +154,20 @@ public record GuestInside(
    * @param since when it got into this state; null if unknown
    * @param result how it ended: {@code exit code 1}; empty if it runs
    * @param lastLines of its log; only read for one that doesn't run
+   * @param ran how long its last run has lasted; zero if it still runs, or if that is unknown
    */
   public record Service(
-      String name, State state, @Nullable Instant since, String result, List<String> lastLines) {
+      String name,
+      State state,
+      @Nullable Instant since,
+      String result,
+      List<String> lastLines,
+      Duration ran) {
+
+    public Service(
+        String name, State state, @Nullable Instant since, String result, List<String> lastLines) {
+      this(name, state, since, result, lastLines, Duration.ZERO);
+    }
 
     public enum State {
       RUNNING,
@@ -112,12 +177,27 @@ public record GuestInside(
       STOPPED,
       FAILED
     }
+
+    /** True for a unit that fails in most containers, since it needs a kernel of its own. */
+    public boolean isUsualInContainers() {
+      return name.matches(
+          "(sys-kernel-\\w+|dev-(mqueue|hugepages)|run-(lock|rpc_pipefs)|tmp|proc-sys-fs-binfmt_misc)\\.(auto)?mount"
+              + "|systemd-(modules-load|journald-audit|networkd-wait-online|sysctl)\\.\\w+"
+              + "|(apparmor|auditd|console-getty|container-getty@\\d+)\\.service");
+    }
+
+    /** What PIVM recognises in its last lines; null if nothing. */
+    public @Nullable LogCause cause() {
+      return LogCause.in(lastLines, state == State.STOPPED);
+    }
   }
 
   /**
    * @param state Docker's word: {@code running}, {@code restarting}, {@code exited}
    * @param health Docker's word; empty without a check
    * @param lastLines of its log; only read for one that isn't well
+   * @param since when it last started or ended; null if unknown
+   * @param permanent true if it has a restart policy, and so is no job
    */
   public record DockerContainer(
       String name,
@@ -125,16 +205,46 @@ public record GuestInside(
       String health,
       int restarts,
       int exitCode,
-      List<String> lastLines) {}
+      List<String> lastLines,
+      @Nullable Instant since,
+      boolean permanent) {
+
+    /** A permanent one. */
+    public DockerContainer(
+        String name,
+        String state,
+        String health,
+        int restarts,
+        int exitCode,
+        List<String> lastLines) {
+      this(name, state, health, restarts, exitCode, lastLines, null, true);
+    }
+
+    public boolean isWell() {
+      return state.equals("running") && !health.equals("unhealthy");
+    }
+
+    /** What PIVM recognises in its last lines; null if nothing. */
+    public @Nullable LogCause cause() {
+      return LogCause.in(lastLines, false);
+    }
+  }
 
   /**
    * A port that listens.
    *
    * @param program empty if unknown
    */
-  public record Port(String protocol, String address, int number, String program) {}
+  public record Port(String protocol, String address, int number, String program) {
+
+    /** True if only the guest itself can reach it. */
+    public boolean isLocal() {
+      return address.startsWith("127.") || address.equals("::1");
+    }
+  }
 
   /**
+   * @param program or its unit or Docker container; empty if unknown
    * @param at null if unknown
    */
   public record Kill(String program, @Nullable Instant at) {}
@@ -143,7 +253,46 @@ public record GuestInside(
    * @param cpu in cores
    * @param memory resident bytes
    */
-  public record Process(int pid, String program, double cpu, long memory) {}
+  public record BusyProcess(int pid, String program, double cpu, long memory) {}
+
+  /** Something odd that no other part has a place for. Both texts may be empty. */
+  public record Defect(Kind kind, String subject, String detail) {
+
+    public enum Kind {
+      /** The subject is a path, as for the next five. It is meant to be writable. */
+      READ_ONLY,
+      /** The detail is the file system's type. */
+      MOUNT_HANGS,
+      /** The detail is the kernel's error. */
+      MOUNT_FAILS,
+      /** The detail says who wants it: {@code /etc/fstab}, {@code mp0}. */
+      NOT_MOUNTED,
+      /** A file system in memory, such as {@code /tmp}, is full. */
+      MEMORY_FULL,
+      /** The detail is the number of files in that folder. */
+      MANY_FILES,
+      /** The subject is the file system's path, and the detail is {@code BYTES PROGRAM}. */
+      DELETED_BUT_OPEN,
+      NO_ADDRESS,
+      NO_ROUTE,
+      /** The subject is the gateway's address. */
+      SILENT_GATEWAY,
+      /** The subject is the name that was looked up. */
+      NO_DNS,
+      /** The subject is a port that the guest's own firewall doesn't let in. */
+      FIREWALL,
+      /** The detail is the seconds by which it is ahead. */
+      CLOCK,
+      /** The subject is the file of a web server's certificate. */
+      EXPIRED_CERTIFICATE,
+      /** The subject is a program that a signal has stopped. */
+      FROZEN,
+      SILENT_DOCKER,
+      INTERRUPTED_UPGRADE,
+      /** The subject is a program, and the detail a line that it has logged lately. */
+      COMPLAINT
+    }
+  }
 
   public boolean hasRead(Part part) {
     return !unread.containsKey(part);

@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
  */
 public record FileSystemUse(
     String path, long total, long used, String type, String device, String disk) {
-  private static final int FULL = 90;
+  /** The percentage from which a file system counts as full. */
+  public static final int FULL = 90;
 
   private static final Pattern PARTITION =
       Pattern.compile("/dev/((?:[a-z]+|nvme\\d+n\\d+(?=p)))p?(\\d+)");

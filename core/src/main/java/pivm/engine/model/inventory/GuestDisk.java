@@ -164,6 +164,11 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
     return setting == null ? null : setting.storage();
   }
 
+  /** Returns the size to advise for a full disk: a quarter more, in whole GiB. */
+  public static long larger(long bytes) {
+    return Math.ceilDiv(bytes + bytes / 4, 1L << 30);
+  }
+
   /** Returns the size in bytes; null if the config does not contain it. */
   public @Nullable Long size() {
     return setting instanceof DiskSetting.Attach(String _, Long bytes, var _) ? bytes : null;

@@ -8,6 +8,7 @@ import pivm.simulator.config.Kind;
 import pivm.simulator.json.Doc;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.ExtraLoad;
+import pivm.simulator.state.FileSystem;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.Node;
 import pivm.simulator.state.Statistics;
@@ -56,11 +57,7 @@ public final class Figures {
 
   private static long disk(Guest guest) {
     boolean known = guest.kind() == Kind.LXC && guest.isRunning();
-    return !known
-        ? 0
-        : guest.isFull()
-            ? guest.bootDiskSize()
-            : Math.max(guest.bootDiskSize() / 5, guest.filled());
+    return known ? FileSystem.root(guest).used() : 0;
   }
 
   /** Current memory usage of a node, in bytes. */

@@ -11,6 +11,7 @@ import pivm.simulator.config.Kind;
 import pivm.simulator.config.Sizes;
 import pivm.simulator.json.Doc;
 import pivm.simulator.state.ApiError;
+import pivm.simulator.state.FileSystem;
 import pivm.simulator.state.Guest;
 
 /** {@code …/agent}: the functions of the QEMU guest agent. */
@@ -109,15 +110,31 @@ final class AgentApi {
     return found;
   }
 
+  private static List<Doc> fileSystems(Guest guest) {
+    List<Doc> all = new ArrayList<>(systemDisk(guest));
+    for (FileSystem one : FileSystem.further(guest)) {
+      String name = "sd" + (char) ('a' + all.size());
+      var disk = new Doc().put("serial", "0QEMU_QEMU_HARDDISK_drive-" + one.disk());
+      all.add(
+          new Doc()
+              .put("name", name)
+              .put("mountpoint", one.path())
+              .put("type", "ext4")
+              .put("total-bytes", one.size())
+              .put("used-bytes", one.used())
+              .put("disk", List.of(disk.put("dev", "/dev/" + name))));
+    }
+    return all;
+  }
+
   /**
    * Returns the root file system, plus a mounted image that always appears full, like the image of
    * a snap package.
    */
-  private static List<Doc> fileSystems(Guest guest) {
-    long total = (guest.bootDiskSize() - guest.unusedDisk()) * 95 / 100;
+  private static List<Doc> systemDisk(Guest guest) {
+    FileSystem use = FileSystem.root(guest);
     var root = new Doc().put("name", "sda1").put("mountpoint", "/").put("type", "ext4");
-    root.put("total-bytes", total)
-        .put("used-bytes", guest.isFull() ? total : Math.max(total / 4, guest.filled() * 95 / 100));
+    root.put("total-bytes", use.size()).put("used-bytes", use.used());
     var image =
         new Doc().put("name", "loop0").put("mountpoint", "/snap/core").put("disk", List.of());
     image.put("type", "squashfs").put("total-bytes", 67_108_864).put("used-bytes", 67_108_864);

@@ -1,0 +1,222 @@
+package pivm.engine.report.inside;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inside.GuestInside;
+import pivm.engine.model.inside.GuestInside.Defect;
+import pivm.engine.model.inside.GuestInside.FileSystem;
+import pivm.engine.model.inside.GuestLook;
+import pivm.engine.model.inside.LogCause;
+import pivm.engine.model.inventory.FileSystemUse;
+import pivm.engine.model.inventory.GuestDisk;
+import pivm.engine.report.inside.Finding.Level;
+import pivm.engine.report.inside.Finding.Next;
+import pivm.engine.text.SpelledNumbers;
+import pivm.engine.text.SpelledTime;
+import pivm.proxmox.GuestType;
+
+/** What is wrong with a guest's file systems, network and clock. */
+record SystemFindings(GuestLook look, GuestInside inside) {
+  private static final int FULL = 99;
+  private static final int MOST_COMPLAINTS = 4;
+
+  List<Finding> all() {
+    List<Finding> found = new ArrayList<>();
+    for (FileSystem one : inside.fileSystems()) {
+      Stream.of(space(one), inodes(one)).flatMap(Stream::ofNullable).forEach(found::add);
+    }
+    inside.defects().stream().flatMap(defect -> Stream.ofNullable(of(defect))).forEach(found::add);
+    String dropped =
+        defects(Defect.Kind.FIREWALL)
+            .map(Defect::subject)
+            .limit(10)
+            .collect(Collectors.joining(", "));
+    if (!dropped.isEmpty()) {
+      found.add(
+          new Finding(
+              Level.NOTE,
+              "firewall",
+              "Its own firewall seems to block these ports, on which it listens: " + dropped));
+    }
+    found.addAll(complaints());
+    String restart = inside.machine().restartDue();
+    if (!restart.isEmpty()) {
+      found.add(
+          new Finding(
+              Level.NOTE,
+              "restart_due",
+              "A restart is due" + (look.forAssistant() ? "" : ": " + restart)));
+    }
+    return found;
+  }
+
+  private @Nullable Finding space(FileSystem one) {
+    int percent = LookText.percent(one);
+    if (percent < FileSystemUse.FULL) {
+      return null;
+    }
+    String largest =
+        Stream.concat(
+                defects(Defect.Kind.DELETED_BUT_OPEN)
+                    .filter(defect -> defect.subject().equals(one.path()))
+                    .map(defect -> defect.detail().split(" ", 2))
+                    .map(sides ->
+                        "a deleted file that "
+                            + look.shown(sides[1])
+                            + " keeps open ("
+                            + SpelledNumbers.roughly(Long.parseLong(sides[0]))
+                            + ")"),
+                one.largest().stream()
+                    .map(folder ->
+                        look.shown(folder.path())
+                            + " ("
+                            + SpelledNumbers.roughly(folder.size())
+                            + ")"))
+            .limit(4)
+            .collect(Collectors.joining(", "));
+    return new Finding(
+            percent >= FULL ? Level.BROKEN : Level.AT_RISK,
+            "disk_full",
+            "%s is %s %% full (%s of %s free)%s"
+                .formatted(
+                    look.shown(one.path()),
+                    percent,
+                    SpelledNumbers.roughly(one.free()),
+                    SpelledNumbers.roughly(one.size()),
+                    largest.isEmpty() ? "" : ". Large: " + largest))
+        .then(growth(one));
+  }
+
+  private @Nullable Finding inodes(FileSystem one) {
+    int percent = (int) (100 * one.inodeShare());
+    if (percent < FileSystemUse.FULL) {
+      return null;
+    }
+    String most =
+        defects(Defect.Kind.MANY_FILES)
+            .filter(defect -> defect.subject().startsWith(one.path()))
+            .findFirst()
+            .map(defect -> ". " + look.shown(defect.subject()) + " has at least " + defect.detail())
+            .orElse("");
+    return new Finding(
+            percent >= FULL ? Level.BROKEN : Level.AT_RISK,
+            "no_inodes",
+            look.shown(one.path())
+                + " holds too many files: "
+                + percent
+                + " % of its inodes are used"
+                + most)
+        .then(growth(one));
+  }
+
+  private @Nullable Next growth(FileSystem one) {
+    GuestDisk disk =
+        GuestDisk.of(look.guest(), own -> own.key().equals(one.disk())).stream()
+            .findFirst()
+            .orElse(null);
+    if (look.guest().type() == GuestType.QEMU) {
+      return one.type().matches("nfs.*|cifs|smb.*|ceph|fuse.*|9p|virtiofs")
+          ? null
+          : new Next.Grow("", 0);
+    }
+    return disk == null || disk.size() == null || !disk.belongsTo(look.guest().vmid())
+        ? null
+        : new Next.Grow(disk.key(), GuestDisk.larger(disk.size()));
+  }
+
+  private @Nullable Finding of(Defect defect) {
+    String subject = look.shown(defect.subject());
+    String text =
+        switch (defect.kind()) {
+          case READ_ONLY ->
+              subject
+                  + " is mounted read-only, although it should be writable; an error of its disk does that";
+          case MOUNT_HANGS ->
+              "The mount "
+                  + subject
+                  + " ("
+                  + look.shown(defect.detail())
+                  + ") hangs: its server doesn't answer";
+          case MOUNT_FAILS ->
+              "The mount "
+                  + subject
+                  + " is lost: "
+                  + (defect.detail().startsWith("Stale")
+                      ? "its file handle is stale"
+                      : "it answers with errors");
+          case NOT_MOUNTED -> subject + " isn't mounted, although " + defect.detail() + " says so";
+          case MEMORY_FULL -> subject + " is full; it is kept in memory";
+          case NO_ADDRESS -> "It has no IP address";
+          case NO_ROUTE -> "It has no default route, so it only reaches its own networks";
+          case SILENT_GATEWAY -> "Its gateway " + subject + " doesn't answer";
+          case NO_DNS -> "DNS fails: it can't look up " + subject + nameServers();
+          case CLOCK -> clock(Duration.ofSeconds(Long.parseLong(defect.detail())));
+          case EXPIRED_CERTIFICATE -> "The certificate " + subject + " has expired";
+          case FROZEN -> "A signal has stopped the process " + subject + ", so it does nothing";
+          case SILENT_DOCKER -> "Docker runs, but doesn't answer";
+          case INTERRUPTED_UPGRADE -> "An installation of packages was interrupted";
+          case MANY_FILES, DELETED_BUT_OPEN, FIREWALL, COMPLAINT -> null;
+        };
+    Level level =
+        switch (defect.kind()) {
+          case NO_ROUTE, FROZEN -> Level.NOTE;
+          case CLOCK, INTERRUPTED_UPGRADE -> Level.AT_RISK;
+          default -> Level.BROKEN;
+        };
+    return text == null
+        ? null
+        : new Finding(level, defect.kind().name().toLowerCase(Locale.ROOT), text)
+            .then(
+                defect.kind() == Defect.Kind.INTERRUPTED_UPGRADE
+                    ? new Next.Run("dpkg --configure -a")
+                    : null);
+  }
+
+  private String nameServers() {
+    List<String> servers =
+        inside.network().nameservers().stream().limit(3).map(look::shown).toList();
+    return servers.isEmpty() ? ", and has no name server" : " with " + SpelledNumbers.list(servers);
+  }
+
+  private static String clock(Duration ahead) {
+    return "Its clock is "
+        + SpelledTime.roughly(ahead.abs())
+        + (ahead.isNegative() ? " behind" : " ahead");
+  }
+
+  /** A service that doesn't run has its own finding. */
+  private List<Finding> complaints() {
+    Map<String, Finding> newest = new LinkedHashMap<>();
+    List<LogCause.Kind> explained =
+        inside.services().stream()
+            .flatMap(service -> Stream.ofNullable(service.cause()))
+            .map(LogCause::kind)
+            .toList();
+    for (Defect line : defects(Defect.Kind.COMPLAINT).toList().reversed()) {
+      LogCause cause = LogCause.in(line.detail());
+      if (cause != null && !explained.contains(cause.kind()) && newest.size() < MOST_COMPLAINTS) {
+        newest.putIfAbsent(
+            line.subject() + " " + cause.kind(),
+            new Finding(
+                Level.NOTE,
+                "complaint",
+                "Lately, "
+                    + look.shown(line.subject())
+                    + " has logged: "
+                    + cause.words(look::shown)));
+      }
+    }
+    return List.copyOf(newest.values());
+  }
+
+  private Stream<Defect> defects(Defect.Kind kind) {
+    return inside.defects().stream().filter(defect -> defect.kind() == kind);
+  }
+}
