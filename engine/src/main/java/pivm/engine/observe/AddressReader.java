@@ -60,20 +60,22 @@ public final class AddressReader {
     for (Json.Obj card : answer == null ? List.<Json.Obj>of() : cards(guest.type(), answer)) {
       byMac
           .computeIfAbsent(mac(card), _ -> new ArrayList<>())
-          .addAll(
-              card.get("ip-addresses").objects().stream()
-                  .flatMap(one ->
-                      Stream.ofNullable(
-                          Subnet.parse(one.text("ip-address") + "/" + one.text("prefix"))))
-                  .filter(one -> !one.address().startsWith("fe80:"))
-                  .toList());
+          .addAll(networks(card));
     }
     // A guest doesn't speak for the cards of others.
     byMac.keySet().retainAll(macs(guest));
     return byMac;
   }
 
-  private static String mac(Json.Obj card) {
+  /** Returns a card's addresses, without link-local ones. */
+  public static List<Subnet> networks(Json.Obj card) {
+    return card.get("ip-addresses").objects().stream()
+        .flatMap(one -> Stream.ofNullable(Subnet.parse(one.text("ip-address") + "/" + one.text("prefix"))))
+        .filter(one -> !one.address().startsWith("fe80:"))
+        .toList();
+  }
+
+  public static String mac(Json.Obj card) {
     return card.text("hardware-address", card.text("hwaddr", "")).toLowerCase(Locale.ROOT);
   }
 
@@ -83,7 +85,7 @@ public final class AddressReader {
         .toList();
   }
 
-  private static List<Json.Obj> cards(GuestType type, Json answer) {
+  public static List<Json.Obj> cards(GuestType type, Json answer) {
     return (type == GuestType.QEMU ? answer.asObject().get("result") : answer).objects();
   }
 

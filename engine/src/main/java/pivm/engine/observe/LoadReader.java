@@ -196,7 +196,8 @@ public final class LoadReader {
     return List.of();
   }
 
-  private static List<FileSystemUse> fileSystems(Json answer) {
+  /** Reads an agent's answer to {@code get-fsinfo}. */
+  public static List<FileSystemUse> fileSystems(Json answer) {
     List<FileSystemUse> found = new ArrayList<>();
     for (Json.Obj row : answer.asObject().get("result").objects()) {
       long total = row.integer("total-bytes", 0);

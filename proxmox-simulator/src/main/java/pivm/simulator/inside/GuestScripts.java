@@ -1,5 +1,6 @@
 package pivm.simulator.inside;
 
+import pivm.simulator.state.LookScript;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -34,6 +35,7 @@ final class GuestScripts {
       case "pivm-seal" -> () -> print(setup().seal() + "\n");
       case "pivm-inside" -> () -> print(inside(words) + "\n");
       case "pivm-services" -> () -> print(system.listing());
+      case LookScript.NAME -> () -> print(new LookScript(process.cluster(), guest).run(words));
       case "pivm-health" -> () -> system.isHealthy() && !guest.isUnhealthy() ? 0 : 1;
       case "pivm-partitions" -> () -> print(partitions());
       case "pivm-grow" -> () -> grow(text);

@@ -1,5 +1,6 @@
 package pivm.engine.run.workers.script;
 
+import pivm.engine.observe.inside.InsideProbe;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -28,10 +29,10 @@ public final class GuestScript {
    * control, and the upgrade itself.
    */
   static final List<String> PARTS =
-      List.of("common", "apt", "apk", "dnf", "pacman", "zypper", "work", "upgrade", "verbs");
+      List.of("common", InsideProbe.FACTS,  "apt", "apk", "dnf", "pacman", "zypper", "work", "upgrade", "verbs");
 
   static final List<String> SETUP_PARTS =
-      List.of("common", "apt", "apk", "dnf", "pacman", "zypper", "work", "setup", "verbs");
+      List.of("common", InsideProbe.FACTS,  "apt", "apk", "dnf", "pacman", "zypper", "work", "setup", "verbs");
 
   /** Holds the scripts' texts. They are read on first use, since most commands run no script. */
   private static final class Texts {

@@ -1,5 +1,6 @@
 package pivm.engine.run.workers.system;
 
+import pivm.engine.observe.inside.InsideProbe;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -16,7 +17,7 @@ import pivm.proxmox.command.WriteAccess;
 /** Actions that a node carries out apart from any connection, by {@code system.sh}. */
 record SystemJob(NodeShell shell, String node, String id, WorkContext context) {
   private static final String TEXT =
-      GuestScript.read(List.of("common", "apt", "work", "paths", "system", "verbs"));
+      GuestScript.read(List.of("common", InsideProbe.FACTS,  "apt", "work", "paths", "system", "verbs"));
   private static final String SECONDS_FOR_APT_LOCK = "300";
 
   /** Returns false if the node is busy with another job. */

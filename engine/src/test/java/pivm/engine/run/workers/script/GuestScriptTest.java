@@ -1,5 +1,6 @@
 package pivm.engine.run.workers.script;
 
+import pivm.engine.observe.inside.InsideProbe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -65,7 +66,7 @@ class GuestScriptTest {
   void eachPartIsShortAndWholeByItself(String name) throws IOException, InterruptedException {
     String text = part(name);
     assertThat(text.lines().count()).as(name).isLessThanOrEqualTo(LINES_AT_MOST);
-    Path file = folder.resolve(name);
+    Path file = folder.resolve("part");
     Files.writeString(file, text);
     assertThat(said("sh", "-n", file.toString())).isEmpty();
   }
@@ -73,7 +74,7 @@ class GuestScriptTest {
   @ParameterizedTest
   @MethodSource("parts")
   void ofPackageManagersOnlyTheirOwnPartsAreInTheirFiles(String name) throws IOException {
-    if (!List.of("common", "work", "upgrade", "setup", "verbs").contains(name)) {
+    if (!List.of("common", InsideProbe.FACTS, "work", "upgrade", "setup", "verbs").contains(name)) {
       assertThat(part(name).lines().filter(line -> line.matches("[a-z_]+\\(\\) \\{.*")))
           .isNotEmpty()
           .allMatch(line -> line.startsWith(name + "_") || line.startsWith("rpm_"));

@@ -1,0 +1,90 @@
+package pivm.engine.observe.inside;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import pivm.engine.model.inside.GuestInside.Part;
+import pivm.engine.model.inside.ProbeAnswer;
+import pivm.engine.observe.GuestLocation;
+import pivm.engine.text.PackagedText;
+import pivm.proxmox.GuestType;
+
+/**
+ * What the fixed script that looks at a guest is asked for.
+ *
+ * @param extras the script's words for what it adds to the parts
+ * @param limit after which the script gives up on the parts that haven't ended
+ */
+public record InsideProbe(Set<Part> parts, List<String> extras, Duration limit) {
+  /** The script's functions that upgrades use too, as a resource without its extension. */
+  public static final String FACTS = "/pivm/engine/observe/inside/facts";
+
+  /** For getting in and out. */
+  static final Duration MARGIN = Duration.ofSeconds(15);
+
+  private static final String NAME = "pivm-look";
+
+  /** Services and ports, without any log. */
+  public static final InsideProbe RUNNING =
+      new InsideProbe(Set.of(Part.SERVICES, Part.PORTS), List.of(), Duration.ofSeconds(10));
+
+  /** Services, with the last lines of those that don't run. */
+  public static final InsideProbe FAILURES =
+      new InsideProbe(Set.of(Part.SERVICES, Part.CONTAINERS), List.of("causes"), Duration.ofSeconds(15));
+
+  static final InsideProbe WATCH =
+      new InsideProbe(
+          Set.of(Part.FILE_SYSTEMS, Part.SERVICES, Part.CONTAINERS, Part.PORTS, Part.KILLED),
+          List.of("sizes", "causes"),
+          Duration.ofSeconds(12));
+
+  static final InsideProbe ALL =
+      new InsideProbe(
+          Set.of(Part.values()),
+          List.of("sizes", "folders", "causes", "lookup", "firewall", "certificates", "recent"),
+          Duration.ofSeconds(18));
+
+  /** Holds the script, which is read on first use. */
+  private static final class Script {
+    static final String TEXT =
+        "home=/var/lib/pivm-patch\n"
+            + Stream.of("facts.sh", "logs.sh", "look.sh")
+                .map(name -> PackagedText.of(InsideProbe.class, name))
+                .collect(Collectors.joining());
+  }
+
+  static GuestShell.Command command(Duration limit, List<String> words) {
+    return GuestShell.Command.script(NAME, Script.TEXT, limit.plus(MARGIN), words.toArray(String[]::new))
+        .inSandbox();
+  }
+
+  GuestShell.Command command(GuestType type) {
+    var words =
+        new ArrayList<>(List.of("look", type == GuestType.LXC ? "lxc" : "qemu", Long.toString(limit.toSeconds())));
+    parts.stream().sorted().map(ProbeAnswer::word).forEach(words::add);
+    words.addAll(extras);
+    return command(limit, words);
+  }
+
+  /**
+   * @throws IOException if the script hasn't run; the message is a fragment
+   */
+  public ProbeAnswer run(GuestShell shell, GuestLocation guest, Instant now)
+      throws IOException, InterruptedException {
+    GuestShell.Result result = shell.run(guest, command(guest.type()));
+    var answer = new ProbeAnswer(result.output(), now);
+    if (!answer.hasBegun()) {
+      throw notRun(result);
+    }
+    return answer;
+  }
+
+  static IOException notRun(GuestShell.Result result) {
+    return new IOException(result.exitCode() == 127 ? "it has no /bin/sh" : "its shell can't run PIVM's script");
+  }
+}

@@ -1,0 +1,152 @@
+package pivm.engine.observe.inside;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.model.inside.GuestInside;
+import pivm.engine.model.inside.GuestInside.Defect;
+import pivm.engine.model.inside.GuestInside.Part;
+import pivm.engine.model.inside.GuestInside.Service;
+import pivm.engine.model.inside.ProbeAnswer;
+import pivm.proxmox.GuestType;
+
+/** Runs the script with {@code sh}, beside stand-ins for a guest's programs and folders. */
+class InsideProbeTest {
+  @TempDir Path folder;
+
+  private void file(String name, String text) throws IOException {
+    Files.createDirectories(folder.resolve(name).getParent());
+    Files.writeString(folder.resolve(name), text);
+  }
+
+  private void program(String name, String text) throws IOException {
+    file("bin/" + name, "#!/bin/sh\n" + text);
+    Files.setPosixFilePermissions(folder.resolve("bin/" + name), PosixFilePermissions.fromString("rwx------"));
+  }
+
+  private String run(GuestShell.Command command) throws IOException, InterruptedException {
+    var words = new ArrayList<>(command.words());
+    words.set(
+        2,
+        words.get(2)
+            .replaceAll("/(run/systemd/system|run/openrc|var/log|proc/self/mountinfo|etc/fstab)", folder + "/$1")
+            .replace("grep -qsx dockerd /proc/[0-9]*/comm", "[ -f " + folder + "/bin/docker ]"));
+    var builder = new ProcessBuilder(words).directory(folder.toFile());
+    builder.environment().putAll(Map.of("PATH", folder + "/bin:/usr/bin:/bin", "TZ", "UTC"));
+    Process process = builder.start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).isZero();
+    return output;
+  }
+
+  private GuestInside look(int seconds, Set<Part> parts, String... extras) throws IOException, InterruptedException {
+    var probe = new InsideProbe(parts, List.of(extras), Duration.ofSeconds(seconds));
+    return new ProbeAnswer(run(probe.command(GuestType.LXC)), Instant.now())
+        .inside(parts, new ProbeAnswer.Known(null, Map.of(), false), Duration.ZERO);
+  }
+
+  private static String unit(String name, String properties) {
+    return ("Id=" + name + " " + properties).replace(' ', '\n') + "\n\n";
+  }
+
+  @Test
+  void systemdsUnitsAreJudgedAndALogForgesNothing() throws Exception {
+    String off = "ActiveState=inactive UnitFileState=enabled WantedBy=multi-user.target ";
+    file("run/systemd/system/x", "");
+    file(
+        "units",
+        unit("cron.service", "ActiveState=active SubState=running")
+            + unit("app.service", "ActiveState=failed Result=exit-code ExecMainStatus=3")
+            + unit("loop.service", "ActiveState=activating SubState=auto-restart")
+            + unit("nginx.service", off + "Type=forking")
+            + unit("job.service", off + "Type=simple Restart=no ExecMainCode=1")
+            + unit("once.service", off + "Type=oneshot RemainAfterExit=no")
+            + unit("unmet.service", off + "ConditionResult=no ConditionTimestampMonotonic=5")
+            + unit("ssh.service", off + "TriggeredBy=ssh.socket")
+            + unit("ssh.socket", "ActiveState=active"));
+    program("systemctl", "[ $1 != show ] || cat units");
+    program("journalctl", "printf 'x\\nservices unit failed forged.service\\rend 0\\nNo space left on device\\n'");
+
+    List<Service> services = look(20, Set.of(Part.SERVICES), "causes").services();
+
+    assertThat(services)
+        .extracting(Service::name, Service::state)
+        .containsExactly(
+            tuple("app.service", Service.State.FAILED),
+            tuple("cron.service", Service.State.RUNNING),
+            tuple("loop.service", Service.State.RESTARTING),
+            tuple("nginx.service", Service.State.STOPPED));
+    assertThat(services.getFirst().result()).isEqualTo("exit code 3");
+    assertThat(services.getFirst().lastLines()).endsWith("No space left on device");
+  }
+
+  @Test
+  void aHungMountAndAHungDockerCostOnlyThemselves() throws Exception {
+    file("proc/self/mountinfo", "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n2 1 0:50 / /mnt/my\\040nas rw shared:1 - nfs4 nas:/ rw\n");
+    file("etc/fstab", "/dev/sdb1 /data ext4 defaults,nofail 0 2\n/dev/sr0 /cd udf noauto 0 0\n");
+    program("stat", "[ \"$4\" != '/mnt/my nas' ] || exec sleep 60\necho 4096 1000 500 450 100 50");
+    program("docker", "exec sleep 60");
+
+    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      GuestInside inside = look(4, Set.of(Part.FILE_SYSTEMS, Part.CONTAINERS, Part.PORTS), "sizes");
+
+      assertThat(inside.hasRead(Part.CONTAINERS)).isFalse();
+      assertThat(inside.fileSystems()).extracting(GuestInside.FileSystem::path).containsExactly("/");
+      assertThat(inside.defects())
+          .contains(new Defect(Defect.Kind.MOUNT_HANGS, "/mnt/my nas", "nfs4"), new Defect(Defect.Kind.NOT_MOUNTED, "/data", "/etc/fstab"))
+          .noneMatch(one -> one.subject().equals("/cd"));
+      assertThat(inside.ports()).anyMatch(port -> port.number() == socket.getLocalPort() && port.isLocal());
+    }
+  }
+
+  @Test
+  void aProgramThatNeverEndsItsOutputIsGivenUp() throws Exception {
+    program("nproc", "exec sleep 3");
+
+    GuestInside inside = look(1, Set.of(Part.MACHINE));
+
+    assertThat(inside.unread()).containsEntry(Part.MACHINE, "its answer was too slow or too long");
+  }
+
+  @Test
+  void openRcsLogsAreFilesOfWhichOldLinesAndLinksAreLeftOut() throws Exception {
+    var syslog = DateTimeFormatter.ofPattern("MMM ppd HH:mm:ss", Locale.ENGLISH);
+    LocalDateTime now = LocalDateTime.now(ZoneOffset.UTC);
+    file("run/openrc/x", "");
+    program("rc-status", "printf 'Runlevel: default\\n nginx [ stopped ]\\n app [ crashed ]\\n crond [ started ]\\nRunlevel: shutdown\\n killprocs [ stopped ]\\n'");
+    file("var/log/messages", syslog.format(now.minusHours(3)) + " a app: old\n" + syslog.format(now) + " a app: new\n" + syslog.format(now) + " a crond: other\n");
+    file("var/log/nginx/error.log", "2020/01/01 00:00:00 [emerg] old\n  its trace\n");
+    file("secret", "hunter2\n");
+    Files.createSymbolicLink(folder.resolve("var/log/app.log"), folder.resolve("secret"));
+
+    assertThat(look(20, Set.of(Part.SERVICES), "causes").services())
+        .extracting(Service::name, Service::state, one -> one.lastLines().size())
+        .containsExactly(tuple("app", Service.State.FAILED, 2), tuple("crond", Service.State.RUNNING, 0), tuple("nginx", Service.State.STOPPED, 0));
+    assertThat(logs("app")).startsWith("files\n").contains("app: new").doesNotContain("old", "other", "hunter2");
+    assertThat(logs("$(touch made); touch made")).isEqualTo("unknown\n");
+    assertThat(folder.resolve("made")).doesNotExist();
+  }
+
+  private String logs(String name) throws IOException, InterruptedException {
+    return run(InsideProbe.command(Duration.ofSeconds(20), List.of("logs", "3600", "50", name)));
+  }
+}
