@@ -41,6 +41,8 @@ final class Programs {
 
   private int run(String name, List<String> words) {
     return switch (name) {
+      case "systemctl" -> new SystemTools(process).systemctl(plain(words));
+      case "df" -> new SystemTools(process).df(plain(words));
       case "true", ":" -> 0;
       case "false" -> 1;
       case "echo" ->

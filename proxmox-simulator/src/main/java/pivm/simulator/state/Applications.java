@@ -100,6 +100,34 @@ public final class Applications {
     return log(service, lastLines);
   }
 
+  /** True if the service is installed. */
+  public boolean has(String service) {
+    return system.enabled().contains(service) || system.services().contains(service);
+  }
+
+  /** In systemd's words. */
+  public String state(String service) {
+    return system.services().contains(service)
+        ? "active"
+        : failures.containsKey(service) ? "failed" : "inactive";
+  }
+
+  public void stop(String service) {
+    system.services().remove(service);
+  }
+
+  /** Returns false if it crashes again. */
+  public boolean start(String service) {
+    Failure failure = failures.get(service);
+    if (failure != null && failure.lasting()) {
+      return false;
+    }
+    failures.remove(service);
+    system.services().remove(service);
+    system.services().add(service);
+    return true;
+  }
+
   public Applications mend(String service) {
     if (failures.remove(service) != null && !system.services().contains(service)) {
       system.services().add(service);

@@ -86,6 +86,7 @@ sealed interface AgentCalls {
               case ProxmoxException.NodeUnreachable away -> away.mayHaveTakenEffect();
               case ProxmoxException.Forbidden _,
                   ProxmoxException.NotFound _,
+                  ProxmoxException.Locked _,
                   ProxmoxException.InvalidParameters _ ->
                   false;
               default -> !failed.concernsAllCalls() && !DECLINED.matcher(message).find();

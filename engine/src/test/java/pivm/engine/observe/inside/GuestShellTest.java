@@ -93,6 +93,18 @@ class GuestShellTest {
   }
 
   @Test
+  void servicesAndFileSystemsAnswerAsTheyStand() throws Exception {
+    system(101, system -> system.applications().fail("wiki").loop("db"));
+    String commands =
+        "systemctl stop ssh; systemctl restart wiki.service; systemctl start db; echo $?;"
+            + " systemctl is-active ssh; systemctl is-active wiki; systemctl is-active db; df -h /etc";
+
+    assertThat(api.run(VM, script(commands)).output())
+        .startsWith("1\ninactive\nactive\nfailed\nFilesystem")
+        .endsWith("% /\n");
+  }
+
+  @Test
   void whatIsMissingIsNamed() {
     system(101, system -> system.allowsExec(false));
 

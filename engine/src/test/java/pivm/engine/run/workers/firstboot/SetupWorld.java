@@ -44,6 +44,7 @@ import pivm.engine.store.FileStore;
 import pivm.engine.testing.SimulatedNodes;
 import pivm.engine.testing.SimulatedProxmox;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.SimulatedTime;
@@ -59,6 +60,9 @@ final class SetupWorld {
   private final SimulatedProxmox proxmox;
   private final SimulatedNodes nodes;
 
+  /** Sees the words of each command on a node or in a guest. */
+  private Consumer<List<String>> watcher = _ -> {};
+
   SetupWorld(Path folder, int vmid, String manifest) {
     this.folder = folder;
     this.vmid = vmid;
@@ -71,6 +75,10 @@ final class SetupWorld {
             .build();
     proxmox = new SimulatedProxmox(cluster, null);
     nodes = new SimulatedNodes(cluster);
+    nodes.fault((_, task) -> {
+      watcher.accept(task.command());
+      return null;
+    });
     cluster.advance(Duration.ofSeconds(15));
   }
 
@@ -85,8 +93,21 @@ final class SetupWorld {
   private PipelineContext context(SetupWorker.Scripts scripts) {
     var store = new FileStore(folder.resolve("state"));
     var worker = new SetupWorker(nodes, new DueSetups(store), scripts);
+    var watched =
+        new Proxmox() {
+          @Override
+          public Response answer(ApiCall call) {
+            String input = call.parameters().getOrDefault("input-data", "");
+            watcher.accept(
+                List.of(input.substring(Math.max(0, input.lastIndexOf("\nset -- "))).split(" ")));
+            return proxmox.answer(call);
+          }
+
+          @Override
+          public void close() {}
+        };
     return new PipelineContext(
-        new RunConnection(proxmox, Observer.overAsRoot(proxmox), "root@pam", null),
+        new RunConnection(watched, Observer.overAsRoot(proxmox), "root@pam", null),
         new RunSettings(
             new Actor.Timer("pivm-guests"), "test", RailPolicy.defaults(), WaitLimits.defaults()),
         new RunServices(
@@ -140,7 +161,7 @@ final class SetupWorld {
   }
 
   List<RunResumer.Finding> settle() throws InterruptedException {
-    nodes.fault((_, _) -> null);
+    watcher = _ -> {};
     try (PlanApplier applier = PlanApplier.begin(context(), "test")) {
       return applier.settle(new StopSignal()).getFirst().findings();
     }
@@ -149,12 +170,12 @@ final class SetupWorld {
   /** Kills the run when a subcommand is run for the n-th time. */
   void killedAt(String verb, int time) {
     var seen = new AtomicInteger();
-    nodes.fault((_, task) -> {
-      if (task.command().contains(verb) && seen.incrementAndGet() == time) {
-        throw new IllegalStateException("killed");
-      }
-      return null;
-    });
+    watcher =
+        words -> {
+          if (words.contains(verb) && seen.incrementAndGet() == time) {
+            throw new IllegalStateException("killed");
+          }
+        };
     assertThatThrownBy(this::apply).hasMessageContaining("killed");
   }
 
