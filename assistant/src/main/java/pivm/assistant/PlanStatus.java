@@ -135,6 +135,9 @@ final class PlanStatus {
     lines.add(storedPlan.resultText());
     lines.addAll(timers);
     lines.addAll(new NextSteps(context).done(storedPlan.orders()));
+    if (storedPlan.orders().stream().anyMatch(order -> order.is(Action.EXEC))) {
+      lines.add("Its output: read_untrusted output " + storedPlan.id());
+    }
     if (canUndo(storedPlan)) {
       lines.add("Undo: plan_task undo " + storedPlan.id());
     }
@@ -177,6 +180,7 @@ final class PlanStatus {
     // Undoing a snapshot would delete it instead of rolling back to it.
     return storedPlan.progress().runs().size() == 1
         && !storedPlan.order().is(Action.SNAPSHOT)
+        && !storedPlan.order().is(Action.EXEC)
         && !storedPlan.order().isOnlyScripts()
         && context.manager().ask(RunQueries.one(storedPlan.run())).map(this::canUndo).orElse(false);
   }

@@ -15,6 +15,7 @@ import pivm.cli.terminal.CommandEntry;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.DryRunEnded;
+import pivm.cli.terminal.GuestExit;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -43,6 +44,8 @@ public final class CommandLineInterface {
   /** The filter that {@link #shell} writes to; null if there is none. */
   private final @Nullable AssistantShell assistant;
 
+  private int guestExit;
+
   public CommandLineInterface(CommandEnvironment shell) {
     this(shell, null);
   }
@@ -52,9 +55,15 @@ public final class CommandLineInterface {
     this.assistant = assistant;
   }
 
+  /** Runs a command line, and returns the process's exit code, which may be a guest's. */
+  public int status(String... args) {
+    ExitCode exit = run(args);
+    return guestExit == 0 ? exit.code() : guestExit;
+  }
+
   /** Runs a command line. Never throws an exception. */
   public ExitCode run(String... args) {
-    boolean debug = Arrays.asList(args).contains("--debug");
+    boolean debug = CommandParser.own(Arrays.asList(args)).contains("--debug");
     ExitCode exit;
     if (marksOthersText(args)) {
       try (var marking = new AssistantShell(shell)) {
@@ -190,7 +199,7 @@ public final class CommandLineInterface {
       return args;
     }
     var words = new ArrayList<>(args.subList(at, args.size()));
-    words.addAll(args.subList(0, at));
+    words.addAll(CommandParser.own(words).size(), args.subList(0, at));
     return words;
   }
 
@@ -210,7 +219,8 @@ public final class CommandLineInterface {
   }
 
   private static boolean asksForHelp(List<String> words) {
-    return words.contains("--help") || words.contains("-h");
+    List<String> own = CommandParser.own(words);
+    return own.contains("--help") || own.contains("-h");
   }
 
   private ExitCode run(CommandEntry entry, List<String> args)
@@ -229,6 +239,9 @@ public final class CommandLineInterface {
     if (!call.parsed().has(CommandOptions.ALL_CLUSTERS)) {
       try {
         return AssistantCommands.run(entry.name(), parser.command(), call);
+      } catch (GuestExit ended) {
+        guestExit = ended.code();
+        return guestExit == 0 ? ExitCode.DONE : ExitCode.FAILED;
       } catch (DryRunEnded shown) {
         return shown.exit();
       } catch (IOException | RuntimeException failure) {

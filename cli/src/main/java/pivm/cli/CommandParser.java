@@ -58,14 +58,15 @@ final class CommandParser {
             null);
       }
     }
+    List<String> own = options.takesCommand() ? own(args) : args;
     ParsedArguments parsed;
     try {
       parsed =
           new ParsedArguments(
               entry.name(),
               line.parseArgs(
-                  withFields(ProxmoxArguments.translate(entry.name(), args))
-                      .toArray(String[]::new)));
+                  withFields(ProxmoxArguments.translate(entry.name(), own)).toArray(String[]::new)),
+              args.subList(Math.min(own.size() + 1, args.size()), args.size()));
     } catch (ParameterException wrong) {
       throw usage(sentence(wrong), wrong);
     }
@@ -74,6 +75,11 @@ final class CommandParser {
       throw usage(fault, null);
     }
     return parsed;
+  }
+
+  /** Returns the words before {@code --}. The others may be a guest's command and its options. */
+  static List<String> own(List<String> words) {
+    return words.contains("--") ? words.subList(0, words.indexOf("--")) : words;
   }
 
   /** Parses those arguments of another command that this one has too. */
@@ -130,6 +136,9 @@ final class CommandParser {
       return "too many arguments: " + word;
     }
     String name = word.replaceFirst("=.*", "");
+    if (options.takesCommand() && !name.startsWith("--")) {
+      return "there is no option " + name + "; put -- before the command";
+    }
     String instead = new Synonyms().option(name, entry.name());
     return "there is no option "
         + name

@@ -13,7 +13,7 @@ public final class Main {
     if (mayConnect(args)) {
       TlsConnector.warmUp();
     }
-    int code = new CommandLineInterface(CommandEnvironment.ofProcess()).run(args).code();
+    int code = new CommandLineInterface(CommandEnvironment.ofProcess()).status(args);
     InterruptHandler.commandEnded();
     // A login has a thread; without one, its classes needn't be loaded.
     if (Thread.activeCount() > 1) {

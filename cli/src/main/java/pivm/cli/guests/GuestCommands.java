@@ -164,6 +164,17 @@ public final class GuestCommands {
   private static List<CommandEntry> others(FollowedCluster followed) {
     return List.of(
         CommandEntry.of(
+            "guest exec",
+            "run a command in guests, after a snapshot",
+            "Runs it as root, and says which services it has broken. For one guest, the input, output and exit code are the command's. Several guests run in parallel, and equal outputs are shown once. A command is never repeated.",
+            () -> new GuestExecCommand(followed),
+            "pivm guest exec wiki -- systemctl restart nginx",
+            "commands within half an hour share the snapshot",
+            "pivm guest exec tag:web --no-snapshot -- df -h /",
+            "only look",
+            "pivm guest exec tag:web --script rotate-key.sh --one-by-one",
+            "stop at the first guest where it fails or breaks something"),
+        CommandEntry.of(
             "guest console",
             "open a guest's console",
             "Opens the console when run on the guest's node. Elsewhere, it prints the address of the console in"

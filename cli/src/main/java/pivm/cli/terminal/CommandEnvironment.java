@@ -78,6 +78,20 @@ public record CommandEnvironment(
         directory, home, shipped, environment, in, nowhere, nowhere, terminal);
   }
 
+  /** Returns an environment that leaves standard output to somebody else. */
+  public CommandEnvironment onStandardError() {
+    var screen =
+        new Terminal(
+            terminal.in(),
+            terminal.err(),
+            terminal.err(),
+            terminal.width(),
+            terminal.colour(),
+            terminal.unicode(),
+            terminal.moves());
+    return new CommandEnvironment(directory, home, shipped, environment, in, err, err, screen);
+  }
+
   /** Replaces the working directory. */
   public CommandEnvironment in(Path folder) {
     return new CommandEnvironment(folder, home, shipped, environment, in, out, err, terminal);

@@ -27,6 +27,7 @@ public final class CommandOptions {
   private String label = "";
   private int least;
   private int most;
+  private boolean takesCommand;
   private Predicate<String> fields = _ -> false;
 
   /**
@@ -133,6 +134,16 @@ public final class CommandOptions {
       return label.replaceFirst(" \\[.*", "") + " is missing";
     }
     return parameters.size() > most ? "too many arguments: " + parameters.get(most) : null;
+  }
+
+  /** Leaves the words after {@code --} exactly as they are, as a command for a guest. */
+  public CommandOptions guestCommand() {
+    takesCommand = true;
+    return this;
+  }
+
+  public boolean takesCommand() {
+    return takesCommand;
   }
 
   /** Names the fields that {@code FIELD=VALUE} takes, so that they also work as options. */

@@ -39,7 +39,14 @@ public final class ParsedArguments {
   private final String command;
   private final ParseResult result;
 
+  private final List<String> guestCommand;
+
   public ParsedArguments(String command, ParseResult result) {
+    this(command, result, List.of());
+  }
+
+  public ParsedArguments(String command, ParseResult result, List<String> guestCommand) {
+    this.guestCommand = List.copyOf(guestCommand);
     this.command = command;
     this.result = result;
   }
@@ -70,7 +77,16 @@ public final class ParsedArguments {
                 line.append(' ').append(name).append('=').append(NodeCommand.quoted(value)));
       }
     }
+    if (!guestCommand.isEmpty()) {
+      line.append(" --");
+      guestCommand.forEach(word -> line.append(' ').append(NodeCommand.quoted(word)));
+    }
     return line.toString();
+  }
+
+  /** Returns the words after {@code --}; see {@link CommandOptions#guestCommand}. */
+  public List<String> guestCommand() {
+    return guestCommand;
   }
 
   /** True if the command has an option, whether or not it was given. */

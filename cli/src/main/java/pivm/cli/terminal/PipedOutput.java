@@ -10,14 +10,14 @@ import java.nio.file.Path;
  * Wraps standard output when it is piped to a program that may stop reading, such as {@code head}.
  * If the program does stop, the command continues normally; any other write failure is an error.
  */
-final class PipedOutput extends FilterOutputStream {
+public final class PipedOutput extends FilterOutputStream {
   private static final Path OUTPUT = Path.of("/dev/fd/1");
 
   // See inode(7).
   private static final int FILE_TYPE = 0170000;
   private static final int PIPE = 0010000;
 
-  private boolean left;
+  private static volatile boolean left;
 
   PipedOutput(OutputStream to) {
     super(to);
@@ -41,6 +41,11 @@ final class PipedOutput extends FilterOutputStream {
       }
       left = true;
     }
+  }
+
+  /** True once nobody reads this process's standard output any more. */
+  public static boolean isLeft() {
+    return left;
   }
 
   private static boolean isPipe() throws IOException {

@@ -18,9 +18,12 @@ import pivm.engine.request.Request;
 /** The search's tables are complete, and their lines work. */
 class TablesTest {
 
-  /** These stop the whole cluster or need a second one; their own tests kill and repeat them. */
+  /**
+   * These stop the whole cluster, need a second one, or are commands, which no resume may finish;
+   * their own tests kill and repeat them.
+   */
   private static final List<String> LEFT_OUT =
-      List.of("Rebuild", "ShutDownCluster", "StartCluster");
+      List.of("Rebuild", "ShutDownCluster", "StartCluster", "EXEC", "RESTART_UNIT");
 
   @Test
   void everyActionRequestAndKindTakesPart() {

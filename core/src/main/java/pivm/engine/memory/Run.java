@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeAction;
@@ -272,6 +273,12 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
   public List<StepId> planned() {
     JournalRecord.RunStarted start = started();
     return start == null ? List.of() : start.steps();
+  }
+
+  /** True if it was to run a command in guests. */
+  public boolean isOfCommand() {
+    return planned().stream().anyMatch(step -> step.is(CommandRun.class))
+        || steps().stream().anyMatch(step -> step.operation() instanceof CommandRun);
   }
 
   /** Returns the plan's steps that haven't succeeded. */

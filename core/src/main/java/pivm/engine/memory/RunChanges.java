@@ -19,6 +19,7 @@ import pivm.engine.kinds.datacenter.access.DeletedPermissions;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.CallFacts;
+import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.GuestFileOperation;
@@ -135,6 +136,8 @@ public record RunChanges(
                             failed)));
         case ObjectOperation write when objects.containsKey(write.subject()) -> {}
         case GuestFileOperation.PutFile _ -> {}
+        // An undo after a look means the change before it.
+        case CommandRun look when !look.snapshot() -> {}
         case Work work
             when work instanceof ContainerImageOperation
                 || work instanceof GuestFileOperation.SetRawLines -> {

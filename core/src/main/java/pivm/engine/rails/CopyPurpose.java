@@ -14,6 +14,8 @@ public enum CopyPurpose {
   CHANGE("a change", "the change"),
   /** A change of software, which may also convert the guest's data. */
   UPDATE("the update", "the update"),
+  /** One command in the guest, or a series of them. */
+  COMMAND("a command", "the command"),
   /** An update that changed no package. */
   EMPTY_UPDATE("the empty update", "the check for updates"),
   /** Earlier releases wrote the same words before changes and before updates. */
@@ -28,10 +30,18 @@ public enum CopyPurpose {
   }
 
   public static CopyPurpose of(List<Step> changes) {
+    if (changes.stream().anyMatch(Step::isCommand)) {
+      return COMMAND;
+    }
     return changes.stream().anyMatch(CopyPurpose::installs) ? UPDATE : CHANGE;
   }
 
-  public static boolean installs(Step step) {
+  /** True if a step may change any of its guest's files. */
+  public static boolean worksInside(Step step) {
+    return installs(step) || step.isCommand();
+  }
+
+  private static boolean installs(Step step) {
     return step.operation() instanceof PatchOperation.Upgrading
         || step.operation() instanceof SetupOperation
         || step.operation() instanceof ContainerImageOperation.ReplaceRoot;

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.ImageSource;
 import pivm.engine.model.manifest.SecretVariables;
+import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.DrainOperation;
@@ -198,6 +199,7 @@ final class ScriptCommands {
           "start guest " + upgrade.vmid() + " for its update, and shut it down again";
       case PatchOperation.Restarting restart ->
           "find out whether guest " + restart.vmid() + " needs a restart";
+      case CommandRun run -> "run the command in guest " + run.vmid();
       case PowerOperation.BeginShutdown _ -> "record which guests run, for pivm cluster start";
       case PowerOperation.EndStart _ -> "close the record of the shutdown";
       case Operation.Call _,

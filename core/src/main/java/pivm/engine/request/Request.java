@@ -106,7 +106,12 @@ public sealed interface Request {
 
   /** True if entries may have to be updated afterwards, or the next apply would revert it. */
   default boolean outdatesEntries() {
-    return this instanceof Act || this instanceof Undo;
+    return (this instanceof Act && commanding() == null) || this instanceof Undo;
+  }
+
+  /** Returns the action of a request that runs a command in guests; null for any other. */
+  default GuestActionPlanner.@Nullable Commanding commanding() {
+    return this instanceof Act(_, GuestActionPlanner.Commanding command, _) ? command : null;
   }
 
   /** True if its plan ignores some declared fields, so that an empty one doesn't mean "in sync". */

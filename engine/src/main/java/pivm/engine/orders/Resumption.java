@@ -131,7 +131,8 @@ public final class Resumption {
   /** Returns the newest request to take up; null if there is none. */
   private @Nullable OpenRequest latest() throws InterruptedException {
     try (Store.Held _ = turn()) {
-      String last = String.join("", new History(manager.context().store()).names(1));
+      Run newest = new History(manager.context().store()).latestChange();
+      String last = newest == null ? "" : newest.id();
       return requests().owed(Duty.class).reversed().stream()
           .filter(one ->
               !tried.contains(one.open().plan())

@@ -19,6 +19,7 @@ import pivm.engine.model.action.Parameter;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.VolumeName;
+import pivm.engine.model.operation.GuestCommand;
 import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.rails.move.StayingGuests;
@@ -81,6 +82,14 @@ public final class ActionRequests {
       case SHUTDOWN -> new Request.Act(guests, new GuestActionPlanner.Shutdown(seconds(details)));
       case RESTART -> new Request.Act(guests, new GuestActionPlanner.Reboot(seconds(details)));
       case UNLOCK -> new Request.Act(guests, new GuestActionPlanner.Unlock());
+      case EXEC ->
+          new Request.Act(
+              guests,
+              new GuestActionPlanner.Exec(
+                  GuestCommand.ofLine(details.value(Parameter.COMMAND)), true, null));
+      case RESTART_UNIT ->
+          new Request.Act(
+              guests, new GuestActionPlanner.RestartUnit(details.value(Parameter.UNIT)));
       case POWER_OFF -> new Request.Act(guests, new GuestActionPlanner.Stop());
       case SNAPSHOT ->
           new Request.Act(

@@ -17,9 +17,11 @@ import pivm.engine.connect.NodeAccess;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.sdn.SdnCommit;
+import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manifests.Stores;
 import pivm.engine.manifests.UserFiles;
 import pivm.engine.manifests.Workspace;
+import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.FileSystemGrowth;
 import pivm.engine.model.operation.FirewallOperation;
@@ -75,12 +77,15 @@ import pivm.engine.run.lock.ClusterLock;
 import pivm.engine.run.settle.GuestUnlocker;
 import pivm.engine.run.work.OperationWorker;
 import pivm.engine.run.work.OperationWorkers;
+import pivm.engine.run.workers.command.CommandClient;
+import pivm.engine.run.workers.command.CommandWorker;
 import pivm.engine.run.workers.filesystem.FileSystemWorker;
 import pivm.engine.run.workers.firewall.ClusterProbes;
 import pivm.engine.run.workers.firewall.FirewallWorker;
 import pivm.engine.run.workers.firstboot.DueSetups;
 import pivm.engine.run.workers.firstboot.SetupWorker;
 import pivm.engine.run.workers.guestfile.GuestFileWorker;
+import pivm.engine.run.workers.health.GuestHealthChecks;
 import pivm.engine.run.workers.health.HealthWorker;
 import pivm.engine.run.workers.network.NetworkWorker;
 import pivm.engine.run.workers.oci.ContainerImages;
@@ -101,6 +106,9 @@ import pivm.proxmox.command.NodeShell;
 public final class ClusterParts {
   private static final int STEPS_IN_TOTAL = 32;
 
+  /** sshd allows ten sessions on one connection. */
+  private static final int COMMANDS_ON_NODE = 8;
+
   private final Workspace workspace;
   private final PipelineContext context;
   private final ImageParts images;
@@ -113,6 +121,7 @@ public final class ClusterParts {
   private final NodeMaintenance maintenance;
   private final ClusterPower power;
   private final ClusterLock lock;
+  private final CommandWorker commands;
   private final boolean rebuilds;
   private final List<PlannedKind> kinds;
 
@@ -247,6 +256,21 @@ public final class ClusterParts {
     workers.put(
         SdnCommit.KIND,
         new SdnWorker(networks.networks(), connection.hasRoot(), declared::guests, shell, fromGit));
+    this.commands =
+        new CommandWorker(
+            connection.guests(TimeSource.system()),
+            () ->
+                GuestHealthChecks.allowedBy(
+                    connection.observer().outline().rights(),
+                    fromGit,
+                    connection.proxmox(),
+                    connection.observer(),
+                    shell,
+                    TimeSource.system()),
+            caller.actor(),
+            null,
+            null);
+    workers.put(CommandRun.KIND, commands);
     kinds.forEach(kind -> workers.put(kind.kind().object(), kind.worker()));
     BaseStore base = FolderBase.open(workspace, store);
     this.context =
@@ -320,6 +344,9 @@ public final class ClusterParts {
           case Request.UpdateContainers _, Request.UpdateVms _, Request.UpdateAll _
               when workspace.option("--parallel") == null ->
               declared.of(ResourceKinds.CONTAINER_UPDATES).parallel();
+          case Request.Act(_, GuestActionPlanner.Commanding command, _)
+              when !command.snapshot() && workspace.option("--parallel") == null ->
+              COMMANDS_ON_NODE;
           default -> context.settings().limits().perNode();
         };
     return context.settings().limits().withParallelism(perNode, Math.max(perNode, STEPS_IN_TOTAL));
@@ -380,6 +407,17 @@ public final class ClusterParts {
     workers.put(
         HostOperation.KIND,
         hostUpdate.worker(UpdateParts.continuation(workspace, "all"), context.policy()));
+    return context.withWorkers(new OperationWorkers(workers));
+  }
+
+  /** Does the same for a request that may run a command, whose results go to a client. */
+  public PipelineContext context(Request request, @Nullable CommandClient client) {
+    GuestActionPlanner.Commanding command = request.commanding();
+    if (command == null) {
+      return context(request);
+    }
+    var workers = new HashMap<>(context.services().workers().byKind());
+    workers.put(CommandRun.KIND, commands.of(command, client));
     return context.withWorkers(new OperationWorkers(workers));
   }
 

@@ -13,6 +13,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
@@ -40,6 +41,7 @@ import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
+import pivm.proxmox.config.SecretText;
 
 /**
  * Handles users' answers to the questions about a plan, whichever interface they come from. It
@@ -91,11 +93,15 @@ public final class PlanApprovals {
     }
     Instant now = context.time().now();
     Order order = Order.of(prepared.request());
-    new PlanRecords(context.store())
-        .keep(
-            PlanRecord.of(
-                planned.plan().id(), order, List.of(order), workspace, context.actor(), "", now));
     List<Question> open = planned.reviewed().openConfirmations();
+    GuestActionPlanner.Commanding action = prepared.request().commanding();
+    // A command may hold a secret, so it is only stored for somebody to approve.
+    if (action == null || !(open.isEmpty() || SecretText.isInFile(action.command().text()))) {
+      new PlanRecords(context.store())
+          .keep(
+              PlanRecord.of(
+                  planned.plan().id(), order, List.of(order), workspace, context.actor(), "", now));
+    }
     if (!open.isEmpty()) {
       store.asked(open, now);
     }
@@ -446,6 +452,14 @@ public final class PlanApprovals {
             .collect(Collectors.toSet());
     if (!taken.isEmpty()) {
       new TakenApprovals(context.store()).giveBackUnused(begun);
+    }
+    taken = List.of();
+  }
+
+  /** Gives back none of the approvals, for a run that lets other runs take theirs. */
+  public void useUp() {
+    if (!taken.isEmpty()) {
+      new TakenApprovals(context.store()).take(List.of());
     }
     taken = List.of();
   }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
@@ -208,27 +209,28 @@ public final class RequestPlanner {
   private PreparedPlan act(Request.Act request, PlanApprovals answers) throws InterruptedException {
     SortedSet<Integer> vmids = request.vmids();
     var settled = new ArrayList<String>();
+    BiFunction<Inventory, DesiredState, Plan> make =
+        (inventory, all) -> {
+          settled.clear();
+          var plans = new ArrayList<Plan>();
+          for (int vmid : vmids) {
+            ObservedGuest guest = NamedGuest.in(inventory, vmid);
+            String reason = request.action().settled(guest, inventory);
+            if (reason != null) {
+              settled.add(reason);
+            }
+            plans.add(plan(request.action(), guest, inventory));
+          }
+          return new RunOptionSteps(runOptions(request.manner()), all, inventory)
+              .in(plans.size() == 1 ? plans.getFirst() : Planner.together(plans));
+        };
+    GuestActionPlanner.Commanding command = request.commanding();
     PlanningResult planned =
-        pipeline
-            .with(firewall.following().and(names(request)))
-            .planDirectly(
-                declared.guests(),
-                vmids,
-                (inventory, all) -> {
-                  settled.clear();
-                  var plans = new ArrayList<Plan>();
-                  for (int vmid : vmids) {
-                    ObservedGuest guest = NamedGuest.in(inventory, vmid);
-                    String reason = request.action().settled(guest, inventory);
-                    if (reason != null) {
-                      settled.add(reason);
-                    }
-                    plans.add(plan(request.action(), guest, inventory));
-                  }
-                  return new RunOptionSteps(runOptions(request.manner()), all, inventory)
-                      .in(plans.size() == 1 ? plans.getFirst() : Planner.together(plans));
-                },
-                answers.with(vmids));
+        command != null && !command.snapshot()
+            ? pipeline.planInside(declared.guests(), vmids, make, answers.with(vmids))
+            : pipeline
+                .with(firewall.following().and(names(request)))
+                .planDirectly(declared.guests(), vmids, make, answers.with(vmids));
     PlanRenewal renewal = holds(vmids, request.rollbackTarget());
     return PreparedPlan.of(request, planned, renewal).remarking(settled);
   }

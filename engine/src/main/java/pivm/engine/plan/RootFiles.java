@@ -6,11 +6,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.collection.DeclaredContent;
 import pivm.engine.kinds.collection.NodeSystems;
 import pivm.engine.kinds.datacenter.system.SystemRows;
+import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manifests.UserFiles;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.FileRole;
@@ -42,6 +44,9 @@ final class RootFiles {
   static PreparedPlan addTo(PreparedPlan prepared, Workspace workspace, NodeSystems systems) {
     var files = new RootFiles(workspace, systems);
     prepared.planned().plan().steps().forEach(files::read);
+    Optional.ofNullable(prepared.request().commanding())
+        .map(GuestActionPlanner.Commanding::command)
+        .ifPresent(command -> files.contents.put(command.digest(), command.bytes()));
     return files.contents.isEmpty()
         ? prepared
         : prepared.with(prepared.planned().withTexts(files.contents));

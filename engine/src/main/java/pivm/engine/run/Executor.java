@@ -28,6 +28,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.run.follow.RunWaits;
+import pivm.engine.run.history.CommandProcess;
 import pivm.engine.run.history.History;
 import pivm.engine.run.lock.WorkThreads;
 import pivm.engine.run.progress.RunEvent;
@@ -140,6 +141,9 @@ public final class Executor {
               plan.plan().changes().stream().map(Change::summary).toList(),
               ids));
       Optional.ofNullable(cause.request()).ifPresent(recorder::write);
+      if (plan.plan().hasStep(Step::isCommand)) {
+        recorder.write(CommandProcess.mark(recorder.now()));
+      }
       recordPreflights();
       recorder.publish(
           new RunEvent.RunStarted(
@@ -276,6 +280,7 @@ public final class Executor {
       boolean finding =
           result.status() == StepStatus.FAILED
               && (end.step().has(WorkDescription.Trait.ONLY_TESTS)
+                  || end.step().isCommand()
                   || end.step().operation() instanceof DrainOperation.OfGuest);
       failures += result.counts() && !finding ? 1 : 0;
       openEnds |= result.status() == StepStatus.UNSETTLED;

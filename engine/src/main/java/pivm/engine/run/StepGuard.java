@@ -21,6 +21,14 @@ public interface StepGuard {
    */
   List<Verdict> check(Step step, String node, @Nullable ObservedGuest guest);
 
+  /**
+   * Returns a step's guest as the review saw it, if that is too recent to be worth reading again;
+   * otherwise null.
+   */
+  default @Nullable ObservedGuest justReviewed(Step step) {
+    return null;
+  }
+
   /** Returns the connection for a step's writes below {@code /access}; null if it may send none. */
   default @Nullable Proxmox accessSender(Step step) {
     return null;

@@ -98,7 +98,8 @@ final class WorkRunner {
       if (work.has(WorkDescription.Trait.WITHOUT_GUEST)) {
         guest = parts.guests().find(step.vmid());
       } else if (step.onGuest()) {
-        guest = parts.guests().find(step.vmid());
+        guest = context.guard().justReviewed(step);
+        guest = guest == null ? parts.guests().find(step.vmid()) : guest;
         if (guest == null) {
           return StepAttempt.refused("guest " + step.vmid() + " no longer exists; plan again");
         }
@@ -148,7 +149,7 @@ final class WorkRunner {
   }
 
   private @Nullable String refused(Step step, String node, @Nullable ObservedGuest guest) {
-    if (!context.lock().valid()) {
+    if (!step.isCommand() && !context.lock().valid()) {
       return LockedProxmox.LOST;
     }
     for (Verdict verdict : context.guard().check(step, node, guest)) {

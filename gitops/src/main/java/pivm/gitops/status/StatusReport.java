@@ -163,7 +163,7 @@ public record StatusReport(
         throws InterruptedException {
       var store = cluster.context().store();
       Instant now = cluster.time().now();
-      Run last = new History(store).before(null).findFirst().orElse(null);
+      Run last = new History(store).latestChange();
       List<String> ended = new ScheduledPlans(store).unsuccessful(now);
       List<String> waiting = new ArrayList<>(InterruptedPlans.ALL_WORK.answer(cluster, viewer));
       waiting.addAll(new ScheduledPlans(store).lines(local));

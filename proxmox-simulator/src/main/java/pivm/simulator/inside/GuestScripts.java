@@ -1,6 +1,5 @@
 package pivm.simulator.inside;
 
-import pivm.simulator.state.LookScript;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -8,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.simulator.state.ContainerSystem;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.GuestFile;
+import pivm.simulator.state.LookScript;
 import pivm.simulator.state.UpgradeScript;
 
 /** PIVM's scripts, which get the answer that a real system would give. */
@@ -41,6 +41,9 @@ final class GuestScripts {
       case "pivm-grow" -> () -> grow(text);
       case "pivm-stop" -> () -> stop(Long.parseLong(words.getFirst()));
       case "pivm-stage" -> () -> stage(words.getFirst());
+      case "pivm-script" -> ShellScript.onInput(process, words);
+      case "pivm-restart" ->
+          Programs.of(process, List.of("systemctl", "restart", words.getFirst()));
       case "pivm-staged" -> staged(words);
       default -> null;
     };

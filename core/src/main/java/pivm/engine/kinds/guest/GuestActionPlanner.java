@@ -4,6 +4,7 @@ import static pivm.engine.model.plan.ChangeEffect.LIVE;
 import static pivm.engine.model.plan.ChangeEffect.NONE;
 import static pivm.engine.model.plan.ChangeEffect.RESTART;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -22,12 +23,15 @@ import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.GuestSetup;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.CommandRun;
+import pivm.engine.model.operation.GuestCommand;
 import pivm.engine.model.operation.LockRemoval;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.RequestedFields;
@@ -300,6 +304,80 @@ public sealed interface GuestActionPlanner {
           effect,
           "the guest reads it from its cloud-init drive at its next boot");
       return ChangeAction.CHANGE;
+    }
+  }
+
+  /** Runs a command as root in the guest. */
+  sealed interface Commanding extends GuestActionPlanner {
+    GuestCommand command();
+
+    /** True if the guest gets a safety copy first. */
+    boolean snapshot();
+
+    /** How long the command may take; null for no limit. */
+    @Nullable Duration limit();
+
+    @Override
+    default ChangeAction steps(ActionSteps plan) {
+      String shown = command().shown();
+      var run =
+          new CommandRun(plan.type, plan.vmid, shown, command().digest(), snapshot(), false, null);
+      plan.add("command", run, NONE);
+      plan.fields.add(FieldChange.ofCommand(shown));
+      return ChangeAction.CHANGE;
+    }
+
+    @Override
+    default @Nullable Obstacle obstacle(ObservedGuest guest, Inventory inventory) {
+      if (guest.power() == PowerState.STOPPED && !guest.template()) {
+        return needsStart(guest, "it is stopped");
+      }
+      return GuestActionPlanner.super.obstacle(guest, inventory);
+    }
+
+    @Override
+    default @Nullable String problem(ObservedGuest guest, Inventory inventory) {
+      if (!inventory.online(guest.node())) {
+        return "its node " + guest.node() + " is offline";
+      }
+      if (!guest.running()) {
+        return guest.template() ? "it is a template" : "it is " + guest.power().word();
+      }
+      return guest.type() == GuestType.QEMU
+              && guest.config() != null
+              && !GuestAgent.on(guest.config())
+          ? "commands need its guest agent, which is disabled; add \"options\": {\"agent\": 1},"
+              + " and install qemu-guest-agent in the VM"
+          : null;
+    }
+  }
+
+  /** Any command. */
+  record Exec(GuestCommand command, boolean snapshot, @Nullable Duration limit)
+      implements Commanding {}
+
+  /** The one command for those who may not give their own. */
+  record RestartUnit(String unit) implements Commanding {
+    /**
+     * @throws IllegalArgumentException if that can't be the name of a service
+     */
+    public RestartUnit {
+      var _ = GuestCommand.restarting(unit);
+    }
+
+    @Override
+    public GuestCommand command() {
+      return GuestCommand.restarting(unit);
+    }
+
+    @Override
+    public boolean snapshot() {
+      return false;
+    }
+
+    @Override
+    public Duration limit() {
+      return Duration.ofMinutes(5);
     }
   }
 

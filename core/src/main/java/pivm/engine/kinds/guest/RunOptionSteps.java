@@ -14,6 +14,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.FileSystemGrowth;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.Operation;
@@ -35,6 +36,9 @@ public record RunOptionSteps(RunOptions runOptions, DesiredState declared, Inven
 
   /** Returns the plan with the extra steps, or the unchanged plan if there is nothing to add. */
   public Plan in(Plan plan) {
+    if (plan.hasStep(Step::isCommand)) {
+      return commands(plan);
+    }
     Plan grown = runOptions.growFileSystems() ? withFileSystems(plan) : plan;
     return runOptions.oneByOne() ? oneByOne(grown) : grown;
   }
@@ -55,6 +59,26 @@ public record RunOptionSteps(RunOptions runOptions, DesiredState declared, Inven
     changes.removeIf(one -> concerns(one, vmid));
     changes.add(Change.of(vm, ChangeAction.CHANGE, "declared", fields, List.of()));
     return Planner.revised(plan, changes, steps);
+  }
+
+  /**
+   * A command that is only for a look isn't watched, since that takes longer than most looks.
+   * Commands get a later stage, so that they don't begin while the run still needs its locks for a
+   * snapshot.
+   */
+  private Plan commands(Plan plan) {
+    List<Step> steps = new ArrayList<>();
+    for (Step step : plan.steps()) {
+      var run = (CommandRun) step.operation();
+      DesiredGuest entry = declared.guest(run.vmid());
+      Step next =
+          run.snapshot() || runOptions.oneByOne()
+              ? step.with(run.watching(entry == null ? null : entry.health()))
+              : step;
+      boolean follows = runOptions.oneByOne() && !steps.isEmpty();
+      steps.add((follows ? next.alsoAfter(List.of(steps.getLast().id())) : next).inStage(1));
+    }
+    return Planner.revised(plan, plan.changes(), steps);
   }
 
   private static FieldChange enlarged(String disk) {

@@ -19,6 +19,7 @@ import pivm.engine.kinds.datacenter.node.NodeRows;
 import pivm.engine.memory.observed.ObservedChange.Field;
 import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.FirewallOperation;
@@ -119,7 +120,7 @@ final class OperationEffects {
       case GuestFileOperation.SetRawLines _ -> guest(vmid, GuestConfig.RAW);
       case SetupHandOver _, SetupTakeBack _, SetupSeal _, SetupOperation _ ->
           guest(vmid, "cicustom|" + POWER);
-      case PatchOperation _ -> guest(vmid, POWER);
+      case PatchOperation _, CommandRun _ -> guest(vmid, POWER);
       case VolumeDeletion deletion ->
           (_, field) -> field.to() == null && deletion.volume().equals(field.from());
       case DrainOperation.OfGuest _ -> guest(vmid, "node|" + POWER + "|" + DISKS);

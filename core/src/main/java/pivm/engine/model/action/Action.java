@@ -99,6 +99,15 @@ public enum Action {
               "after an interrupted backup")
           .needs("VM.Config.Options")
           .is(ON_TEMPLATES, NEEDS_SHELL)),
+  /** Runs any command as root, which the page doesn't offer. */
+  EXEC(
+      on(Target.GUESTS, Parameter.COMMAND)
+          .task("exec")
+          .needs("VM.Console", "VM.GuestAgent.Unrestricted")
+          .is(ONE_BY_ONE)
+          .wayBack(
+              "No undo takes a command back. To lose all changes since its snapshot: plan_task roll_back NAME")),
+  RESTART_UNIT(on(Target.GUEST, Parameter.UNIT).needs("VM.Console", "VM.GuestAgent.Unrestricted")),
   /** Takes a node out of service. */
   EMPTY_NODE(
       on(Target.NODE)

@@ -19,6 +19,9 @@ public enum Parameter {
   NEW_VMID("VMID", "as", "new VMID", false),
   DISK("Disk", "disk", "a disk: scsi0, rootfs", true),
   DISK_STORAGE("Storage", "to", "a storage", true),
+  COMMAND("Command", "command", "a shell script", true),
+  /** A service of systemd or OpenRC, or {@code docker:NAME}. */
+  UNIT("Unit", "", "a service", true),
   /** The seconds that a guest is given to shut down. Only commands offer it. */
   TIMEOUT("Timeout", "", "", false),
   /** Present if an update also includes the running VMs that the manifest leaves out. */

@@ -13,6 +13,7 @@ import pivm.proxmox.GuestType;
  */
 public sealed interface Work extends Operation
     permits CloudInitWork,
+        CommandRun,
         ContainerImageOperation,
         DrainOperation,
         FileSystemGrowth,

@@ -33,6 +33,7 @@ public record FieldChange(
   private static final int LONGEST = 60;
   private static final String PACKAGES = "packages";
   private static final String UPGRADED = "upgraded";
+  private static final String RUN = "run";
   private static final String KEPT = "manual_changes: keep";
   private static final String HIDDEN = "Proxmox doesn't show the present value";
   private static final Set<String> FREE_TEXT = Set.of("description", "comment", "url");
@@ -64,6 +65,15 @@ public record FieldChange(
   /** Upgrades a guest's packages. */
   public static FieldChange ofUpgrade(ChangeEffect effect, String system) {
     return new FieldChange(PACKAGES, "as installed", UPGRADED, effect, system);
+  }
+
+  /** Runs a command in a guest. */
+  public static FieldChange ofCommand(String shown) {
+    return new FieldChange(RUN, null, shown);
+  }
+
+  public boolean isCommand() {
+    return path.equals(RUN);
   }
 
   public boolean isUpgrade() {
@@ -145,6 +155,9 @@ public record FieldChange(
     if (FirewallDiff.has(this)) {
       return FirewallDiff.brief(this);
     }
+    if (isCommand()) {
+      return sentence();
+    }
     if (path.equals("snapshot") && (from == null) != (to == null)) {
       return to == null ? "delete snapshot " + from : "new snapshot " + to;
     }
@@ -202,6 +215,9 @@ public record FieldChange(
   public String sentence() {
     if (FirewallDiff.has(this)) {
       return FirewallDiff.brief(this);
+    }
+    if (isCommand()) {
+      return RUN + ": " + to;
     }
     return withPath(
         (from == null ? "none" : to == null ? recorded(from) : from)

@@ -8,6 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.operation.WorkDescription;
@@ -99,6 +100,11 @@ public record Step(
   /** True if the step's operation is work with the given trait. */
   public boolean has(WorkDescription.Trait trait) {
     return operation instanceof Work work && work.has(trait);
+  }
+
+  /** True if the step runs somebody's command in its guest. */
+  public boolean isCommand() {
+    return operation instanceof CommandRun;
   }
 
   /** True if the step may start or restart its guest. */

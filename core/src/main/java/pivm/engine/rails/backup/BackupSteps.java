@@ -94,7 +94,7 @@ final class BackupSteps {
             + others,
         new Protection(
             Substitute.RECENT_BACKUP,
-            others.isEmpty() && changes.stream().noneMatch(CopyPurpose::installs)
+            others.isEmpty() && changes.stream().noneMatch(CopyPurpose::worksInside)
                 ? ""
                 : why
                     + "; the way back is a backup that is "
@@ -154,7 +154,7 @@ final class BackupSteps {
       return keepsVolumes();
     }
     boolean image = step.operation() instanceof ContainerImageOperation.ReplaceRoot;
-    return CopyPurpose.installs(step)
+    return CopyPurpose.worksInside(step)
         && !disk.equals(GuestDisk.system(guest))
         && ((!disk.belongsTo(vmid) && !image)
             || (isAccepted() && safeguards.mayRest(step, permission(), UNPROTECTED, request)));
@@ -171,7 +171,7 @@ final class BackupSteps {
 
   private String notCovered() {
     List<String> keys = GuestDisk.keys(guest, disk -> !disk.inBackup());
-    return keys.isEmpty() || changes.stream().noneMatch(CopyPurpose::installs)
+    return keys.isEmpty() || changes.stream().noneMatch(CopyPurpose::worksInside)
         ? ""
         : "; the backup doesn't contain " + SpelledNumbers.list(keys);
   }

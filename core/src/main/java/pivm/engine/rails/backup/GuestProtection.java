@@ -1,5 +1,6 @@
 package pivm.engine.rails.backup;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,8 @@ import pivm.proxmox.config.PropertyString;
  * Decides how a guest is protected before a plan changes it, and creates the steps that protect it.
  */
 public final class GuestProtection {
+  /** For how long the snapshot before a command also serves the next ones. */
+  private static final Duration SERIES = Duration.ofMinutes(30);
 
   private final int vmid;
   private final ReviewRequest request;
@@ -270,7 +273,7 @@ public final class GuestProtection {
    * snapshot is taken.
    */
   private boolean protect(ObservedGuest of, SnapshotSteps own) {
-    if (keepsCopy(of)) {
+    if (keepsCopy(of) || continuesSeries(of)) {
       return false;
     }
     SnapshotAbility ability =
@@ -327,6 +330,28 @@ public final class GuestProtection {
           new VerdictDetail.Protection(VerdictDetail.Substitute.NOT_NEEDED, "it " + note));
     }
     return futile;
+  }
+
+  /**
+   * Commands that follow each other share a snapshot. Otherwise, looking at what one has broken
+   * would replace the way back.
+   */
+  private boolean continuesSeries(ObservedGuest of) {
+    SafetyCopy copy = SafetyCopies.among(of.snapshots()).latest();
+    if (!changes.getFirst().isCommand()
+        || copy == null
+        || copy.purpose() != CopyPurpose.COMMAND
+        || !copy.isLasting()
+        || !copy.isBefore(request.now().plus(SERIES))
+        || copy.isBefore(request.now().minus(SERIES))) {
+      return false;
+    }
+    String note = "the way back is still the snapshot from " + copy.moment();
+    safeguards.allowed(
+        changes.getFirst(),
+        vmid + " has had a command before, so " + note,
+        new VerdictDetail.Protection(VerdictDetail.Substitute.EARLIER_COPY, note));
+    return true;
   }
 
   /** Settings alone need no new copy of a guest that a change has broken. */

@@ -29,6 +29,7 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StorageDefinition;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.DrainOperation;
@@ -315,6 +316,7 @@ public final class PredictedState {
           RehearsalOperation _,
           ReplicationRun _,
           LockRemoval _,
+          CommandRun _,
           SetupOperation _,
           SetupSeal _,
           SetupTakeBack _ ->

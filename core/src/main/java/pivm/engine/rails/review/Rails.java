@@ -81,6 +81,7 @@ public final class Rails {
     var situation = new ProjectedCluster(request.withPlan(plan));
     for (Step step : plan.steps()) {
       if (step.onGuest()
+          && !step.isCommand()
           && !DestructiveActions.of(step, situation).isEmpty()
           && request.inventory().guest(step.vmid()) != null) {
         vmids.add(step.vmid());

@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.operation.WorkDescription.Trait;
@@ -152,6 +153,9 @@ public final class BlastRadiusRail implements RailRule {
               Operation.RemoveBackup _,
               Operation.Start _ ->
               false;
+          // The request names each of a command's guests, and only a person or their script sends
+          // it without an approval for each.
+          case CommandRun _ -> false;
           // Updates don't count: the manifest limits how many guests are updated, and each gets a
           // snapshot first.
           case Work work -> !work.has(Trait.MAINTENANCE);

@@ -53,6 +53,11 @@ public final class DestructiveRail implements RailRule {
     if (shared != null) {
       return List.of(shared);
     }
+    if (step.isCommand()
+        && before.request().actor() instanceof Actor.Commit commit
+        && !commit.id().isEmpty()) {
+      return List.of(before.blocked(Rail.DESTRUCTIVE, step, "takes no command from a commit"));
+    }
     List<DestructiveAction> actions = DestructiveActions.of(step, before);
     boolean byAssistant = before.request().actor() instanceof Actor.Assistant;
     if (actions.stream().allMatch(one -> one.kind().ofAssistants() && !byAssistant)) {
@@ -83,6 +88,7 @@ public final class DestructiveRail implements RailRule {
     // Handing over a secret interrupts nothing.
     boolean disrupts =
         step.onGuest()
+            && !step.isCommand()
             && actions.stream().anyMatch(one -> one.kind() != DestructiveAction.Kind.REVEAL_SECRET);
     List<String> unchecked = disrupts ? unchecked(step, before, permission != null) : List.of();
     List<String> affected = disrupts ? affected(step, before) : List.of();

@@ -62,12 +62,16 @@ public final class HoldRail implements RailRule {
                 one.operation() instanceof Operation.Rollback || (byPerson && one.restores()));
   }
 
-  /** A person may stop the guest, finish its restore or undo a run: none applies the manifest. */
+  /**
+   * A person may stop the guest, run a command in it, finish its restore or undo a run: none
+   * applies the manifest.
+   */
   private static boolean isPersonsOwnWish(Step step, Hold hold, ReviewRequest request) {
     return (hold.cause() == Hold.Cause.ROLLED_BACK || hold.cause() == Hold.Cause.UNHEALTHY)
         && request.actor() instanceof Actor.Human
         && request.named().contains(step.vmid())
         && (request.overrides().undone().contains(step.vmid())
+            || request.plan().stepsOf(step.vmid()).anyMatch(Step::isCommand)
             || request.plan().stepsOf(step.vmid()).allMatch(HoldRail::keepsData));
   }
 

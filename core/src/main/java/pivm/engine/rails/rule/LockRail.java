@@ -100,7 +100,11 @@ public final class LockRail implements RailRule {
           Rail.LOCK.warns(
               step, guest.subject(), "may be in HA's error state, which can't be read"));
     }
-    if (guest == null || lock == null || step.operation() instanceof RebuildOperation) {
+    // Proxmox itself runs commands in a locked guest.
+    if (guest == null
+        || lock == null
+        || step.operation() instanceof RebuildOperation
+        || step.isCommand()) {
       return List.of();
     }
     if (lock.equals("suspended")) {

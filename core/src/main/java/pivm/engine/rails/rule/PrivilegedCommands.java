@@ -6,6 +6,7 @@ import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.Operation;
@@ -35,7 +36,7 @@ public final class PrivilegedCommands {
     boolean foreign =
         request.actor() instanceof Actor.Commit
             || request.actor() instanceof Actor.Assistant
-            || request.access().fromGit();
+            || (request.access().fromGit() && !step.isCommand());
     return foreign && areRun(step, before);
   }
 
@@ -48,7 +49,7 @@ public final class PrivilegedCommands {
           before.request().actor() instanceof Actor.Commit commit
               && !commit.id().isEmpty()
               && isPrivileged(before.predicted(step.vmid()));
-      case SetupOperation _ -> isPrivileged(before.predicted(step.vmid()));
+      case SetupOperation _, CommandRun _ -> isPrivileged(before.predicted(step.vmid()));
       case Operation.Configure configure ->
           configure.set().keySet().stream().anyMatch(PrivilegedCommands::isCommand)
               && isPrivileged(before.predicted(step.vmid()));

@@ -28,7 +28,8 @@ public final class QuorumRail implements RailRule {
     Boolean quorate = cluster.quorate();
     if (!Boolean.TRUE.equals(quorate)
         && start.plan().steps().stream().allMatch(QuorumRail::needsNone)) {
-      return List.of(Rail.QUORUM.allows(null, "a shutdown needs no quorum"));
+      String what = start.plan().hasStep(Step::isCommand) ? "a command" : "a shutdown";
+      return List.of(Rail.QUORUM.allows(null, what + " needs no quorum"));
     }
     if (quorate == null && cluster.name() != null) {
       return List.of(
@@ -87,7 +88,7 @@ public final class QuorumRail implements RailRule {
   }
 
   private static boolean needsNone(Step step) {
-    return step.operation() instanceof Work work && work.has(WorkDescription.Trait.WITHOUT_QUORUM);
+    return step.isCommand() || step.has(WorkDescription.Trait.WITHOUT_QUORUM);
   }
 
   private static void offline(

@@ -15,6 +15,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.GuestFileOperation;
 import pivm.engine.model.operation.ObjectOperation;
@@ -64,7 +65,16 @@ public final class RootEffects {
           !RootSteps.reasons(step, cluster).isEmpty() || PrivilegedCommands.areRun(step, cluster);
       ObservedGuest before = ofRoot ? cluster.predicted(step.vmid()) : null;
       cluster.apply(step);
-      if (step.operation() instanceof ObjectOperation write && (ofRoot || hasRootField(write))) {
+      if (step.operation() instanceof CommandRun run) {
+        effects.add(
+            effects
+                .values()
+                .addFile("command", run.digest())
+                .of(
+                    request.subject(step),
+                    "run a command" + (ofRoot ? " in a privileged container" : "")));
+      } else if (step.operation() instanceof ObjectOperation write
+          && (ofRoot || hasRootField(write))) {
         effects.object("the cluster", write.subject(), write, write.values());
       } else if (ofRoot) {
         effects.step(step, request.subject(step), before, cluster.predicted(step.vmid()));

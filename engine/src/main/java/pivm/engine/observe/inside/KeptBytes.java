@@ -4,11 +4,11 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /** Keeps the beginning of a stream that may be endless. */
-final class KeptBytes extends ByteArrayOutputStream {
+public final class KeptBytes extends ByteArrayOutputStream {
   private final int most;
   private boolean cut;
 
-  KeptBytes(int most) {
+  public KeptBytes(int most) {
     this.most = most;
   }
 
@@ -24,11 +24,11 @@ final class KeptBytes extends ByteArrayOutputStream {
     cut |= kept < length;
   }
 
-  synchronized boolean isCut() {
+  public synchronized boolean isCut() {
     return cut;
   }
 
-  String text() {
+  public String text() {
     return toString(StandardCharsets.UTF_8);
   }
 }

@@ -10,6 +10,7 @@ import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunResult;
+import pivm.engine.run.workers.command.CommandClient;
 
 /**
  * The client on whose behalf a plan is applied. It shows the plan, asks the user for approval and
@@ -82,6 +83,11 @@ public interface ApplyClient {
 
     @Override
     void close();
+  }
+
+  /** Returns what gets the results of commands in guests; null if nobody waits for them. */
+  default @Nullable CommandClient commands() {
+    return null;
   }
 
   /** Returns the person who has approved a stored plan; null if there is none. */

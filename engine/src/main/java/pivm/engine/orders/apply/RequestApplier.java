@@ -23,8 +23,10 @@ import pivm.engine.manifests.Workspace;
 import pivm.engine.memory.Duty;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
+import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.orders.assistant.AssistantGate;
+import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.plan.ClusterParts;
 import pivm.engine.plan.FolderBase;
 import pivm.engine.plan.PlanApprovals;
@@ -120,6 +122,9 @@ public record RequestApplier(
     }
     PreparedPlan approved = signed(answered(shown, decision, answers), decided.login());
     turn.sendAccessWith(decided.login());
+    if (request.commanding() != null) {
+      return command(approved, answers, client, turn);
+    }
     begin(request, approved, client);
     if (approved.planned().plan().steps().isEmpty()) {
       return endWithoutRun(request, shown, approved, answers);
@@ -132,6 +137,26 @@ public record RequestApplier(
 
       throw afterChanges(failure, ran.result());
     }
+  }
+
+  /**
+   * A command owes nothing, since nothing may repeat it, and it takes over nothing that other
+   * requests owe. It may not have the turn, so it leaves their health checks alone too.
+   */
+  private ApplyOutcome command(
+      PreparedPlan approved, PlanApprovals answers, ApplyClient client, Turn turn)
+      throws InterruptedException {
+    if (approved.planned().plan().steps().isEmpty()) {
+      return new ApplyOutcome(approved, null, null);
+    }
+    client.hasTurn();
+    gate.begin(approved);
+    if (parts.context().actor() instanceof Actor.Assistant && client.commands() != null) {
+      AssistantPolicy.read(parts.context().store(), true);
+    }
+    RunResult result = run(turn, approved, answers, recorder.withoutDuties(approved));
+    gate.end(approved, result);
+    return new ApplyOutcome(approved, result, null);
   }
 
   private void begin(Request request, PreparedPlan approved, ApplyClient client)
@@ -330,7 +355,10 @@ public record RequestApplier(
     Store store = parts.context().store();
     String runs = store.journalsVersion();
     // A plan that is made during another run would show that run's half-done work.
-    if (store.holder() != null || isUnsettled(store)) {
+    boolean busy = store.holder() != null;
+    // Only a command's plan shows whether it needs the turn.
+    boolean command = request.commanding() != null;
+    if (!command && (busy || isUnsettled(store))) {
       settled(turn, client);
       runs = store.journalsVersion();
       declared.forget();
@@ -353,14 +381,18 @@ public record RequestApplier(
       if (!(decision instanceof PlanDecision.Run run)) {
         return new Decided(prepared, decision, login);
       }
-      boolean idle = prepared.planned().plan().steps().isEmpty();
+      boolean idle =
+          command
+              ? needsNoTurn(prepared.planned().reviewed())
+              : prepared.planned().plan().steps().isEmpty();
       if (!idle || turn.hasEdit()) {
         turn.take();
       }
       if (idle) {
         return new Decided(prepared, decision, login);
       }
-      boolean overtaken = !store.journalsVersion().equals(runs);
+      boolean overtaken =
+          !store.journalsVersion().equals(runs) || (command && (busy || isUnsettled(store)));
       if (overtaken) {
         settled(turn, client);
       }
@@ -377,6 +409,13 @@ public record RequestApplier(
       client.planChanged();
       prepared = again;
     }
+  }
+
+  /** Commands alone change nothing that other runs rely on, and use up no approval. */
+  private static boolean needsNoTurn(ReviewedPlan reviewed) {
+    return reviewed.plan().steps().stream().allMatch(Step::isCommand)
+        && reviewed.openConfirmations().isEmpty()
+        && reviewed.usedAnswers().isEmpty();
   }
 
   private boolean isUnsettled(Store store) {
@@ -524,7 +563,7 @@ public record RequestApplier(
 
   public Turn turn(Request request, ApplyClient client) {
     return new Turn(
-        parts.context(request).withLimits(parts.limits(request, declared)),
+        parts.context(request, client.commands()).withLimits(parts.limits(request, declared)),
         client,
         request,
         gate,

@@ -94,16 +94,24 @@ public record RequestRecorder(
     return begin(approved, open -> open.without(duty -> !(duty instanceof Duty.Start))).line();
   }
 
-  private Begun begin(PreparedPlan approved, UnaryOperator<OpenRequest> duties) {
+  /** Returns the journal's line for a run that no resume takes up. */
+  JournalRecord.Requested withoutDuties(PreparedPlan approved) {
+    return newRun(approved, List.of()).requested(null, context.time().now());
+  }
+
+  private static NewRun newRun(PreparedPlan approved, List<Owed> earlier) {
     PlanningResult planned = approved.planned();
-    var run =
-        new NewRun(
-            approved.request(),
-            planned.plan(),
-            planned.reviewed().runnable(),
-            planned.inventory(),
-            planned.desired(),
-            context.requests().owed(Duty.class));
+    return new NewRun(
+        approved.request(),
+        planned.plan(),
+        planned.reviewed().runnable(),
+        planned.inventory(),
+        planned.desired(),
+        earlier);
+  }
+
+  private Begun begin(PreparedPlan approved, UnaryOperator<OpenRequest> duties) {
+    NewRun run = newRun(approved, context.requests().owed(Duty.class));
     var options = new TreeMap<>(workspace.options());
     options.keySet().retainAll(Workspace.MANIFESTS);
     OpenRequest open =

@@ -2,6 +2,7 @@ package pivm.engine.orders.apply;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -11,6 +12,7 @@ import pivm.engine.PivmException;
 import pivm.engine.connect.OwnLogin;
 import pivm.engine.model.access.AccessState;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.Step;
 import pivm.engine.orders.assistant.AssistantGate;
 import pivm.engine.plan.PlanApprovals;
 import pivm.engine.plan.books.TakenApprovals;
@@ -232,7 +234,10 @@ public final class Turn implements AutoCloseable {
 
   RunResult run(PreparedPlan approved, PlanApprovals answers, RunCause cause)
       throws InterruptedException {
-    PlanApplier held = take();
+    boolean yields = request.commanding() != null;
+    PlanApplier held =
+        yields ? new PlanApplier(context.withLock((_, _) -> new Yielding()), () -> {}) : take();
+    Set<String> commands = approved.planned().plan().ofSteps(Step::isCommand, Step::id);
     var stop = new StopSignal();
     Set<String> done = ConcurrentHashMap.newKeySet();
     Consumer<Actor.Human> refusal =
@@ -245,17 +250,25 @@ public final class Turn implements AutoCloseable {
               approved.planned(),
               stop,
               event -> {
-                if (event instanceof RunEvent.StepStarted) {
+                if (event instanceof RunEvent.StepStarted step) {
                   started = true;
+                  if (commands.contains(step.step())) {
+                    answers.useUp();
+                    close();
+                  }
                 } else if (event instanceof RunEvent.StepEnded end && end.result().done()) {
                   done.add(end.result().step());
                 }
                 listener.on(event);
               },
               planned -> {
-                answers.use(planned);
-                context.books().applied().add(request, planned.reviewed(), planned.inventory());
-                stop.onRefusal(refusal);
+                if (applier != null) {
+                  answers.use(planned);
+                }
+                if (!yields) {
+                  context.books().applied().add(request, planned.reviewed(), planned.inventory());
+                  stop.onRefusal(refusal);
+                }
                 return approved.renewal().renew(planned);
               },
               cause,
@@ -294,6 +307,38 @@ public final class Turn implements AutoCloseable {
       ahead = null;
       applier = null;
     }
+  }
+
+  /**
+   * The lock of a run that gives up its turn whenever a command begins, since a command may run for
+   * days. The turn is taken again before the next call that changes something.
+   */
+  private final class Yielding implements ClusterLock.Held {
+    private volatile boolean lost;
+
+    @Override
+    public synchronized boolean valid() {
+      try {
+        if (!lost) {
+          lockCluster();
+          lost = !Objects.requireNonNull(ahead).valid();
+        }
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+        lost = true;
+      } catch (PivmException notWaiting) {
+        lost = true;
+      }
+      return !lost;
+    }
+
+    @Override
+    public boolean lost() {
+      return lost;
+    }
+
+    @Override
+    public void close() {}
   }
 
   /** Tells the client about each new reason to wait. */

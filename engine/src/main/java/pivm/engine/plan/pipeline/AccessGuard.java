@@ -108,6 +108,11 @@ final class AccessGuard implements StepGuard {
         : List.of(Rail.DESTRUCTIVE.blocks(step, objection + "; plan again"));
   }
 
+  @Override
+  public @Nullable ObservedGuest justReviewed(Step step) {
+    return rails.justReviewed(step);
+  }
+
   private @Nullable String objection(Step step, AccessBounds bounds) {
     if (mispredicted) {
       return "an earlier change to access didn't have the predicted effect";

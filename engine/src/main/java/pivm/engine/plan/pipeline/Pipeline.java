@@ -321,7 +321,23 @@ public final class Pipeline {
         declared, guests, BackgroundObservation.at(context.observer(), guests), make, input);
   }
 
-  /** Does the same with a reading that has these guests already. */
+  /**
+   * Plans work inside guests that changes nothing in Proxmox. It has no consequences there, so
+   * nothing but the guests themselves is read.
+   */
+  public PlanningResult planInside(
+      DesiredState declared,
+      SortedSet<Integer> guests,
+      BiFunction<Inventory, DesiredState, Plan> make,
+      ReviewInput input)
+      throws InterruptedException {
+    BackgroundObservation.Result seen = BackgroundObservation.at(context.observer(), guests);
+    Plan plan = make.apply(seen.inventory(), declared);
+    return new ReviewFacts(context)
+        .reviewed(plan, seen.inventory(), declared, declared, input, seen.took());
+  }
+
+  /** Like the other {@code planDirectly}, with a reading that has these guests already. */
   public PlanningResult planDirectly(
       DesiredState declared,
       SortedSet<Integer> guests,

@@ -3,10 +3,13 @@ package pivm.engine.plan.pipeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.connect.OwnLogin;
 import pivm.engine.memory.Run;
+import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.model.plan.Step;
 import pivm.engine.plan.books.StartRecord;
 import pivm.engine.plan.result.PlanRenewal;
 import pivm.engine.plan.result.PlanningResult;
@@ -152,9 +155,15 @@ public final class PlanApplier implements AutoCloseable {
       RunCause cause,
       @Nullable Proxmox person) {
     var guard =
-        new RailGuard(
-            pipelineContext, planned.reviewed(), planned.request().holds(), new MemoryLedger());
-    String run = history.newRun(pipelineContext.time().now(), planned.plan().id());
+        new RailGuard(pipelineContext, planned.reviewed(), planned.request(), new MemoryLedger());
+    // The same command may begin twice at once, since it needs no turn.
+    String plan = planned.plan().id();
+    String run =
+        history.newRun(
+            pipelineContext.time().now(),
+            planned.plan().hasStep(Step::isCommand)
+                ? TextDigest.of(UUID.randomUUID().toString(), plan.length() / 2)
+                : plan);
     try (RunJournal journal = history.open(run)) {
       var context =
           new RunContext(

@@ -17,6 +17,7 @@ import pivm.engine.observe.MoveReading;
 import pivm.engine.rails.FreshReadings;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.Rail;
+import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.backup.SnapshotRail;
 import pivm.engine.rails.review.Rails;
@@ -34,6 +35,7 @@ import pivm.engine.run.StepGuard;
  */
 final class RailGuard implements StepGuard {
   private static final Duration MAX_AGE = Duration.ofSeconds(3);
+  private static final Duration FRESH = Duration.ofSeconds(10);
   private static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration PAUSE = Duration.ofSeconds(2);
   private static final Duration MEASURING_TIMEOUT = Duration.ofMinutes(2);
@@ -41,7 +43,7 @@ final class RailGuard implements StepGuard {
 
   private final PipelineContext context;
   private final ReviewedPlan reviewed;
-  private final SortedMap<Integer, Hold> holds;
+  private final ReviewRequest review;
 
   private final MemoryLedger ledger;
   private final SortedSet<String> done = new TreeSet<>();
@@ -53,19 +55,19 @@ final class RailGuard implements StepGuard {
   private record Reading(Inventory inventory, Instant begun) {}
 
   RailGuard(
-      PipelineContext context,
-      ReviewedPlan reviewed,
-      SortedMap<Integer, Hold> holds,
-      MemoryLedger ledger) {
+      PipelineContext context, ReviewedPlan reviewed, ReviewRequest review, MemoryLedger ledger) {
     this.context = context;
     this.reviewed = reviewed;
-    this.holds = holds;
+    this.review = review;
 
     this.ledger = ledger;
   }
 
   @Override
   public List<Verdict> check(Step step, String node, @Nullable ObservedGuest guest) {
+    if (guest != null && guest.equals(justReviewed(step))) {
+      return List.of();
+    }
     Verdict unreadable = BackupRecheck.before(step, reviewed.plan(), context.proxmox());
     if (unreadable != null) {
       return List.of(unreadable);
@@ -113,6 +115,14 @@ final class RailGuard implements StepGuard {
       }
     }
     return null;
+  }
+
+  /** Most commands take less time than reading their guest does. */
+  @Override
+  public @Nullable ObservedGuest justReviewed(Step step) {
+    return step.isCommand() && context.time().now().isBefore(review.now().plus(FRESH))
+        ? review.inventory().guest(step.vmid())
+        : null;
   }
 
   private static boolean protects(Step step) {
@@ -257,8 +267,10 @@ final class RailGuard implements StepGuard {
                 || (!destroys && finished.contains(one.id()) && ends(one)))) {
       all.remove(step.vmid());
     }
-    holds.forEach(
-        (vmid, known) -> all.merge(vmid, known, (now, _) -> now.awaitsResume() ? known : now));
+    review
+        .holds()
+        .forEach(
+            (vmid, known) -> all.merge(vmid, known, (now, _) -> now.awaitsResume() ? known : now));
     return all;
   }
 

@@ -170,7 +170,7 @@ public final class RequestRecords {
       if (isToUndo(run, vmids, latest)) {
         return of(run).undo(vmids);
       }
-      latest = false;
+      latest &= run.isOfCommand();
     }
     throw new PivmException(
         ExitCode.FAILED,

@@ -51,7 +51,9 @@ public record Task(Action action, List<String> targets, Map<Parameter, String> v
                 + " "
                 + String.join(", ", targets).replaceAll("\\ball_(?=[a-z]+\\b)", "all "));
     for (Parameter parameter : action.parameters()) {
-      if (values.containsKey(parameter) && !parameter.field().isEmpty()) {
+      if (values.containsKey(parameter)
+          && !parameter.field().isEmpty()
+          && parameter != Parameter.COMMAND) {
         words.append(' ').append(parameter == Parameter.BACKUP ? "from" : parameter.field());
         words.append(' ').append(values.get(parameter));
       }

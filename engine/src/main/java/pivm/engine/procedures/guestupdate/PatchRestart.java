@@ -3,7 +3,6 @@ package pivm.engine.procedures.guestupdate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.Step;
@@ -13,6 +12,7 @@ import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.engine.run.workers.script.GuestSession;
+import pivm.engine.run.workers.script.RunningServices;
 
 /** Restarts one guest. */
 final class PatchRestart {
@@ -89,11 +89,7 @@ final class PatchRestart {
       throws GuestSession.NoResponseException, InterruptedException {
     return context.await(
         HEALTH,
-        () -> {
-          var missing = new TreeSet<>(before);
-          List.of(guest.ask("services").split("\\s+")).forEach(missing::remove);
-          return List.copyOf(missing);
-        },
+        () -> new RunningServices(before).missingFrom(RunningServices.parse(guest.ask("services"))),
         missing -> missing.isEmpty() ? null : "");
   }
 

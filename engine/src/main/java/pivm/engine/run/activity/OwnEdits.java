@@ -13,6 +13,7 @@ import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.memory.observed.ObjectKey;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
@@ -22,14 +23,15 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.run.history.History;
 import pivm.proxmox.GuestType;
 
 /**
- * Searches the journals of PIVM's runs for the container edits, updates and node maintenance that
- * PIVM performed. Proxmox records these changes neither as a task nor in the cluster log
- * (pve-container, src/PVE/API2/LXC/Config.pm). It also lists their backups, which the task logs
- * don't tell from those of scheduled jobs.
+ * Searches the journals of PIVM's runs for the container edits, updates, commands and node
+ * maintenance that PIVM performed. Proxmox records these changes neither as a task nor in the
+ * cluster log (pve-container, src/PVE/API2/LXC/Config.pm). It also lists their backups, which the
+ * task logs don't tell from those of scheduled jobs.
  */
 final class OwnEdits {
 
@@ -57,6 +59,20 @@ final class OwnEdits {
     for (Run.StepRecord step : run.steps()) {
       JournalRecord.Outcome outcome = step.outcome();
       List<FieldChange> changed = fields.getOrDefault(step.step(), List.of());
+      // A command that has failed, or whose end is unknown, may have changed as much as any other.
+      if (step.operation() instanceof CommandRun command
+          && !step.ended(StepStatus.REFUSED.word())
+          && !step.intents().getLast().at().isBefore(since)) {
+        entries.add(
+            new ActivityEntry(
+                step.intents().getLast().at(),
+                user,
+                command.vmid(),
+                name.apply(command.vmid()),
+                "ran: " + command.command(),
+                step.hasFailed(),
+                run.id()));
+      }
       if (outcome == null
           || !outcome.result().equals("done")
           || outcome.at().isBefore(since)

@@ -110,6 +110,17 @@ public final class History {
         .flatMap(this::readTogether);
   }
 
+  /**
+   * Returns the latest run; null if there is none. Commands in guests don't count, since looking
+   * into a failure must neither hide it nor end the chance to resume it.
+   */
+  public @Nullable Run latestChange() {
+    return StreamSupport.stream(latestFirst().spliterator(), false)
+        .filter(run -> !run.isOfCommand())
+        .findFirst()
+        .orElse(null);
+  }
+
   private Stream<Run> readTogether(List<String> names) {
     UnaryOperator<String> texts = store.journalReader(names);
     return names.stream().map(name -> parse(name, texts.apply(name)));
@@ -215,10 +226,13 @@ public final class History {
 
   /**
    * Returns the runs that have no recorded end, oldest first. They were killed, or are still
-   * running.
+   * running and have the turn.
    */
   public List<Run> unfinished() {
-    return store.openJournals().stream().flatMap(this::ifUnfinished).toList();
+    return store.openJournals().stream()
+        .flatMap(this::ifUnfinished)
+        .filter(run -> !CommandProcess.isRunning(run))
+        .toList();
   }
 
   /** Every plan asks this, so a journal whose last line ends the run isn't parsed any further. */

@@ -109,7 +109,10 @@ final class RunLease implements Store.Held {
   /** Renews the lease, and returns the reason if that fails. */
   @Nullable String obstacle() {
     try {
-      return lease.renew() ? null : "another manager has taken over this cluster's lease";
+      // A run goes on without its lock while a command runs in a guest.
+      return closed.getCount() == 0 || lease.renew()
+          ? null
+          : "another manager has taken over this cluster's lease";
     } catch (StoreUnavailable away) {
       return away.getMessage();
     }

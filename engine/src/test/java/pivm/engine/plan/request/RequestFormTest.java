@@ -3,6 +3,7 @@ package pivm.engine.plan.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.TreeSet;
@@ -14,6 +15,7 @@ import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.manifest.GuestSetup;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.GuestCommand;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.request.Request;
 import pivm.engine.request.ShutdownOptions;
@@ -43,6 +45,13 @@ class RequestFormTest {
                   new Setting.Secret(
                       new SecretReference(SecretReference.Source.FILE, "/run/password")))),
           act(new GuestActionPlanner.Destroy()),
+          act(new GuestActionPlanner.Exec(GuestCommand.ofLine("df -h"), true, null)),
+          act(
+              new GuestActionPlanner.Exec(
+                  new GuestCommand(List.of(), "true", "/in", "a title"),
+                  false,
+                  Duration.ofSeconds(5))),
+          act(new GuestActionPlanner.RestartUnit("nginx")),
           act(new GuestActionPlanner.Migrate("pve-2")),
           act(new GuestActionPlanner.SetUp(new GuestSetup(List.of("nginx"), "web.sh", "ab12"))),
           act(new GuestActionPlanner.SetUp(new GuestSetup(List.of(), null, ""))),

@@ -31,6 +31,7 @@ import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.DrainOperation;
@@ -216,6 +217,7 @@ class OperationFormTest {
             GuestType.LXC, 101, new TreeMap<>(Map.of("mp0", "nas:101/vm-101-disk-0.raw,mp=/data"))),
         new RebuildOperation.ProtectBackups(GuestType.LXC, 101, List.of("nas:backup/a")),
         new LockRemoval(VM, 1, "backup"),
+        new CommandRun(VM, 1, "df -h", "ab12", true, true, null),
         new SystemChange(
             "pve-1",
             List.of(

@@ -30,7 +30,7 @@ public record GuestOffers(ClusterCache.View view, AccessRights rights) {
   /** Returns the actions that can work on a guest. */
   public List<Action> on(int vmid) {
     return Stream.of(Action.values())
-        .filter(action -> action.isOnGuests() && offers(action, vmid))
+        .filter(action -> action.isOnGuests() && !action.title().isEmpty() && offers(action, vmid))
         .toList();
   }
 

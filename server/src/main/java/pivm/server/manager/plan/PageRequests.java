@@ -44,6 +44,9 @@ public final class PageRequests {
    */
   public static Request request(PageRequest request) {
     Action action = request.action();
+    if (action == Action.EXEC) {
+      throw new AccessRefused(false, "The web page runs no commands in guests.");
+    }
     if (action == Action.APPLY) {
       ObjectName object = ObjectName.parse(request.object());
       if (object != null && object.kind().planned()) {

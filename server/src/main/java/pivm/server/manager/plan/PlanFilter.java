@@ -25,6 +25,7 @@ import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Place;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RehearsalOperation;
+import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.FirewallDiff;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
@@ -207,9 +208,19 @@ public final class PlanFilter {
         .toList();
   }
 
-  /** Files and values may hold passwords, so only root, who has to approve them, sees them. */
+  /**
+   * Files and values may hold passwords, so only root, who has to approve them, sees them. A
+   * command is also shown to whoever may run it, since they may approve it.
+   */
   public List<RootEffect> rootEffects(PlanningResult planned) {
-    return visibility.rights().everything() ? planned.rootEffects(true) : List.of();
+    AccessRights rights = visibility.rights();
+    List<Step> commands = planned.plan().steps(Step::isCommand);
+    boolean mayRun =
+        !commands.isEmpty()
+            && commands.stream()
+                .flatMap(step -> ((Work) step.operation()).privileges(step.node(), false).stream())
+                .allMatch(needed -> needed.holds(rights));
+    return rights.everything() || mayRun ? planned.rootEffects(true) : List.of();
   }
 
   /**

@@ -141,7 +141,8 @@ public final class GuestHealthChecks {
     }
   }
 
-  private HealthDiagnosis diagnose(int vmid, GuestHealth health) throws InterruptedException {
+  /** Checks a guest once, as it is now. */
+  public HealthDiagnosis diagnose(int vmid, GuestHealth health) throws InterruptedException {
     try {
       ObservedGuest guest = observer.guest(vmid);
       if (guest == null) {

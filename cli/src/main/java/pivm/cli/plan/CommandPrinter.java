@@ -1,0 +1,158 @@
+package pivm.cli.plan;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import pivm.cli.terminal.Actors;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.PipedOutput;
+import pivm.engine.ExitCode;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.plan.result.ApplyOutcome;
+import pivm.engine.plan.result.CommandOutcome;
+import pivm.engine.rails.Actor;
+import pivm.engine.report.OthersText;
+import pivm.engine.report.PrintableText;
+import pivm.engine.request.Request;
+import pivm.engine.run.progress.RunResult;
+import pivm.engine.run.workers.command.CommandResult;
+import pivm.proxmox.json.Json;
+
+/** Prints what came of a command in each of a request's guests. */
+final class CommandPrinter {
+  /** The exit codes of {@code timeout}, of a closed pipe, and of {@code ssh} without a result. */
+  private static final int TIMED_OUT = 124;
+
+  private static final int UNREAD = 141;
+  private static final int NO_RESULT = 255;
+
+  private final CommandCall call;
+  private final ApplyOutcome outcome;
+  private final CommandOutcome commands;
+
+  CommandPrinter(
+      CommandCall call,
+      Request.Act request,
+      ApplyOutcome outcome,
+      Map<Integer, CommandResult> received) {
+    this.call = call;
+    this.outcome = outcome;
+    this.commands = CommandOutcome.of(request.vmids(), outcome, received);
+  }
+
+  /** Adds what the command's own output doesn't tell, and returns the exit code. */
+  int attached() {
+    CommandResult result = commands.results().getFirst();
+    Integer code = result.exitCode();
+    if (code == null && PipedOutput.isLeft()) {
+      return UNREAD;
+    }
+    Stream.of(
+            code == null ? List.of(result.end()) : List.<String>of(),
+            result.broken(),
+            result.unchecked())
+        .flatMap(List::stream)
+        .forEach(one -> call.printReason("pivm: " + name(result) + ": " + PrintableText.line(one)));
+    if (result.cut()) {
+      call.printReason("pivm: " + name(result) + ": the output is cut off");
+    }
+    offerRollback();
+    return code != null
+        ? code
+        : result.state() == CommandResult.State.TIMED_OUT ? TIMED_OUT : NO_RESULT;
+  }
+
+  /** Prints all results, and returns the exit code for them. */
+  ExitCode all() {
+    List<CommandResult> results = commands.results();
+    if (call.output().json()) {
+      RunResult run = outcome.run();
+      call.output()
+          .json(
+              Json.object()
+                  .put("run", run == null ? Json.Null.NULL : Json.of(run.run()))
+                  .put("guests", Json.array(results.stream().map(this::json).toList()))
+                  .build());
+    } else {
+      results.stream()
+          .collect(
+              Collectors.groupingBy(
+                  one -> List.of(one.sentence(), one.output(), one.errors(), one.cut()),
+                  LinkedHashMap::new,
+                  Collectors.toList()))
+          .values()
+          .forEach(this::print);
+      offerRollback();
+    }
+    List<CommandResult> begun =
+        results.stream().filter(one -> one.state() != CommandResult.State.SKIPPED).toList();
+    if (begun.isEmpty() || !begun.stream().allMatch(CommandResult::isGood)) {
+      return ExitCode.FAILED;
+    }
+    return begun.size() == results.size() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
+  }
+
+  private Json json(CommandResult result) {
+    Integer code = result.exitCode();
+    return Json.object()
+        .put("vmid", result.vmid())
+        .put("name", name(result))
+        .put("state", result.state().word())
+        .put("exit_code", code == null ? Json.Null.NULL : Json.of(code))
+        .put("reason", result.reason())
+        .put("output", result.output())
+        .put("errors", result.errors())
+        .put("cut", result.cut())
+        .put("broken", Json.array(result.broken().stream().<Json>map(Json::of).toList()))
+        .put("unchecked", Json.array(result.unchecked().stream().<Json>map(Json::of).toList()))
+        .build();
+  }
+
+  private void print(List<CommandResult> alike) {
+    CommandResult first = alike.getFirst();
+    String names = alike.stream().map(this::name).collect(Collectors.joining(", "));
+    String guests =
+        alike.size() == 1 ? names : CountedNouns.of(alike.size(), "guest") + " (" + names + ")";
+    call.output().line(guests + ": " + PrintableText.line(first.sentence()));
+    quote(first.output());
+    if (!first.errors().isEmpty()) {
+      call.output().line("  errors:");
+      quote(first.errors());
+    }
+    if (first.cut()) {
+      call.output().line("  The output is cut off.");
+    }
+  }
+
+  /** The margin keeps a guest's lines from passing for PIVM's. An assistant's have it already. */
+  private void quote(String text) {
+    String margin = Actors.of(call.shell()) instanceof Actor.Assistant ? "" : OthersText.MARK;
+    call.output()
+        .text(
+            text.lines()
+                .map(line -> margin + printable(line) + "\n")
+                .collect(Collectors.joining()));
+  }
+
+  private static String printable(String line) {
+    return Stream.of(line.split("\t", -1))
+        .map(PrintableText::line)
+        .collect(Collectors.joining("\t"));
+  }
+
+  private void offerRollback() {
+    for (int vmid : commands.toRollBack()) {
+      call.printReason("To go back:  " + call.parsed().lineOf("rollback", List.of("" + vmid)));
+    }
+  }
+
+  private String name(CommandResult result) {
+    ObservedGuest guest = outcome.prepared().planned().inventory().guest(result.vmid());
+    return guest == null || guest.name().isEmpty()
+        ? Integer.toString(result.vmid())
+        : PrintableText.line(guest.name());
+  }
+}
