@@ -119,7 +119,7 @@ public record StatusCommand(FollowedCluster followed) implements Command {
                   ? ". To bring it back: " + command + " --end"
                   : ". Not all of its guests have moved: " + command + " [--end]"));
     }
-    BackupText.gaps(Objects.requireNonNull(troubles.backups()), troubles.gaps())
+    BackupText.gaps(Objects.requireNonNull(troubles.backups()), troubles.gaps().keySet())
         .forEach(one -> rows.add("Backups", one));
     SameReasons.ofLines(work.waiting())
         .forEach(one -> rows.add(work.ended().contains(one) ? "Ended" : "Open", one));

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.BackupStatus;
+import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.ClusterHealth.Cause;
 import pivm.engine.model.inventory.ClusterHealth.Risk;
@@ -132,19 +134,21 @@ public record Troubles(
     return guests(cause -> cause == Cause.BACKUP_FAILED);
   }
 
-  /**
-   * Returns the gaps in the backups, without the standing advice to rehearse, and without those
-   * that only follow from the failed backups among the risks.
-   */
-  public Set<BackupGap> gaps() {
+  /** Returns the guests with each gap in the backups, without the standing advice to rehearse. */
+  public Map<BackupGap, List<GuestBackup>> allGaps() {
+    return backups == null
+        ? Map.of()
+        : backups.having(EnumSet.complementOf(EnumSet.of(BackupGap.UNPROVEN)));
+  }
+
+  /** Leaves out the gaps that only follow from the failed backups among the risks. */
+  public Map<BackupGap, List<GuestBackup>> gaps() {
     Set<Integer> failed = failedBackups();
-    Set<BackupGap> gaps = EnumSet.complementOf(EnumSet.of(BackupGap.UNPROVEN));
-    gaps.removeIf(gap -> {
-      boolean follows = gap == BackupGap.OVERDUE || gap == BackupGap.NO_BACKUP_YET;
-      return backups == null
-          || backups.having(gap).stream()
-              .allMatch(one -> follows && failed.contains(one.guest().vmid()));
-    });
+    var gaps = new LinkedHashMap<>(allGaps());
+    gaps.entrySet()
+        .removeIf(gap ->
+            (gap.getKey() == BackupGap.OVERDUE || gap.getKey() == BackupGap.NO_BACKUP_YET)
+                && gap.getValue().stream().allMatch(one -> failed.contains(one.guest().vmid())));
     return gaps;
   }
 

@@ -2,6 +2,7 @@ package pivm.gitops.status;
 
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -120,7 +121,10 @@ public record ComparedGuests(
 
   /** Returns the guests in one state. */
   public List<Integer> in(GuestState state) {
-    return states.keySet().stream().filter(vmid -> states.get(vmid) == state).toList();
+    return states.entrySet().stream()
+        .filter(one -> one.getValue() == state)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /** Returns their names, without the undeclared guests that are PIVM's own. */
@@ -150,6 +154,9 @@ public record ComparedGuests(
   }
 
   ComparedGuests seenBy(Visibility viewer) {
+    if (viewer.seesAllGuests()) {
+      return this;
+    }
     var visible = new TreeMap<>(states);
     visible.keySet().removeIf(vmid -> !viewer.seesGuest(vmid));
     return new ComparedGuests(planned, report, next, scheduled, source, dates, visible);

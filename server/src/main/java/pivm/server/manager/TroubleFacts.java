@@ -2,7 +2,6 @@ package pivm.server.manager;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -71,7 +70,7 @@ record TroubleFacts(
       load.slow()
           .forEach((vmid, one) -> facts.add(slow(vmid, one.shortages().getFirst(), changes)));
     }
-    troubles.gaps().forEach(gap -> facts.add(gap(gap)));
+    troubles.gaps().forEach((gap, guests) -> facts.add(gap(gap, guests)));
     return facts;
   }
 
@@ -179,8 +178,7 @@ record TroubleFacts(
         cause == null ? List.of() : cause.remedies());
   }
 
-  private Fact gap(BackupGap gap) {
-    List<GuestBackup> guests = Objects.requireNonNull(troubles.backups()).having(gap);
+  private Fact gap(BackupGap gap, List<GuestBackup> guests) {
     return Fact.headed(
         BackupText.gap(gap, guests.size()),
         NameList.some(guests.stream().map(BackupText::name).toList(), MOST_NAMED)
@@ -198,16 +196,10 @@ record TroubleFacts(
         .guests(Cause.DISK_FULL::equals)
         .forEach(vmid -> marks.add(new GuestMark(vmid, GuestMark.Kind.FULL)));
     troubles.slow().forEach(vmid -> marks.add(new GuestMark(vmid, GuestMark.Kind.SLOW)));
-    BackupStatus backups = troubles.backups();
-    for (BackupGap gap : BackupGap.values()) {
-      if (backups != null
-          && gap != BackupGap.UNPROVEN
-          && backups.having(gap).size() <= MOST_MARKED) {
-        backups
-            .having(gap)
-            .forEach(one -> marks.add(new GuestMark(one.guest().vmid(), GuestMark.Kind.BACKUP)));
-      }
-    }
+    troubles.allGaps().values().stream()
+        .filter(guests -> guests.size() <= MOST_MARKED)
+        .flatMap(List::stream)
+        .forEach(one -> marks.add(new GuestMark(one.guest().vmid(), GuestMark.Kind.BACKUP)));
     return marks;
   }
 

@@ -58,7 +58,13 @@ public record TroubleReadings(ClusterCache cache, ClusterIndex index, ClusterCac
   /** The viewer decides which changes may explain a risk. */
   private Troubles unfiltered(Visibility viewer) {
     NodeConditions conditions = conditions(cache, seen());
-    ClusterHealth health = evaluated(conditions == null ? NodeConditions.none() : conditions);
+    NodeConditions known = conditions == null ? NodeConditions.none() : conditions;
+    ClusterHealth health =
+        shared(
+            known,
+            () ->
+                ClusterHealth.of(
+                    seen(), this::withConfigs, view.limits(), known, view.dates().now()));
     var explained = new HealthQuery.Explained(health.risks(), seen());
     Optional<String> version =
         cache.databaseAway() == null ? view.records().ask(explained.version()) : Optional.empty();
@@ -69,17 +75,15 @@ public record TroubleReadings(ClusterCache cache, ClusterIndex index, ClusterCac
                 List.of(health.risks(), viewer, version),
                 FRESH,
                 () -> view.records().ask(explained, viewer));
-    return Troubles.of(seen(), health.with(risks), view.limits().rails(), conditions != null);
+    return shared(
+        List.of(risks, health.unknown(), conditions != null),
+        () -> Troubles.of(seen(), health.with(risks), view.limits().rails(), conditions != null));
   }
 
-  /** Looks at every disk of every guest, so a large cluster's pages share the result. */
-  private ClusterHealth evaluated(NodeConditions conditions) {
-    Supplier<ClusterHealth> source =
-        () ->
-            ClusterHealth.of(
-                seen(), this::withConfigs, view.limits(), conditions, view.dates().now());
+  /** What looks at every guest is shared by a large cluster's pages. */
+  private <T> T shared(Object basis, Supplier<T> source) {
     return view.isLarge()
-        ? cache.keep(List.of(view.dates().now(), conditions), FRESH, source::get)
+        ? cache.keep(List.of(view.dates().now(), basis), FRESH, source::get)
         : source.get();
   }
 

@@ -1,11 +1,15 @@
 package pivm.engine.model.backup;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -101,6 +105,9 @@ public record BackupStatus(
    * reported as unknown.
    */
   public BackupStatus seenBy(AccessRights rights) {
+    if (rights.everything() && jobs != null) {
+      return this;
+    }
     var visible = new TreeMap<>(guests);
     visible.keySet().removeIf(vmid -> !rights.has("/vms/" + vmid, "VM.Audit"));
     List<JobContent> known =
@@ -130,9 +137,20 @@ public record BackupStatus(
 
   /** Returns the guests that definitely have the given gap in their backup coverage. */
   public List<GuestBackup> having(BackupGap gap) {
-    return guests.values().stream()
-        .filter(one -> (jobs != null || gap != BackupGap.NO_JOB) && one.has(gap))
-        .toList();
+    return having(EnumSet.of(gap)).getOrDefault(gap, List.of());
+  }
+
+  /** Does the same for several gaps in one pass, and leaves out those that no guest has. */
+  public Map<BackupGap, List<GuestBackup>> having(Set<BackupGap> gaps) {
+    Map<BackupGap, List<GuestBackup>> found = new EnumMap<>(BackupGap.class);
+    for (GuestBackup one : guests.values()) {
+      for (BackupGap gap : gaps) {
+        if ((jobs != null || gap != BackupGap.NO_JOB) && one.has(gap)) {
+          found.computeIfAbsent(gap, _ -> new ArrayList<>()).add(one);
+        }
+      }
+    }
+    return found;
   }
 
   /** Returns the last rehearsal of each guest that has had one. */
