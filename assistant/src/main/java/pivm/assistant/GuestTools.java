@@ -44,6 +44,7 @@ import pivm.engine.report.LoadText;
 import pivm.engine.report.TroubleText;
 import pivm.engine.report.plan.DiskGrowth;
 import pivm.engine.report.plan.PlanReport;
+import pivm.engine.run.display.CompletedWork;
 import pivm.engine.text.SpelledNumbers;
 import pivm.gitops.status.ComparedGuests;
 import pivm.proxmox.config.GuestConfig;
@@ -286,7 +287,7 @@ record GuestTools(ToolContext context, Visibility reader) {
     List<String> lines = new ArrayList<>();
     for (Run run : context.manager().ask(RunQueries.affecting(vmid), reader)) {
       JournalRecord.RunStarted start = run.started();
-      JournalRecord.RunEnded end = run.ended();
+
       if (start != null && lines.size() < MOST_RUNS) {
         Collection<String> guestChanges =
             run.changes().stream()
@@ -298,7 +299,7 @@ record GuestTools(ToolContext context, Visibility reader) {
                 + " "
                 + UntrustedText.name(start.actor())
                 + ", "
-                + (end == null ? "not ended" : end.result())
+                + CompletedWork.of(run, change -> change.vmid() == vmid).state().word()
                 + ": "
                 + UntrustedText.change(String.join(", ", guestChanges), context.seen()));
       }

@@ -150,7 +150,7 @@ final class PlanStatus {
     if (run == null || start == null) {
       return unknown(id);
     }
-    JournalRecord.RunEnded end = run.ended();
+
     List<String> lines = new ArrayList<>();
     lines.add(
         "Run "
@@ -160,7 +160,7 @@ final class PlanStatus {
             + ", "
             + context.dates().moment(start.at())
             + ": "
-            + (end == null ? "not ended" : end.result()));
+            + run.state().word());
     start.changes().stream()
         .limit(MOST_CHANGES)
         .forEach(change -> lines.add(UntrustedText.change(change, context.seen())));

@@ -196,7 +196,7 @@ record UntrustedTool(ToolContext context, ManagerCaller caller, UserRights user)
     for (Run.StepRecord step : run.steps()) {
       JournalRecord.Outcome outcome = step.outcome();
       if (outcome != null) {
-        text.add(step.step() + ": " + outcome.result() + " " + outcome.message());
+        text.add(step.step() + ": " + outcome.result().word() + " " + outcome.message());
         text.addAll(outcome.log());
       }
     }

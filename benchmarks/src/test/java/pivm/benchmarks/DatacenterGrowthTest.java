@@ -26,7 +26,6 @@ import pivm.engine.rails.Answer;
 import pivm.engine.request.Request;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
-import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.workers.network.NetworkConfirmation;
 
@@ -64,7 +63,7 @@ class DatacenterGrowthTest {
     }
   }
 
-  private record Approving() implements ApplyClient, ApplyClient.ProgressListener {
+  private record Approving() implements ApplyClient {
     @Override
     public void settled(List<RunResumer.Report> reports) {}
 
@@ -79,13 +78,7 @@ class DatacenterGrowthTest {
 
     @Override
     public ApplyClient.ProgressListener follow(StopSignal stop) {
-      return this;
+      return new ProgressListener(_ -> {}, () -> {});
     }
-
-    @Override
-    public void on(RunEvent event) {}
-
-    @Override
-    public void close() {}
   }
 }

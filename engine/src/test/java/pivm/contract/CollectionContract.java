@@ -51,7 +51,6 @@ import pivm.engine.rails.Question;
 import pivm.engine.request.Request;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
-import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.workers.collection.CollectionReading;
 import pivm.engine.run.workers.network.NetworkConfirmation;
@@ -390,7 +389,7 @@ abstract class CollectionContract {
     }
   }
 
-  private record Silent() implements ApplyClient, ApplyClient.ProgressListener {
+  private record Silent() implements ApplyClient {
     @Override
     public void settled(List<RunResumer.Report> reports) {}
 
@@ -401,13 +400,7 @@ abstract class CollectionContract {
 
     @Override
     public ApplyClient.ProgressListener follow(StopSignal stop) {
-      return this;
+      return new ProgressListener(_ -> {}, () -> {});
     }
-
-    @Override
-    public void on(RunEvent event) {}
-
-    @Override
-    public void close() {}
   }
 }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.rails.Actor;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.https.CertificateFingerprint;
@@ -29,7 +30,6 @@ import pivm.server.service.HistorySearch;
 import pivm.server.service.HistoryView;
 import pivm.server.service.LatestChanges;
 import pivm.server.service.PageHeader;
-import pivm.server.service.RunLine.Result;
 import pivm.simulator.state.Access;
 
 /** What was done, by whom, with PIVM or without. */
@@ -175,7 +175,13 @@ class HistoryPageTest {
   @Test
   void repeatedRowsAreFoldedButAFailureAmongThemIsNot() {
     List<ChangeLine> runs =
-        Stream.of(Result.DONE, Result.DONE, Result.DONE, Result.FAILED, Result.DONE, Result.DONE)
+        Stream.of(
+                RunState.DONE,
+                RunState.DONE,
+                RunState.DONE,
+                RunState.FAILED,
+                RunState.DONE,
+                RunState.DONE)
             .map(result ->
                 new ChangeLine(
                     Instant.EPOCH,

@@ -28,7 +28,6 @@ import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.request.Request;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
-import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.workers.network.NetworkConfirmation;
 import pivm.simulator.Simulation;
@@ -230,7 +229,7 @@ class MaintenancePageTest {
     }
   }
 
-  private record Approved() implements ApplyClient, ApplyClient.ProgressListener {
+  private record Approved() implements ApplyClient {
     @Override
     public void settled(List<RunResumer.Report> reports) {}
 
@@ -241,13 +240,7 @@ class MaintenancePageTest {
 
     @Override
     public ProgressListener follow(StopSignal stop) {
-      return this;
+      return new ProgressListener(_ -> {}, () -> {});
     }
-
-    @Override
-    public void on(RunEvent event) {}
-
-    @Override
-    public void close() {}
   }
 }

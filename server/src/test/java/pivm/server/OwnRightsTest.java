@@ -126,7 +126,7 @@ class OwnRightsTest {
     try (var site = new Site(folder, "", Simulation.Options.standard().withSpeed(100), false)) {
       Visitor mara = mara(site, "/vms/100", "PVEVMAdmin");
       site.hears(new RunEvent.RunStarted(Instant.now(), "20261223-0001", "plan", 2, List.of()));
-      site.hears(new RunEvent.StepStarted(Instant.now(), "100/start", "pve-1", ""));
+      site.hears(new RunEvent.StepStarted(Instant.now(), "100/start", "starting", "pve-1", ""));
       assertThat(mara.get("/history").body()).contains("Running now");
       assertThat(site.user("eva", "/vms/101", "PVEAuditor").get("/history").body())
           .doesNotContain("Running now");

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.load.LoadFigure;
+import pivm.engine.model.plan.RunState;
 import pivm.server.service.ChangeLine;
 import pivm.server.service.LoadView;
-import pivm.server.service.RunLine;
 import pivm.server.service.ShortageCause;
 
 /** A shortage only names a change that took its resource away just before. */
@@ -29,7 +29,7 @@ class ShortageCauseTest {
         List.of(ChangeLine.Value.of(words)),
         words,
         "run",
-        RunLine.Result.DONE,
+        RunState.DONE,
         null,
         new ChangeLine.Revert(ChangeLine.Revert.State.OPEN, "/plan", ""),
         null);

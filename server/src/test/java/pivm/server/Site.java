@@ -27,6 +27,7 @@ import pivm.engine.memory.JournalRecord;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.PlanDraft;
 import pivm.engine.orders.apply.ApplyClient;
@@ -364,7 +365,7 @@ final class Site implements AutoCloseable {
               null,
               List.of(),
               List.of()));
-      journal.write(new JournalRecord.RunEnded(at, "done", ""));
+      journal.write(new JournalRecord.RunEnded(at, RunState.DONE, ""));
     }
   }
 
@@ -446,15 +447,7 @@ final class Site implements AutoCloseable {
 
             @Override
             public ProgressListener follow(StopSignal stop) {
-              return new ProgressListener() {
-                @Override
-                public void on(RunEvent event) {
-                  hears(event);
-                }
-
-                @Override
-                public void close() {}
-              };
+              return new ProgressListener(Site.this::hears, () -> {});
             }
           });
     }

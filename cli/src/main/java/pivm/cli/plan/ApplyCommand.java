@@ -90,7 +90,7 @@ public final class ApplyCommand implements Command {
                   : flow.partial(!skipped.isEmpty()).apply();
       if (!dry
           && request.choice().unattended() != null
-          && !flow.outcome().prepared().planned().plan().comparison().kept().isEmpty()) {
+          && !flow.outcome().plan().comparison().kept().isEmpty()) {
         call.printProgress(
             "Changes that PIVM has made from another folder stay. To declare or revert them, see: pivm drift");
       }

@@ -292,10 +292,7 @@ public final class ApplyFlow implements ApplyClient {
     }
     List<ExitCode> ends = new ArrayList<>(List.of(ApplyExitCodes.ofRun(run)));
     ends.add(dialog.leftSomeOut() ? ExitCode.PARTLY_DONE : ExitCode.DONE);
-    ends.add(
-        outcome.prepared().planned().plan().coverage().completeForApply()
-            ? ExitCode.DONE
-            : ExitCode.PARTLY_DONE);
+    ends.add(outcome.plan().coverage().completeForApply() ? ExitCode.DONE : ExitCode.PARTLY_DONE);
     PlanningResult now = manner.keep == null ? outcome.left() : manner.keep.after(outcome, run);
     manner.partial |= manner.keep != null && manner.keep.leavesSome();
     if (request instanceof Request.Undo && !manner.resumes && !off.isEmpty()) {

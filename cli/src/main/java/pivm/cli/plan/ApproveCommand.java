@@ -367,9 +367,7 @@ public record ApproveCommand(FollowedCluster followed) implements Command {
             .after(new AccessApproval(shown.planned(), typed, login));
     ExitCode exit = flow.apply();
     if (exit == ExitCode.DONE) {
-      boolean rest =
-          flow.outcome().prepared().planned().plan().steps().size()
-              < shown.planned().plan().steps().size();
+      boolean rest = flow.outcome().plan().steps().size() < shown.planned().plan().steps().size();
       call.output()
           .line(
               "Approved, and applied as "

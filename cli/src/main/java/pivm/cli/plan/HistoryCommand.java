@@ -17,7 +17,6 @@ import pivm.engine.answers.records.RunQueries;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.operation.FirewallOperation;
-import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.orders.ClusterRecords;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PastChanges;
@@ -65,7 +64,10 @@ public final class HistoryCommand implements Command {
         call.parsed().number("--limit", whole ? Integer.MAX_VALUE : PAGE, 1, Integer.MAX_VALUE);
     List<Run> found =
         asked(call, runs(call, histories))
-            .filter(one -> guest == null || !changes(one, guest).isEmpty())
+            .filter(one ->
+                guest == null
+                    || one.changes().stream()
+                        .anyMatch(change -> PastChanges.concerns(change, guest)))
             .limit(limit + 1L)
             .toList();
     List<Run> runs = found.stream().limit(limit).toList();
@@ -125,14 +127,10 @@ public final class HistoryCommand implements Command {
     });
   }
 
-  /** Describes all changes that a run made, or only its changes to one guest. */
-  private static List<ChangeSummary> changes(Run run, @Nullable String guest) {
-    JournalRecord.RunStarted start = run.started();
-    return start == null
-        ? List.of()
-        : run.changes().stream()
-            .filter(change -> guest == null || PastChanges.concerns(change, guest))
-            .toList();
+  /** Says how a run has ended and what it has changed, as a whole or for one guest. */
+  private static String outcome(Run run, @Nullable String guest) {
+    var work = CompletedWork.of(run, one -> guest == null || PastChanges.concerns(one, guest));
+    return work.state().word() + (work.summary().isEmpty() ? "" : ": " + work.summary());
   }
 
   private static TextTable forPeople(
@@ -145,13 +143,11 @@ public final class HistoryCommand implements Command {
         TextTable.of("Run", "When", "By", "Result").noWrap("Run", "When").spare("By");
     for (Run run : runs) {
       JournalRecord.RunStarted start = run.started();
-      List<ChangeSummary> changes = changes(run, guest);
-      String description = CompletedWork.of(run, changes);
       table.row(
           shortId(run, alike.getOrDefault(shortest(run.id()), List.of())),
           start == null ? "" : call.output().dates().moment(start.at()),
           start == null ? "" : by(start),
-          outcome(run, changes) + (description.isEmpty() ? "" : ": " + description));
+          outcome(run, guest));
     }
     return table.build();
   }
@@ -199,11 +195,10 @@ public final class HistoryCommand implements Command {
   /** Describes when a run took place and what it changed. */
   public static String describe(CommandCall call, Run run) {
     JournalRecord.RunStarted start = run.started();
-    String description = CompletedWork.of(run, changes(run, null));
+
     return (start == null ? run.id() : call.output().dates().moment(start.at()))
         + ", "
-        + outcome(run, changes(run, null))
-        + (description.isEmpty() ? "" : ": " + description);
+        + outcome(run, null);
   }
 
   private static TextTable table(List<Run> runs) {
@@ -213,19 +208,10 @@ public final class HistoryCommand implements Command {
       table.row(
           run.id(),
           start == null ? "" : start.actor(),
-          result(run),
+          run.state().word(),
           start == null ? "" : String.join(", ", start.changes()));
     }
     return table.build();
-  }
-
-  private static String outcome(Run run, List<ChangeSummary> changes) {
-    return CompletedWork.isDoneExceptUnapproved(run, changes) ? "done" : result(run);
-  }
-
-  public static String result(Run run) {
-    JournalRecord.RunEnded end = run.ended();
-    return end == null ? "not ended" : end.result();
   }
 
   private static void show(CommandCall call, Run run) {
@@ -244,7 +230,7 @@ public final class HistoryCommand implements Command {
               + ", by "
               + by(start)
               + ": "
-              + result(run));
+              + run.state().word());
       output.line("");
       start
           .summaries()
@@ -260,8 +246,8 @@ public final class HistoryCommand implements Command {
       JournalRecord.Outcome outcome = step.outcome();
       table.row(
           step.step(),
-          outcome == null ? "in flight" : outcome.result(),
-          step.intents().isEmpty() ? "" : step.intents().getLast().command(),
+          outcome == null ? "in flight" : outcome.result().word(),
+          step.intents().isEmpty() ? "" : step.sent().command(),
           String.join(", ", step.upids()),
           outcome == null ? "" : outcome.message());
     }
@@ -281,7 +267,7 @@ public final class HistoryCommand implements Command {
         .put("run", run.id())
         .put("plan", start == null ? null : start.plan())
         .put("actor", start == null ? null : start.actor())
-        .put("result", result(run))
+        .put("result", run.state().word())
         .put("remarks", Json.array(run.remarks(), HistoryCommand::form))
         .put("steps", Json.array(run.steps(), HistoryCommand::form))
         .build();
@@ -295,9 +281,9 @@ public final class HistoryCommand implements Command {
     JournalRecord.@Nullable Outcome outcome = step.outcome();
     return Json.object()
         .put("step", step.step())
-        .put("result", outcome == null ? null : outcome.result())
+        .put("result", outcome == null ? null : outcome.result().word())
         .put("message", outcome == null ? null : outcome.message())
-        .put("command", step.intents().isEmpty() ? null : step.intents().getLast().command())
+        .put("command", step.intents().isEmpty() ? null : step.sent().command())
         .put("tasks", Json.texts(step.upids()))
         .put("log", Json.texts(outcome == null ? List.of() : outcome.log()))
         .build();

@@ -79,20 +79,14 @@ record PlanTrial(CommandCall call) implements ApplyClient {
     InterruptHandler interruption =
         InterruptHandler.asking(
             stop, () -> call.printProgress("Stopping: removing the copies first."));
-    return new ProgressListener() {
-      @Override
-      public void on(RunEvent event) {
-        if (event instanceof RunEvent.StepLog log) {
-          call.printProgress("… " + PrintableText.line(log.line()));
-        } else if (event instanceof RunEvent.Waiting waiting && waiting.step().equals("run")) {
-          call.printProgress("… waits " + PrintableText.line(waiting.reason()));
-        }
-      }
-
-      @Override
-      public void close() {
-        interruption.close();
-      }
-    };
+    return new ProgressListener(
+        event -> {
+          if (event instanceof RunEvent.StepLog log) {
+            call.printProgress("… " + PrintableText.line(log.line()));
+          } else if (event instanceof RunEvent.Waiting waiting && waiting.step().equals("run")) {
+            call.printProgress("… waits " + PrintableText.line(waiting.reason()));
+          }
+        },
+        interruption::close);
   }
 }

@@ -64,37 +64,33 @@ final class RunPrinter {
     var run = new RunProgress(approvedPlan, call.output().dates());
     RunProgressView progress = RunProgressView.of(call, run);
     InterruptHandler interruption = InterruptHandler.of(call, stop, progress::stopping);
-    return new ProgressListener() {
-      @Override
-      public void on(RunEvent event) {
-        progress.on(event);
-        if (event instanceof RunEvent.RunEnded end) {
-          if (request.outdatesEntries() || stop.isRefused()) {
-            interruption.awaitCommand();
-          }
-          RunSummary ended = run.summary(end);
-          summary = ended;
-          stepFailed |= ApplyExitCodes.ofRun(end.result()) == ExitCode.FAILED;
-          if (!call.output().json()
-              && (manner.printsResult || !ApplyExitCodes.isFlawless(end.result()))) {
-            String text = SummaryText.of(ended, call.output().screen());
-            if (dialog.isAsTyped()
-                && request instanceof Request.Reconcile
-                && ended.lines().isEmpty()) {
-              unsaid = ended.answer();
-            } else {
-              call.output().text(dialog.isBrief() ? text.stripLeading() : text);
+    return new ProgressListener(
+        event -> {
+          progress.on(event);
+          if (event instanceof RunEvent.RunEnded end) {
+            if (request.outdatesEntries() || stop.isRefused()) {
+              interruption.awaitCommand();
+            }
+            RunSummary ended = run.summary(end);
+            summary = ended;
+            stepFailed |= ApplyExitCodes.ofRun(end.result()) == ExitCode.FAILED;
+            if (!call.output().json()
+                && (manner.printsResult || !ApplyExitCodes.isFlawless(end.result()))) {
+              String text = SummaryText.of(ended, call.output().screen());
+              if (dialog.isAsTyped()
+                  && request instanceof Request.Reconcile
+                  && ended.lines().isEmpty()) {
+                unsaid = ended.answer();
+              } else {
+                call.output().text(dialog.isBrief() ? text.stripLeading() : text);
+              }
             }
           }
-        }
-      }
-
-      @Override
-      public void close() {
-        progress.close();
-        interruption.close();
-      }
-    };
+        },
+        () -> {
+          progress.close();
+          interruption.close();
+        });
   }
 
   /** Prints a result that no verification has followed. */
@@ -194,7 +190,7 @@ final class RunPrinter {
   }
 
   private static boolean isReversible(ApplyOutcome outcome) {
-    return outcome.prepared().planned().plan().steps().stream()
+    return outcome.plan().steps().stream()
         .map(Step::operation)
         .allMatch(one ->
             one instanceof Operation.Configure

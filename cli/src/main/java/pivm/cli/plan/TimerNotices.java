@@ -56,7 +56,7 @@ final class TimerNotices {
             new Notice(Notice.Event.BLOCKED, title, leftOut, "pivm history").on(pages), now);
       }
     }
-    unread(call, outcome.prepared().planned().plan());
+    unread(call, outcome.plan());
     for (Notice notice :
         PlanNotices.of(outcome.prepared().planned().report(), call.output().dates())) {
       notices.sendOnce(notice.on(pages), now);

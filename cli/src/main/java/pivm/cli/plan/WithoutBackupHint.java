@@ -1,12 +1,12 @@
 package pivm.cli.plan;
 
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.model.plan.Plan;
-import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Actor;
@@ -38,11 +38,8 @@ record WithoutBackupHint(CommandCall call, Request request, boolean takenBack) {
   }
 
   private static boolean hasFailed(Plan plan, @Nullable RunResult run) {
-    List<String> backups =
-        plan.steps().stream().filter(WithoutBackup::skips).map(Step::id).toList();
-    return run != null
-        && run.steps().stream()
-            .anyMatch(one -> one.status() == StepStatus.FAILED && backups.contains(one.step()));
+    Set<String> failed = run == null ? Set.of() : run.ids(one -> one.is(StepStatus.FAILED));
+    return plan.hasStep(step -> WithoutBackup.skips(step) && failed.contains(step.id()));
   }
 
   private String command(boolean ran) {

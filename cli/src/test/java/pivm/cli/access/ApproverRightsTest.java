@@ -28,7 +28,6 @@ import pivm.engine.rails.Answer;
 import pivm.engine.request.Request;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
-import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.workers.network.NetworkConfirmation;
 import pivm.simulator.Simulation;
 import pivm.simulator.state.Access;
@@ -137,13 +136,7 @@ class ApproverRightsTest {
 
     @Override
     public ProgressListener follow(StopSignal stop) {
-      return new ProgressListener() {
-        @Override
-        public void on(RunEvent event) {}
-
-        @Override
-        public void close() {}
-      };
+      return new ProgressListener(_ -> {}, () -> {});
     }
   }
 

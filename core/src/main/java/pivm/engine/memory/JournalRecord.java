@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.model.plan.StepId;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Verdict;
 import pivm.engine.request.Request;
 
@@ -105,11 +107,9 @@ public sealed interface JournalRecord {
   /**
    * A step has ended, or will not be started.
    *
-   * @param result {@code done}, {@code failed}, {@code refused}, {@code skipped}, {@code cancelled}
-   *     or {@code unsettled}
    * @param log the last lines of the task's log
    */
-  record Outcome(Instant at, String step, String result, String message, List<String> log)
+  record Outcome(Instant at, String step, StepStatus result, String message, List<String> log)
       implements JournalRecord {
     public Outcome {
       log = List.copyOf(log);
@@ -133,13 +133,8 @@ public sealed interface JournalRecord {
    */
   record Removing(Instant at, String step, String fingerprint) implements JournalRecord {}
 
-  /**
-   * The run has ended, and no call is in progress.
-   *
-   * @param result {@code done}, {@code partly}, {@code failed}, {@code interrupted} or {@code
-   *     settled} (by a later run)
-   */
-  record RunEnded(Instant at, String result, String message) implements JournalRecord {}
+  /** The run has ended, and no call is in progress. */
+  record RunEnded(Instant at, RunState result, String message) implements JournalRecord {}
 
   /**
    * A step's worker is about to send a call about a guest. The members are those of {@link Intent}.

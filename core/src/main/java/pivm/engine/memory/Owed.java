@@ -27,7 +27,6 @@ import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.StepId;
-import pivm.engine.model.plan.StepStatus;
 import pivm.engine.request.Request;
 import pivm.engine.request.RequestParts;
 
@@ -134,8 +133,7 @@ public record Owed(OpenRequest open, Run run) {
     off.removeAll(guests(OwedStart::hasStarted));
     var waiting = new TreeSet<>(off);
     waiting.removeAll(
-        guests(
-            step -> step.isDone() && step.operation() instanceof GuestFileOperation.SetRawLines));
+        guests(step -> step.done() && step.operation() instanceof GuestFileOperation.SetRawLines));
     return off.isEmpty()
         ? null
         : new Request.Act(
@@ -157,10 +155,7 @@ public record Owed(OpenRequest open, Run run) {
     }
     boolean action = open.request() instanceof Request.Act;
     Set<Integer> stopped =
-        guests(step ->
-            step.isDone()
-                && !step.intents().isEmpty()
-                && OwedStart.mayStop(step.intents().getLast().operation()));
+        guests(step -> step.done() && step.wasSent() && OwedStart.mayStop(step.sent().operation()));
     open.duties(Duty.Start.class).stream()
         .filter(Duty.Start::inherited)
         .forEach(one -> stopped.add(one.vmid()));
@@ -199,9 +194,8 @@ public record Owed(OpenRequest open, Run run) {
 
   /** Another volume may have got the name since. */
   private static boolean hasDeleted(Run run, VolumeName name) {
-    return run.steps().stream()
-        .filter(step -> step.ended(StepStatus.DONE.word()))
-        .flatMap(step -> step.intents().stream())
+    return run.done().stream()
+        .map(Run.StepRecord::sent)
         .anyMatch(sent ->
             sent.operation() instanceof VolumeDeletion deletion
                 && deletion.volume().equals(name.id())
@@ -217,10 +211,9 @@ public record Owed(OpenRequest open, Run run) {
         request instanceof Request.Act
             || request instanceof Request.ChangeOnce
             || (request instanceof Request.Undo
-                && run.steps().stream()
-                    .filter(step -> step.vmid() != 0 && step.isDone())
-                    .flatMap(step -> step.intents().stream())
-                    .anyMatch(sent -> FirewallRequest.follows(sent.operation())));
+                && run.done().stream()
+                    .anyMatch(step ->
+                        step.vmid() != 0 && FirewallRequest.follows(step.sent().operation())));
     boolean left =
         run.planned().isEmpty()
             ? open.objects().size() > targets.size()
@@ -261,7 +254,7 @@ public record Owed(OpenRequest open, Run run) {
    */
   public Set<Address> undoneBy(Request.Undo undo) {
     Set<Integer> destroyed =
-        guests(step -> step.isDone() && step.operation() instanceof Operation.Destroy);
+        guests(step -> step.done() && step.operation() instanceof Operation.Destroy);
     return open.objects().stream()
         .filter(one -> open.endsWithUndo() && !destroyed.contains(one.vmid()))
         .filter(one -> undo.guests().isEmpty() || undo.guests().contains(one.vmid()))

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
@@ -69,18 +68,18 @@ public record OwedStart(int vmid, JournalRecord.Intent stop, Due due) {
     if (stop == null || steps.stream().anyMatch(OwedStart::isLeftToOthers)) {
       return null;
     }
-    JournalRecord.Intent sent = stop.intents().getLast();
+    JournalRecord.Intent sent = stop.sent();
     if (failed) {
       return new OwedStart(vmid, sent, Due.AFTER_FAILURE);
     }
     String start = RestartSteps.startAfter(sent.step(), sent.operation());
-    if (stop.isDone()
+    if (stop.done()
         && (RestartSteps.begins(sent.step(), sent.operation())
             || wasInVain(sent.operation(), run))) {
       boolean tried =
           steps.stream()
-              .anyMatch(
-                  one -> one.step().equals(start) && (one.hasFailed() || one.ended("refused")));
+              .anyMatch(one ->
+                  one.step().equals(start) && (one.hasFailed() || one.is(StepStatus.REFUSED)));
       return new OwedStart(vmid, sent, tried ? Due.AFTER_WORK : Due.NOW);
     }
     if (bringsUp(sent.operation())
@@ -95,7 +94,7 @@ public record OwedStart(int vmid, JournalRecord.Intent stop, Due due) {
 
   /** A start also succeeds without a call, if its guest turns out to be running. */
   static boolean hasStarted(Run.StepRecord step) {
-    return step.isDone()
+    return step.done()
         && (bringsUp(step.operation())
             || step.id().is(Operation.Start.class)
             || step.step().equals(RestartSteps.startAgainId(step.vmid())));
@@ -159,8 +158,6 @@ public record OwedStart(int vmid, JournalRecord.Intent stop, Due due) {
         !step.upids().isEmpty()
             || !step.settled().isEmpty()
             || (end != null && !end.log().isEmpty());
-    return Stream.of(StepStatus.values())
-        .filter(result -> step.ended(result.word()))
-        .anyMatch(result -> RestartSteps.endsInVain(vmid, step.id(), result, accepted));
+    return end != null && RestartSteps.endsInVain(vmid, step.id(), end.result(), accepted);
   }
 }

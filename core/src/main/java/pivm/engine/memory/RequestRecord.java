@@ -27,6 +27,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.GuestRunChanges;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.PendingChange;
@@ -100,9 +101,7 @@ public record RequestRecord(
     if (observed != null) {
       return true;
     }
-    JournalRecord.RunEnded end = runs.getLast().ended();
-    return end != null
-        && end.result().equals("done")
+    return runs.getLast().state() == RunState.DONE
         && open.stream().noneMatch(one -> one.open().has(Duty.Entries.class));
   }
 

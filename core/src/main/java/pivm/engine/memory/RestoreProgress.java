@@ -124,7 +124,7 @@ public record RestoreProgress(Owed owed, UnfinishedRestore begun, Iterable<Run> 
 
   /** Returns the steps of the guest that its run has begun. */
   private List<Run.StepRecord> steps() {
-    return owed.run().stepsOf(begun.vmid()).filter(step -> !step.intents().isEmpty()).toList();
+    return owed.run().stepsOf(begun.vmid()).filter(step -> step.wasSent()).toList();
   }
 
   /** Says how far it got, and what to do. */
@@ -135,7 +135,7 @@ public record RestoreProgress(Owed owed, UnfinishedRestore begun, Iterable<Run> 
   /** Returns what is left of the restore. */
   public UnfinishedRestore left() {
     owed.run().requireIntact();
-    List<Run.StepRecord> steps = steps().stream().filter(step -> step.ended("done")).toList();
+    List<Run.StepRecord> steps = steps().stream().filter(step -> step.done()).toList();
     List<Operation> done = steps.stream().map(RestoreProgress::operation).toList();
     List<String> settling =
         new ArrayList<>(Objects.requireNonNullElse(begun.settling(), List.of()));
@@ -161,7 +161,7 @@ public record RestoreProgress(Owed owed, UnfinishedRestore begun, Iterable<Run> 
   }
 
   private static Operation operation(Run.StepRecord step) {
-    return step.intents().getLast().operation();
+    return step.sent().operation();
   }
 
   /** True if the guest runs after the operation. */
@@ -178,8 +178,7 @@ public record RestoreProgress(Owed owed, UnfinishedRestore begun, Iterable<Run> 
         return false;
       }
       if (run.stepsOf(begun.vmid())
-          .filter(step -> !step.intents().isEmpty())
-          .filter(step -> step.ended("done"))
+          .filter(step -> step.wasSent() && step.done())
           .map(RestoreProgress::operation)
           .anyMatch(
               done -> done instanceof Operation.Configure || starts(done) || done.stopsGuest())) {
@@ -193,16 +192,16 @@ public record RestoreProgress(Owed owed, UnfinishedRestore begun, Iterable<Run> 
     List<String> facts = new ArrayList<>();
     for (Run.StepRecord step : steps()) {
       Operation operation = operation(step);
-      if (step.ended("done") && operation instanceof Operation.Backup backup) {
+      if (step.done() && operation instanceof Operation.Backup backup) {
         facts.add("backed the guest up to " + backup.storage());
-      } else if (step.ended("done") && operation.stopsGuest()) {
+      } else if (step.done() && operation.stopsGuest()) {
         facts.add("shut it down");
       } else if (operation.destroysGuest()) {
-        facts.add(step.ended("done") ? "destroyed it" : "begun to replace it");
+        facts.add(step.done() ? "destroyed it" : "begun to replace it");
       }
     }
     if (begun.made()
-        || steps().stream().anyMatch(step -> step.isDone() && operation(step).makesGuest())) {
+        || steps().stream().anyMatch(step -> step.done() && operation(step).makesGuest())) {
       return ": the new guest exists, but later steps are missing";
     }
     return facts.isEmpty() ? "" : ": PIVM has " + SpelledNumbers.list(facts);
@@ -254,7 +253,7 @@ public record RestoreProgress(Owed owed, UnfinishedRestore begun, Iterable<Run> 
   private boolean leavesKeeper(Inventory before) {
     boolean exists = DiskKeeper.of(begun.vmid(), before) != null;
     for (Run.StepRecord step : owed.run().steps()) {
-      if (step.isDone()
+      if (step.done()
           && step.vmid() != begun.vmid()
           && step.operation() instanceof Operation.Call call) {
         exists = !call.destroysGuest();

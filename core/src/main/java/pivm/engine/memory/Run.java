@@ -1,12 +1,15 @@
 package pivm.engine.memory;
 
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,9 +22,13 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.RunState;
+import pivm.engine.model.plan.StepEnding;
 import pivm.engine.model.plan.StepId;
 import pivm.engine.model.plan.StepIds;
+import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
+import pivm.engine.rails.Verdict;
 
 /**
  * A past run, read from its journal.
@@ -92,8 +99,9 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
       List<JournalRecord.Intent> intents,
       List<String> upids,
       List<JournalRecord.Settled> settled,
-      JournalRecord.@Nullable Outcome outcome) {
-
+      JournalRecord.@Nullable Outcome outcome,
+      StepOmission omission)
+      implements StepEnding {
     public String step() {
       return id.text();
     }
@@ -103,21 +111,31 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
       return intents.isEmpty() ? null : intents.getLast().operation();
     }
 
-    public boolean isDone() {
-      return ended(StepStatus.DONE.word());
+    public boolean wasSent() {
+      return !intents.isEmpty();
+    }
+
+    /** Returns the last attempt of a step that {@link #wasSent}. */
+    public JournalRecord.Intent sent() {
+      return intents.getLast();
+    }
+
+    /** Returns when the step ended, or else when it was last sent. */
+    public Instant at() {
+      return outcome == null ? sent().at() : outcome.at();
+    }
+
+    @Override
+    public @Nullable StepStatus status() {
+      return outcome == null ? null : outcome.result();
     }
 
     public boolean hasFailed() {
-      return ended(StepStatus.FAILED.word());
+      return is(StepStatus.FAILED);
     }
 
-    boolean mayHaveEffect() {
-      return !intents.isEmpty()
-          && (outcome == null || isDone() || hasFailed() || ended(StepStatus.UNSETTLED.word()));
-    }
-
-    public boolean ended(String result) {
-      return outcome != null && outcome.result().equals(result);
+    public boolean mayHaveEffect() {
+      return wasSent() && !isLeftOut();
     }
 
     /** Returns the VMID of the guest that the call affects; 0 if it doesn't affect a guest. */
@@ -148,8 +166,7 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
    * @throws PivmException if more lines can't be read than a kill explains
    */
   public void requireIntact() {
-    JournalRecord.RunEnded end = ended();
-    boolean killed = end == null || end.result().equals("settled");
+    boolean killed = ended() == null || state() == RunState.SETTLED;
     if (damaged > 0 && (!killed || damaged > 1 || hasGap())) {
       throw new PivmException(
           ExitCode.FAILED,
@@ -174,10 +191,15 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
         : null;
   }
 
+  /** Returns the recorded result of the whole run. */
+  public RunState state() {
+    JournalRecord.RunEnded end = ended();
+    return end == null ? RunState.NOT_ENDED : end.result();
+  }
+
   /** True if the run was killed or stopped, or hasn't ended. */
   public boolean wasCutOff() {
-    JournalRecord.RunEnded end = ended();
-    return end == null || Set.of("interrupted", "settled").contains(end.result());
+    return Set.of(RunState.NOT_ENDED, RunState.INTERRUPTED, RunState.SETTLED).contains(state());
   }
 
   /** Returns the calls with an unknown result, in the order in which they were sent. */
@@ -219,6 +241,7 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
   /** Returns the records by step, in the order in which the steps first appear. */
   public List<StepRecord> steps() {
     StepIds ids = stepIds();
+    Map<String, StepOmission> omissions = omissions();
     Map<String, StepRecord> steps = new LinkedHashMap<>();
     for (JournalRecord journalRecord : records) {
       switch (journalRecord) {
@@ -230,9 +253,15 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
             step(steps, ids.of(settled.step())).settled().add(settled);
         case JournalRecord.Outcome outcome -> {
           StepRecord step = step(steps, ids.of(outcome.step()));
+          StepOmission why =
+              outcome.result() != StepStatus.SKIPPED || step.wasSent()
+                  ? StepOmission.NONE
+                  : omissions.getOrDefault(
+                      step.step(), omissions.getOrDefault("", StepOmission.DEPENDENT));
           steps.put(
               outcome.step(),
-              new StepRecord(step.id(), step.intents(), step.upids(), step.settled(), outcome));
+              new StepRecord(
+                  step.id(), step.intents(), step.upids(), step.settled(), outcome, why));
         }
         case JournalRecord.RunStarted _,
             JournalRecord.Requested _,
@@ -245,6 +274,28 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
       }
     }
     return List.copyOf(steps.values());
+  }
+
+  /** Returns what the rails have decided against, by step; the empty id stands for all steps. */
+  private Map<String, StepOmission> omissions() {
+    JournalRecord.RunStarted start = started();
+    return (start == null ? Stream.<Verdict>empty() : start.verdicts().stream())
+        .filter(one -> one.omission() != StepOmission.NONE)
+        .collect(
+            Collectors.toMap(
+                one -> Objects.requireNonNullElse(one.step(), ""),
+                Verdict::omission,
+                BinaryOperator.minBy(Comparator.naturalOrder())));
+  }
+
+  /** Returns the steps that were sent and have succeeded. */
+  public List<StepRecord> done() {
+    return steps().stream().filter(step -> step.wasSent() && step.done()).toList();
+  }
+
+  /** Returns the operations of the steps that are {@link #done}. */
+  public Stream<Operation> carriedOut() {
+    return done().stream().map(step -> step.sent().operation());
   }
 
   /** Returns the steps that affect a guest. */
@@ -277,10 +328,7 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
   /** Returns the plan's steps that haven't succeeded. */
   public List<StepId> notDone() {
     Set<String> done =
-        steps().stream()
-            .filter(StepRecord::isDone)
-            .map(StepRecord::step)
-            .collect(Collectors.toSet());
+        steps().stream().filter(StepRecord::done).map(StepRecord::step).collect(Collectors.toSet());
     return planned().stream().filter(step -> !done.contains(step.text())).toList();
   }
 
@@ -292,7 +340,14 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
   private static StepRecord step(Map<String, StepRecord> steps, StepId id) {
     return steps.computeIfAbsent(
         id.text(),
-        _ -> new StepRecord(id, new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), null));
+        _ ->
+            new StepRecord(
+                id,
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                null,
+                StepOmission.NONE));
   }
 
   /** Returns the calls that workers have sent, in their order. */
@@ -318,21 +373,12 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
   public List<ChangeSummary> changes() {
     JournalRecord.RunStarted start = started();
     List<ChangeSummary> changes = new ArrayList<>(start == null ? List.of() : start.summaries());
-    Map<String, Subject> guests = new HashMap<>();
-    Map<String, List<FieldChange>> fields = new HashMap<>();
-    for (JournalRecord one : records) {
-      if (one instanceof JournalRecord.Intent intent
-          && intent.operation() instanceof DrainOperation.OfGuest step) {
-        guests.put(intent.step(), step.guestSubject());
-      } else if (one instanceof JournalRecord.Changing changing) {
-        fields.put(changing.step(), changing.fields());
-      } else if (one instanceof JournalRecord.Outcome end
-          && end.result().equals("done")
-          && guests.containsKey(end.step())) {
+    Map<String, List<FieldChange>> fields = fields();
+    for (StepRecord step : done()) {
+      if (step.operation() instanceof DrainOperation.OfGuest drained) {
         fields
-            .getOrDefault(end.step(), List.of())
-            .forEach(field ->
-                changes.add(summary(Objects.requireNonNull(guests.get(end.step())), field)));
+            .getOrDefault(step.step(), List.of())
+            .forEach(field -> changes.add(summary(drained.guestSubject(), field)));
       }
     }
     return changes;
@@ -357,10 +403,10 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
         (other.wasCutOff() && !other.planned().isEmpty()
                 ? other.notDone().stream().map(StepId::text)
                 : other.steps().stream()
-                    .filter(step -> step.ended("skipped"))
+                    .filter(step -> step.is(StepStatus.SKIPPED))
                     .map(StepRecord::step))
             .collect(Collectors.toSet());
-    return other.steps().stream().anyMatch(StepRecord::isDone)
-        && steps().stream().anyMatch(step -> step.isDone() && left.contains(step.step()));
+    return other.steps().stream().anyMatch(StepRecord::done)
+        && steps().stream().anyMatch(step -> step.done() && left.contains(step.step()));
   }
 }

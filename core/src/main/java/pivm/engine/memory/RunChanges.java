@@ -111,7 +111,7 @@ public record RunChanges(
         continue;
       }
       boolean failed = step.hasFailed();
-      switch (step.intents().getLast().operation()) {
+      switch (step.sent().operation()) {
         case RehearsalOperation _ -> {}
         case ObjectOperation write when fields.containsKey(step.step()) ->
             DeletedPermissions.with(
@@ -149,13 +149,12 @@ public record RunChanges(
         case Operation.Call call -> {
           GuestSteps guest =
               guests.computeIfAbsent(call.vmid(), _ -> new GuestSteps(call.type(), call.vmid()));
-          guest.add(call, fields.get(step.step()), step.step(), step.isDone());
+          guest.add(call, fields.get(step.step()), step.step(), step.done());
           if (call instanceof Operation.Start && failed) {
             guest.fields.computeIfPresent(
                 "power", (_, power) -> "running".equals(power.from()) ? LEFT_OFF : power);
           }
-          if (HaRuleChanges.isMadeBy(call)
-              && !rules.add(step.step(), call, fields, step.isDone())) {
+          if (HaRuleChanges.isMadeBy(call) && !rules.add(step.step(), call, fields, step.done())) {
             guest.undescribed.add(step.step() + " to HA rules");
           }
         }

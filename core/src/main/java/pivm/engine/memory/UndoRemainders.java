@@ -89,19 +89,18 @@ public final class UndoRemainders {
     List<UndoRemainder> remains = new ArrayList<>();
     for (Run.StepRecord step : run.steps()) {
       if (request.guests().isEmpty()
-          && !step.intents().isEmpty()
-          && step.intents().getLast().operation() instanceof HostOperation.Reboot reboot
+          && step.operation() instanceof HostOperation.Reboot reboot
           && hasMark(run, step)) {
         remains.add(new UndoRemainder(reboot.subject(), "it was rebooted", ""));
       }
       ObservedGuest guest = inventory.guest(step.vmid());
+      Operation sent = step.operation();
       if (guest == null
-          || step.intents().isEmpty()
-          || !step.ended("done")
+          || sent == null
+          || !step.done()
           || !(request.guests().isEmpty() || request.guests().contains(guest.vmid()))) {
         continue;
       }
-      Operation sent = step.intents().getLast().operation();
       GuestRunChanges changed = changes.guests().get(guest.vmid());
       boolean restarts = sent.power().restarts() || RestartSteps.begins(step.step(), sent);
       // A restart that only put a change into effect isn't worth a line.

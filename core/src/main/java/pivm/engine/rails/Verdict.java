@@ -4,6 +4,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Advice;
+import pivm.engine.model.plan.StepOmission;
 import pivm.engine.text.Worded;
 
 /**
@@ -103,6 +104,15 @@ public record Verdict(
   /** True if the step needs an approval that {@link #approver} has declined to give. */
   public boolean isDeclined() {
     return result == Result.CONFIRM && approver != null;
+  }
+
+  /** Returns why the verdict keeps its step from running. */
+  public StepOmission omission() {
+    return switch (result) {
+      case ALLOWED -> StepOmission.NONE;
+      case CONFIRM -> isDeclined() ? StepOmission.DECLINED : StepOmission.UNAPPROVED;
+      case BLOCKED -> StepOmission.BLOCKED;
+    };
   }
 
   /** Adds the reason why an earlier answer doesn't count. */

@@ -40,7 +40,9 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.RestartSteps;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.rails.prediction.PredictedState;
 import pivm.engine.request.Request;
@@ -366,7 +368,11 @@ final class PaperCluster {
     }
     journal.add(
         new JournalRecord.RunEnded(
-            now, fault == Fault.NONE ? "done" : fault == Fault.FAILS ? "failed" : "settled", ""));
+            now,
+            fault == Fault.NONE
+                ? RunState.DONE
+                : fault == Fault.FAILS ? RunState.FAILED : RunState.SETTLED,
+            ""));
     runs.add(new Run(id, journal, 0));
     change(one -> begun.leftOf(one).replacedBy(duties));
     open.add(
@@ -413,7 +419,9 @@ final class PaperCluster {
         new JournalRecord.Outcome(
             now,
             step.id(),
-            fault == Fault.FAILS ? "failed" : fault == Fault.KILLED_BEFORE ? "cancelled" : "done",
+            fault == Fault.FAILS
+                ? StepStatus.FAILED
+                : fault == Fault.KILLED_BEFORE ? StepStatus.CANCELLED : StepStatus.DONE,
             "",
             List.of()));
   }

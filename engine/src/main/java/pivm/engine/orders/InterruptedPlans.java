@@ -13,6 +13,7 @@ import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.result.ApplyOutcome;
@@ -20,7 +21,6 @@ import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecord.State;
 import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.run.history.History;
-import pivm.engine.run.progress.RunResult;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 
@@ -45,20 +45,15 @@ public record InterruptedPlans(ClusterSession manager) {
 
   /** True if a run has ended because it is rebooting the node that PIVM runs on. */
   static boolean rebootsThisNode(ApplyOutcome outcome, ClusterSession manager) {
-    RunResult result = outcome.run();
     var own = manager.connection().node();
-    return result != null
-        && own != null
-        && outcome.prepared().planned().plan().steps().stream()
-            .filter(step ->
+    return own != null
+        && outcome
+            .steps(one -> one.is(StepStatus.UNSETTLED))
+            .anyMatch(step ->
                 (step.operation() instanceof HostOperation.Reboot update
                         && update.node().equals(own.node()))
                     || (step.operation() instanceof MaintenanceOperation.Reboot reboot
-                        && reboot.node().equals(own.node())))
-            .anyMatch(step ->
-                result.steps().stream()
-                    .anyMatch(one ->
-                        one.step().equals(step.id()) && one.status() == StepStatus.UNSETTLED));
+                        && reboot.node().equals(own.node())));
   }
 
   /** Returns the running plans that have further orders, which no other process would report. */
@@ -176,15 +171,11 @@ public record InterruptedPlans(ClusterSession manager) {
   }
 
   private @Nullable RunWords result(Run first, Run run) {
-    JournalRecord.RunEnded end = run.ended();
-    if (end == null) {
+    if (run.ended() == null) {
       return null;
     }
     List<String> failed =
-        first.steps().stream()
-            .filter(step -> step.ended(StepStatus.FAILED.word()))
-            .map(Run.StepRecord::step)
-            .toList();
+        first.steps().stream().filter(Run.StepRecord::hasFailed).map(Run.StepRecord::step).toList();
     if (!failed.isEmpty()) {
       return new RunWords(
           State.FAILED,
@@ -194,7 +185,7 @@ public record InterruptedPlans(ClusterSession manager) {
               + ". To see what is left: pivm status",
           false);
     }
-    boolean done = end.result().equals("done") && manager.updateAll().hosts().open().isEmpty();
+    boolean done = run.state() == RunState.DONE && manager.updateAll().hosts().open().isEmpty();
     return new RunWords(
         done ? State.DONE : State.FAILED,
         run.id(),

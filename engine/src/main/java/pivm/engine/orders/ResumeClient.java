@@ -27,7 +27,7 @@ public interface ResumeClient {
       if (exit != ExitCode.PARTLY_DONE || outcome == null) {
         return false;
       }
-      Plan plan = outcome.prepared().planned().plan();
+      Plan plan = outcome.plan();
       return plan.isEmpty()
           && plan.coverage().completeForApply()
           && !plan.changes().isEmpty()

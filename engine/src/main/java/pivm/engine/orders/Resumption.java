@@ -95,7 +95,7 @@ public final class Resumption {
     ResumeClient.Applied applied = client.apply(own, request, check);
     ApplyOutcome outcome = applied.outcome();
     if (outcome != null && outcome.run() != null) {
-      tried.add(outcome.prepared().planned().plan().id());
+      tried.add(outcome.plan().id());
     }
     return applied;
   }
@@ -266,7 +266,7 @@ public final class Resumption {
         }
         requests().endWork(begun.plan());
         if (outcome != null) {
-          requests().endWork(outcome.prepared().planned().plan().id());
+          requests().endWork(outcome.plan().id());
         }
       }
       if (rest != null || sets != null || !finished.isEmpty() || !owed.starts().isEmpty()) {

@@ -4,10 +4,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +31,7 @@ import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.RehearsalText;
 import pivm.engine.request.Request;
+import pivm.engine.run.progress.CreatedBackup;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
 import pivm.engine.store.Store;
@@ -85,25 +85,19 @@ public record RunWords(
                   : "Already in the desired state.";
       return new RunWords(State.DONE, "", unmet.isEmpty() ? met : "", false).lacking(unmet);
     }
-    Set<String> onNodes =
-        outcome.prepared().planned().plan().steps().stream()
-            .filter(step -> !step.onGuest())
-            .map(Step::id)
-            .collect(Collectors.toSet());
+    Set<String> onNodes = outcome.plan().ofSteps(step -> !step.onGuest(), Step::id);
     List<String> lines = new ArrayList<>();
-    lines.add(steps("done", result, StepStatus.DONE, onNodes));
     for (StepStatus status : StepStatus.values()) {
-      if (status != StepStatus.DONE) {
-        lines.add(steps(status.name().toLowerCase(Locale.ROOT), result, status, onNodes));
-      }
+      lines.add(steps(result, status, onNodes));
     }
+    Set<String> skipped = result.ids(step -> step.is(StepStatus.SKIPPED));
     outcome.prepared().planned().reviewed().verdicts().stream()
-        .filter(one -> one.isBlocked() || isLock(one, result))
+        .filter(one -> one.isBlocked() || isLock(one, skipped))
         .map(one -> "Blocked: " + PrintableText.line(one.message()))
         .distinct()
         .limit(MOST_STEPS)
         .forEach(lines::add);
-    lines.addAll(working(outcome, result, watchedRun));
+    lines.addAll(working(outcome));
     if (result.interrupted()) {
       lines.add("A person stopped the run.");
     }
@@ -123,11 +117,11 @@ public record RunWords(
     }
     lines.removeIf(String::isEmpty);
     return new RunWords(
-        result.succeeded() ? State.DONE : neverBegan(result) ? State.OPEN : State.FAILED,
+        result.succeeded() ? State.DONE : result.neverBegan() ? State.OPEN : State.FAILED,
         result.run(),
         String.join("\n", lines),
         !watchedRun.touched(),
-        locked(outcome.prepared().planned(), result),
+        locked(outcome, skipped),
         Fulfilment.UNMET.ifAny(unmet).and(Fulfilment.UNCHECKED.ifAny(unchecked)));
   }
 
@@ -149,33 +143,23 @@ public record RunWords(
     return all;
   }
 
-  private static boolean isLock(Verdict verdict, RunResult result) {
-    return verdict.rail() == Rail.LOCK
-        && result.steps().stream()
-            .anyMatch(
-                step -> step.step().equals(verdict.step()) && step.status() == StepStatus.SKIPPED);
+  private static boolean isLock(Verdict verdict, Set<String> skipped) {
+    return verdict.rail() == Rail.LOCK && skipped.contains(verdict.step());
   }
 
-  private static Set<Integer> locked(PlanningResult planned, RunResult result) {
-    Map<String, Integer> guests =
-        planned.plan().steps().stream().collect(Collectors.toMap(Step::id, Step::vmid));
-    Set<Integer> locked =
-        planned.reviewed().verdicts().stream()
-            .filter(one -> isLock(one, result))
-            .map(one -> guests.getOrDefault(one.step(), 0))
-            .collect(Collectors.toSet());
-    boolean only =
-        result.steps().stream()
-            .allMatch(step ->
-                locked.contains(guests.get(step.step()))
-                    ? step.status() == StepStatus.SKIPPED
-                    : step.done());
-    return only ? locked : Set.of();
-  }
-
-  /** True if the run was stopped before its first step, so that its approval is unused. */
-  private static boolean neverBegan(RunResult result) {
-    return result.steps().stream().allMatch(step -> step.status() == StepStatus.CANCELLED);
+  private static Set<Integer> locked(ApplyOutcome outcome, Set<String> skipped) {
+    var locked = new TreeSet<Integer>();
+    for (Verdict one : outcome.prepared().planned().reviewed().verdicts()) {
+      if (isLock(one, skipped)) {
+        locked.addAll(outcome.plan().ofSteps(step -> step.id().equals(one.step()), Step::vmid));
+      }
+    }
+    return outcome
+                .results(step -> locked.contains(step.vmid()))
+                .allMatch(one -> one.is(StepStatus.SKIPPED))
+            && outcome.results(step -> !locked.contains(step.vmid())).allMatch(StepResult::done)
+        ? locked
+        : Set.of();
   }
 
   /** Names the approved guests that the run didn't include. */
@@ -204,66 +188,51 @@ public record RunWords(
    * it is omitted.
    */
   RunWords withRehearsals(Request.Rehearse request, Store store, Instant since) {
-    String results =
+    return with(
         new RehearsalRecords(store)
             .last().values().stream()
                 .filter(one -> request.vmids().contains(one.vmid()) && !one.at().isBefore(since))
                 .map(one ->
-                    "\n"
-                        + one.vmid()
+                    one.vmid()
                         + " "
                         + (one.failed()
                             ? "didn't come back; the user can see why with: pivm rehearse"
                                 + " --last"
                             : PrintableText.line(RehearsalText.result(one)))
                         + ".")
-                .collect(Collectors.joining());
-    return new RunWords(state, run, told + results, untouched, locked, fulfilment);
+                .toList());
   }
 
   /** Adds lines to the text. */
   RunWords with(List<String> lines) {
     String more = lines.stream().map(line -> "\n" + line).collect(Collectors.joining());
-    return new RunWords(state, run, told + more, untouched, locked, fulfilment);
+    return saying(told + more, Fulfilment.MET);
   }
 
   /** Adds the comparison of an earlier order. */
   RunWords comparing(List<String> unmet) {
     RunWords open =
-        new RunWords(
-                state,
-                run,
-                told.replaceAll("\nVerified: these .*", ""),
-                untouched,
-                locked,
-                fulfilment)
-            .lacking(unmet);
+        saying(told.replaceAll("\nVerified: these .*", ""), Fulfilment.MET).lacking(unmet);
     return open.fulfilment == Fulfilment.MET ? open.with(List.of(VERIFIED)) : open;
   }
 
   /** Adds lines about what isn't in effect. */
   RunWords lacking(List<String> unmet) {
-    return new RunWords(
-        state,
-        run,
-        with(unmet).told.strip(),
-        untouched,
-        locked,
-        fulfilment.and(Fulfilment.UNMET.ifAny(unmet)));
+    return saying(with(unmet).told.strip(), Fulfilment.UNMET.ifAny(unmet));
+  }
+
+  private RunWords saying(String text, Fulfilment more) {
+    return new RunWords(state, run, text, untouched, locked, fulfilment.and(more));
   }
 
   /**
    * Lists the final backups, enlarged file systems and passed health checks: {@code 106 works: port
    * 80 answers}.
    */
-  private static List<String> working(
-      ApplyOutcome outcome, RunResult result, WatchedRun watchedRun) {
+  private static List<String> working(ApplyOutcome outcome) {
     List<String> working = new ArrayList<>();
-    for (Step step : outcome.prepared().planned().plan().steps()) {
-      boolean done =
-          result.steps().stream().anyMatch(one -> one.done() && one.step().equals(step.id()));
-      if (done
-          && step.operation() instanceof Operation.Backup backup
+    for (Step step : outcome.steps(StepResult::done).toList()) {
+      if (step.operation() instanceof Operation.Backup backup
           && BackupPurpose.of(backup).precedesLoss()) {
         working.add(
             backup.vmid()
@@ -271,12 +240,12 @@ public record RunWords(
                 + PrintableText.line(backup.storage())
                 + " first (never pruned). To get that state back: plan_task restore "
                 + backup.vmid()
-                + choice(backup, watchedRun.backup(step.id())));
+                + choice(backup, outcome.results(step::equals).toList().getFirst().backup()));
       }
-      if (done && step.operation() instanceof FileSystemGrowth grown) {
+      if (step.operation() instanceof FileSystemGrowth grown) {
         working.add(grown.vmid() + " has a larger file system on " + grown.disk() + ".");
       }
-      if (done && step.operation() instanceof HealthOperation healthCheck) {
+      if (step.operation() instanceof HealthOperation healthCheck) {
         working.add(healthCheck.vmid() + " works: " + healthCheck.health().words() + ".");
       }
     }
@@ -284,17 +253,18 @@ public record RunWords(
   }
 
   /** A backup that was made before a restore is never the default, so it has to be named. */
-  private static String choice(Operation.Backup backup, @Nullable String volume) {
+  private static String choice(Operation.Backup backup, @Nullable CreatedBackup made) {
     if (BackupPurpose.of(backup) != BackupPurpose.BEFORE_RESTORE) {
       return "";
     }
+    String volume = made == null ? null : made.named();
     return volume == null
         ? ", to the time of that backup (see show_guest)"
         : ", to " + PrintableText.line(volume);
   }
 
-  private static String steps(
-      String word, RunResult result, StepStatus status, Set<String> onNodes) {
+  private static String steps(RunResult result, StepStatus status, Set<String> onNodes) {
+    String word = status.word();
     long count = result.count(status);
     if (status == StepStatus.DONE && count > MOST_STEPS) {
       return word + ": " + count + " of " + result.steps().size() + " steps";

@@ -28,7 +28,7 @@ final class UpdateWords {
    */
   static List<String> of(ApplyOutcome outcome, ClusterSession manager, Instant since) {
     var planned = new TreeSet<String>();
-    for (Step step : outcome.prepared().planned().plan().steps()) {
+    for (Step step : outcome.plan().steps()) {
       if (step.operation() instanceof PatchOperation) {
         planned.add(String.valueOf(step.vmid()));
       } else if (step.operation() instanceof HostOperation.Upgrade) {

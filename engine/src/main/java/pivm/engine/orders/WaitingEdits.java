@@ -17,7 +17,6 @@ import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.kinds.guest.compare.KeyDifference;
 import pivm.engine.kinds.guest.compare.RawLineComparison;
 import pivm.engine.kinds.guest.compare.WithheldValues;
-import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -198,13 +197,7 @@ public record WaitingEdits(ClusterSession manager) {
 
   private @Nullable List<String> lastWritten(int vmid) {
     for (Run run : new History(manager.context().store()).runsAffecting(vmid)) {
-      List<String> lines =
-          lines(
-              vmid,
-              run.steps().stream()
-                  .filter(step -> step.ended("done"))
-                  .flatMap(step -> step.intents().stream())
-                  .map(JournalRecord.Intent::operation));
+      List<String> lines = lines(vmid, run.carriedOut());
       if (lines != null) {
         return lines;
       }

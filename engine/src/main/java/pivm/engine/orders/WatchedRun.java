@@ -1,14 +1,11 @@
 package pivm.engine.orders;
 
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.connect.OwnLogin;
-import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.orders.apply.ApplyClient;
 import pivm.engine.orders.apply.LoginNeed;
@@ -21,7 +18,6 @@ import pivm.engine.rails.Verdict;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.follow.StopSignal;
-import pivm.engine.run.progress.CreatedBackup;
 import pivm.engine.run.progress.RunEvent;
 
 /** Restricts a run to what its order was checked for, and records how far the run gets. */
@@ -35,8 +31,7 @@ final class WatchedRun implements ApplyClient {
   private final Set<String> inProgress = ConcurrentHashMap.newKeySet();
   private volatile String run = "";
   private final AtomicInteger done = new AtomicInteger();
-  private final Map<String, String> backups = new ConcurrentHashMap<>();
-  private volatile List<Step> steps = List.of();
+
   private volatile int total;
   private volatile boolean touched;
   private volatile String left = "";
@@ -83,25 +78,10 @@ final class WatchedRun implements ApplyClient {
     return left;
   }
 
-  /** Returns the volume that a backup step wrote; null if its log didn't name one. */
-  @Nullable String backup(String step) {
-    return backups.get(step);
-  }
-
-  private void logged(RunEvent.StepLog log) {
-    for (Step step : steps) {
-      String volume =
-          step.id().equals(log.step()) ? CreatedBackup.volume(step.operation(), log.line()) : null;
-      if (volume != null) {
-        backups.put(step.id(), volume);
-      }
-    }
-  }
-
   @Override
   public PlanDecision decide(PreparedPlan prepared) {
     ReviewedPlan reviewed = prepared.planned().reviewed();
-    steps = prepared.planned().plan().steps();
+
     total = reviewed.runnable().size();
     boolean nothing = reviewed.stopped() || reviewed.runnable().isEmpty();
     OrderDraft draft = Objects.requireNonNull(checked);
@@ -132,31 +112,24 @@ final class WatchedRun implements ApplyClient {
   public ProgressListener follow(StopSignal stop) {
     observer.stop().forwardTo(stop);
 
-    return new ProgressListener() {
-      @Override
-      public void on(RunEvent event) {
-        waitsFor = event instanceof RunEvent.Waiting wait && run.isEmpty() ? wait.reason() : "";
-        if (event instanceof RunEvent.RunStarted start) {
-          run = start.run();
-        } else if (event instanceof RunEvent.StepStarted step) {
-          inProgress.add(step.step());
-        } else if (event instanceof RunEvent.StepLog log) {
-          logged(log);
-        } else if (event instanceof RunEvent.StepEnded end) {
-          touched |= end.result().done() || end.result().status() == StepStatus.UNSETTLED;
-          inProgress.remove(end.result().step());
-          if (end.result().done()) {
-            done.incrementAndGet();
-          }
-        }
-        observer.events().accept(event);
-      }
+    return new ProgressListener(
+        event -> {
+          waitsFor = event instanceof RunEvent.Waiting wait && run.isEmpty() ? wait.reason() : "";
+          if (event instanceof RunEvent.RunStarted start) {
+            run = start.run();
+          } else if (event instanceof RunEvent.StepStarted step) {
+            inProgress.add(step.step());
 
-      @Override
-      public void close() {
-        waitsFor = "";
-      }
-    };
+          } else if (event instanceof RunEvent.StepEnded end) {
+            touched |= end.result().done() || end.result().status() == StepStatus.UNSETTLED;
+            inProgress.remove(end.result().step());
+            if (end.result().done()) {
+              done.incrementAndGet();
+            }
+          }
+          observer.events().accept(event);
+        },
+        () -> waitsFor = "");
   }
 
   @Override

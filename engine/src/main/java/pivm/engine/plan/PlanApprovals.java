@@ -19,7 +19,6 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
-import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.UserPermissions;
 import pivm.engine.plan.books.AnswerStore;
@@ -39,7 +38,6 @@ import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
-import pivm.engine.run.progress.StepResult;
 
 /**
  * Handles users' answers to the questions about a plan, whichever interface they come from. It
@@ -437,15 +435,8 @@ public final class PlanApprovals {
 
   /** Gives back the approvals for work that the run never began. */
   public void ended(RunResult result) {
-    Set<String> begun =
-        result.steps().stream()
-            .filter(step ->
-                Set.of(StepStatus.DONE, StepStatus.FAILED, StepStatus.UNSETTLED)
-                    .contains(step.status()))
-            .map(StepResult::step)
-            .collect(Collectors.toSet());
     if (!taken.isEmpty()) {
-      new TakenApprovals(context.store()).giveBackUnused(begun);
+      new TakenApprovals(context.store()).giveBackUnused(result.ids(step -> !step.isLeftOut()));
     }
     taken = List.of();
   }

@@ -257,9 +257,7 @@ public final class RollbackHolds implements PlanRenewal {
 
   /** Proxmox restores the configuration last, so a failed rollback leaves nothing to revert. */
   private static boolean mayHaveRun(Step step, RunResult result) {
-    return result.steps().stream()
-        .anyMatch(one ->
-            one.step().equals(step.id()) && (one.done() || one.status() == StepStatus.UNSETTLED));
+    return result.ids(one -> one.done() || one.is(StepStatus.UNSETTLED)).contains(step.id());
   }
 
   private void hold(int vmid, String reached) {

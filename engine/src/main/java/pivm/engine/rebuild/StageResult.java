@@ -4,10 +4,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.model.plan.Obstacle;
-import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.plan.result.ApplyOutcome;
@@ -18,29 +16,17 @@ import pivm.engine.run.progress.StepResult;
 
 /** What a stage's request left undone. */
 record StageResult(ApplyOutcome outcome) {
-  private Plan plan() {
-    return outcome.prepared().planned().plan();
-  }
-
-  private Set<String> steps(Predicate<Step> wanted) {
-    return plan().steps().stream().filter(wanted).map(Step::id).collect(Collectors.toSet());
-  }
-
-  private Stream<StepResult> failures(Set<String> steps) {
-    RunResult run = outcome.run();
-    return run == null
-        ? Stream.empty()
-        : run.steps().stream()
-            .filter(one -> one.status() == StepStatus.FAILED && steps.contains(one.step()));
-  }
-
   Stream<StepResult> failures(int vmid) {
-    return failures(steps(step -> step.vmid() == vmid));
+    return failures(step -> step.vmid() == vmid);
+  }
+
+  private Stream<StepResult> failures(Predicate<Step> wanted) {
+    return outcome.results(wanted).filter(one -> one.is(StepStatus.FAILED));
   }
 
   /** Returns why steps were blocked or have failed. */
   List<String> problems() {
-    return problems(steps(_ -> true), plan().obstacles().stream().map(Obstacle::sentence));
+    return problems(_ -> true, outcome.plan().obstacles().stream().map(Obstacle::sentence));
   }
 
   /**
@@ -48,21 +34,22 @@ record StageResult(ApplyOutcome outcome) {
    */
   List<String> problems(int vmid) {
     return problems(
-        steps(step -> step.vmid() == vmid),
-        plan().obstacles().stream()
+        step -> step.vmid() == vmid,
+        outcome.plan().obstacles().stream()
             .filter(one -> Objects.requireNonNullElse(one.vmid(), 0) == vmid)
             .map(Obstacle::message));
   }
 
-  private List<String> problems(Set<String> steps, Stream<String> obstacles) {
+  private List<String> problems(Predicate<Step> wanted, Stream<String> obstacles) {
+    Set<String> steps = outcome.plan().ofSteps(wanted, Step::id);
+    boolean stopped = outcome.prepared().planned().reviewed().stopped();
     Stream<String> blocked =
-        outcome.prepared().planned().reviewed().verdicts().stream()
+        outcome
+            .blocked()
             .filter(one ->
-                one.isBlocked()
-                    && ((one.stopsRun() && outcome.prepared().planned().reviewed().stopped())
-                        || steps.contains(one.step())))
+                (stopped && one.stopsRun()) || (one.step() != null && steps.contains(one.step())))
             .map(Verdict::message);
-    return Stream.of(obstacles, blocked, failures(steps).map(StepResult::message))
+    return Stream.of(obstacles, blocked, failures(wanted).map(StepResult::message))
         .flatMap(all -> all)
         .distinct()
         .toList();
@@ -81,9 +68,8 @@ record StageResult(ApplyOutcome outcome) {
   }
 
   boolean isBlockedBy(Rail rail, int vmid) {
-    Set<String> own = steps(step -> step.vmid() == vmid);
-    return outcome.prepared().planned().reviewed().verdicts().stream()
-        .anyMatch(one -> one.isBlocked() && one.rail() == rail && own.contains(one.step()));
+    List<String> own = outcome.plan().stepsOf(vmid).map(Step::id).toList();
+    return outcome.blocked().anyMatch(one -> one.rail() == rail && own.contains(one.step()));
   }
 
   /** True if the run gave up after several failures, so that other guests never had their turn. */

@@ -72,7 +72,7 @@ final class Stages {
           "The rebuild was interrupted. To continue: " + manager.workspace().command("rebuild"));
     }
     // What is left is the rebuild's to continue: on its own, the request would skip the order.
-    manager.context().requests().endWork(outcome.prepared().planned().plan().id());
+    manager.context().requests().endWork(outcome.plan().id());
     return new StageResult(outcome);
   }
 }

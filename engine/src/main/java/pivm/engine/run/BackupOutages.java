@@ -108,9 +108,9 @@ final class BackupOutages {
     }
     for (Run run : history.runsAffecting(vmid)) {
       List<JournalRecord.Intent> sent =
-          run.steps().stream()
-              .filter(step -> step.vmid() == vmid && !step.intents().isEmpty())
-              .map(step -> step.intents().getLast())
+          run.stepsOf(vmid)
+              .filter(Run.StepRecord::wasSent)
+              .map(Run.StepRecord::sent)
               .filter(one -> !(one.operation() instanceof Operation.Backup))
               .toList();
       if (!sent.isEmpty()) {

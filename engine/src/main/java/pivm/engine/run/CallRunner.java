@@ -15,7 +15,6 @@ import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
-import pivm.engine.rails.Verdict;
 import pivm.engine.rails.rule.LockRail;
 import pivm.engine.run.follow.Postcondition;
 import pivm.engine.run.follow.RunWaits;
@@ -172,9 +171,9 @@ final class CallRunner {
     }
     String node = actor == null || !attempts.call().followsGuest() ? step.node() : actor.node();
     try {
-      StepAttempt.End blocked = askRails(step, node, guest);
+      String blocked = context.guard().refusal(step, node, guest);
       return blocked != null
-          ? blocked
+          ? StepAttempt.refused(blocked)
           : runningAgain.checked(
               sender.send(attempts, guest, node),
               attempts.call(),
@@ -226,16 +225,6 @@ final class CallRunner {
 
   private static boolean removes(Operation operation) {
     return operation.stopsGuest() || operation instanceof Operation.Destroy;
-  }
-
-  private StepAttempt.@Nullable End askRails(
-      Step step, String node, @Nullable ObservedGuest guest) {
-    for (Verdict verdict : context.guard().check(step, node, guest)) {
-      if (verdict.result() == Verdict.Result.BLOCKED) {
-        return StepAttempt.refused(verdict.rail().word() + ": " + verdict.message());
-      }
-    }
-    return null;
   }
 
   /**

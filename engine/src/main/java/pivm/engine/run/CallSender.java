@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.RefusalAdvice;
 import pivm.engine.memory.HaRuleChanges;
@@ -192,7 +193,7 @@ final class CallSender {
             : effect(pendingCall, "done", log);
       }
       parts.settler().claim(upid.text());
-      recorder.task(pendingCall.step(), upid.text());
+      recorder.task(pendingCall.step().id(), upid.text());
       return followed(pendingCall.withTask(upid), upid);
     } catch (ProxmoxException refused) {
       return refused(pendingCall, refused, last(printed));
@@ -306,22 +307,15 @@ final class CallSender {
 
   private StepAttempt settle(PendingCall pendingCall, String lost) {
     recorder.waiting(pendingCall.step(), lost);
-    Upid[] found = {pendingCall.flight().upid()};
-    CallSettlement settlement =
-        parts
-            .settler()
-            .settle(
-                pendingCall.flight(),
-                line -> recorder.log(pendingCall.step(), line),
-                upid -> {
-                  found[0] = upid;
-                  recorder.task(pendingCall.step(), upid.text());
-                });
+    var found =
+        parts.settle(
+            pendingCall.flight(), line -> recorder.log(pendingCall.step(), line), recorder);
+    CallSettlement settlement = found.settlement();
     recorder.settled(pendingCall.step().id(), settlement);
     if (!(settlement instanceof CallSettlement.NotDone)) {
       pendingCall.attempts().refused(null);
     }
-    PendingCall known = found[0] == null ? pendingCall : pendingCall.withTask(found[0]);
+    var known = new PendingCall(pendingCall.attempts(), pendingCall.before(), found.call());
     return switch (settlement) {
       case CallSettlement.Done done -> effect(known, done.evidence(), done.log());
       case CallSettlement.Failed failed -> failed(known, failed.exitStatus(), failed.log());
@@ -337,7 +331,7 @@ final class CallSender {
   }
 
   private StepAttempt failed(PendingCall pendingCall, String exitStatus, List<String> log) {
-    TaskLeftovers.CleanupResult result = clear(pendingCall);
+    TaskLeftovers.CleanupResult result = parts.clear(pendingCall.flight(), null, recorder);
     if (!result.finished()) {
       return StepAttempt.unsettled(
           exitStatus + "; " + String.join("; ", result.remarks()) + "; to retry: pivm resume");
@@ -353,24 +347,11 @@ final class CallSender {
           case ROOT_ONLY, OWN_MISTAKE, TRANSIENT, OTHER -> overtaken(pendingCall, exitStatus, log);
         };
     return attempt instanceof StepAttempt.End end && end.status() == StepStatus.FAILED
-        ? StepAttempt.failed(String.join("; ", prepend(end.message(), result.remarks())), log)
+        ? StepAttempt.failed(
+            end.message()
+                + result.remarks().stream().map(one -> "; " + one).collect(Collectors.joining()),
+            log)
         : attempt;
-  }
-
-  private static List<String> prepend(String first, List<String> rest) {
-    var all = new ArrayList<>(List.of(first));
-    all.addAll(rest);
-    return all;
-  }
-
-  private TaskLeftovers.CleanupResult clear(PendingCall pendingCall) {
-    String step = pendingCall.step().id();
-    TaskLeftovers.CleanupResult result =
-        parts
-            .leftovers()
-            .clear(pendingCall.flight(), null, fingerprint -> recorder.removing(step, fingerprint));
-    result.remarks().forEach(remark -> recorder.remark(step, remark));
-    return result;
   }
 
   /**

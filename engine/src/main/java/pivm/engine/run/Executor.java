@@ -3,6 +3,7 @@ package pivm.engine.run;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -163,19 +164,17 @@ public final class Executor {
     }
 
     private StepResult leftOut(Step step) {
-      Optional<String> blocked =
+      Verdict against =
           plan.verdicts().stream()
-              .filter(verdict -> step.id().equals(verdict.step()))
-              .filter(verdict -> verdict.result() == Verdict.Result.BLOCKED)
-              .map(verdict -> verdict.rail().word() + ": " + verdict.message())
-              .findFirst();
-      if (blocked.isPresent()) {
-        return skipped(step, blocked.get());
-      }
-      for (Verdict verdict : plan.verdicts()) {
-        if (verdict.isDeclined() && step.id().equals(verdict.step())) {
-          return skipped(step, "it was declined by " + verdict.approver());
-        }
+              .filter(one -> step.id().equals(one.step()) && (one.isBlocked() || one.isDeclined()))
+              .min(Comparator.comparing(Verdict::omission))
+              .orElse(null);
+      if (against != null) {
+        String why =
+            against.isBlocked()
+                ? against.rail().word() + ": " + against.message()
+                : "it was declined by " + against.approver();
+        return skipped(step, why).because(against.omission());
       }
       // The git agent asks again after the run, under the id of what is left.
       String ask =
@@ -277,7 +276,7 @@ public final class Executor {
           result.status() == StepStatus.FAILED
               && (end.step().has(WorkDescription.Trait.ONLY_TESTS)
                   || end.step().operation() instanceof DrainOperation.OfGuest);
-      failures += result.counts() && !finding ? 1 : 0;
+      failures += result.wentWrong() && !finding ? 1 : 0;
       openEnds |= result.status() == StepStatus.UNSETTLED;
       if (end.restart() != null) {
         restarts.add(end.restart());
@@ -347,7 +346,7 @@ public final class Executor {
       var result =
           new RunResult(context.run(), inOrder, context.stop().stopping(), tooManyFailures());
       if (!openEnds) {
-        recorder.write(new JournalRecord.RunEnded(recorder.now(), result.word(), summary(result)));
+        recorder.write(new JournalRecord.RunEnded(recorder.now(), result.state(), summary(result)));
       }
       recorder.publish(
           new RunEvent.RunEnded(recorder.now(), result, Duration.between(began, recorder.now())));

@@ -1,10 +1,15 @@
 package pivm.engine.run;
 
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.run.follow.CurrentGuestReader;
 import pivm.engine.run.follow.HaWatch;
 import pivm.engine.run.follow.RunWaits;
+import pivm.engine.run.follow.SentCall;
 import pivm.engine.run.follow.TaskFollower;
 import pivm.engine.run.follow.WaitLimits;
+import pivm.engine.run.progress.CallSettlement;
+import pivm.engine.run.progress.RunRecorder;
 import pivm.engine.run.settle.CallSettler;
 import pivm.engine.run.settle.TaskLeftovers;
 import pivm.proxmox.Proxmox;
@@ -30,5 +35,37 @@ record RunParts(
         new CallSettler(guests, tasks, waits, limits, context.connection().user()),
         new HaWatch(proxmox, guests, tasks, waits, limits),
         new TaskLeftovers(proxmox, guests, tasks, waits, limits, context.services().unlocker()));
+  }
+
+  /**
+   * @param call with its task, if one was found
+   */
+  record Found(CallSettlement settlement, SentCall call) {}
+
+  /** Finds out what a call has done whose answer was lost, and records its task. */
+  Found settle(SentCall sent, Consumer<String> log, RunRecorder recorder) {
+    SentCall[] known = {sent};
+    CallSettlement settlement =
+        settler.settle(
+            sent,
+            log,
+            task -> {
+              known[0] = sent.withTask(task);
+              recorder.task(sent.step(), task.text());
+            });
+    return new Found(settlement, known[0]);
+  }
+
+  /**
+   * Removes what a failed task has left, and records that.
+   *
+   * @param removing the fingerprint that a killed run has recorded; null if there is none
+   */
+  TaskLeftovers.CleanupResult clear(
+      SentCall failed, @Nullable String removing, RunRecorder recorder) {
+    var result =
+        leftovers.clear(failed, removing, guest -> recorder.removing(failed.step(), guest));
+    result.remarks().forEach(remark -> recorder.remark(failed.step(), remark));
+    return result;
   }
 }

@@ -15,6 +15,7 @@ import pivm.engine.model.operation.StepCommand;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.RestartSteps;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.settings.RailPolicy;
@@ -52,33 +53,14 @@ import pivm.proxmox.Upid;
  * exception is a guest that was shut down for a restart, or for work that has failed: it is started
  * again, because no later plan would start it.
  */
-public final class RunResumer {
-
-  private final Proxmox proxmox;
-  private final Observer observer;
-  private final TimeSource time;
-  private final WaitLimits limits;
-  private final StopSignal stop;
-  private final GuestUnlocker unlocker;
-  private final OperationWorkers workers;
-
-  public RunResumer(
-      Proxmox proxmox,
-      Observer observer,
-      TimeSource time,
-      WaitLimits limits,
-      StopSignal stop,
-      GuestUnlocker unlocker,
-      OperationWorkers workers) {
-    this.proxmox = proxmox;
-    this.observer = observer;
-    this.time = time;
-    this.limits = limits;
-    this.stop = stop;
-    this.unlocker = unlocker;
-    this.workers = workers;
-  }
-
+public record RunResumer(
+    Proxmox proxmox,
+    Observer observer,
+    TimeSource time,
+    WaitLimits limits,
+    StopSignal stop,
+    GuestUnlocker unlocker,
+    OperationWorkers workers) {
   /**
    * The results of a resumed run.
    *
@@ -173,7 +155,9 @@ public final class RunResumer {
     if (allSettled) {
       journal.write(
           new JournalRecord.RunEnded(
-              time.now(), "settled", "in flight: " + CountedNouns.of(findings.size(), "step")));
+              time.now(),
+              RunState.SETTLED,
+              "in flight: " + CountedNouns.of(findings.size(), "step")));
     }
     return new Report(run.id(), findings, allSettled);
   }
@@ -232,17 +216,13 @@ public final class RunResumer {
     }
 
     Finding settle(Work work, Run.InFlight flight, WorkContext around) {
-      Instant began = recorder.now();
       OperationWorker worker = workers.of(work);
       CallSettlement settlement =
           worker == null
               ? new CallSettlement.OutOfReach(
                   "this version of PIVM doesn't support the operation " + work.kind())
               : settle(worker, work, flight, around);
-      recorder.settled(intent.step(), settlement);
-      record(settlement, Duration.between(began, recorder.now()));
-      return new Finding(
-          intent.step(), intent.command(), settlement.decision(), settlement.evidence(), List.of());
+      return end(settlement);
     }
 
     private CallSettlement settle(
@@ -277,22 +257,10 @@ public final class RunResumer {
       if (sent == null || !(sent.operation() instanceof Operation.Call call) || call.makesGuest()) {
         return null;
       }
-      SentCall[] known = {
-        new SentCall(
-            sent.step(), call, sent.node(), sent.digest(), sent.at(), Upid.parse(flight.upid()))
-      };
-      CallSettlement asked =
-          parts
-              .settler()
-              .settle(
-                  known[0],
-                  _ -> {},
-                  found -> {
-                    known[0] = known[0].withTask(found);
-                    recorder.write(
-                        new JournalRecord.TaskKnown(recorder.now(), sent.step(), found.text()));
-                  });
-      return acted(asked, known[0]);
+      var known =
+          new SentCall(
+              sent.step(), call, sent.node(), sent.digest(), sent.at(), Upid.parse(flight.upid()));
+      return acted(parts.settle(known, _ -> {}, recorder));
     }
 
     /** Starts a guest that the run has shut down. */
@@ -323,57 +291,41 @@ public final class RunResumer {
     /** Ends the step with the result that was determined for it. */
     Finding end(CallSettlement settlement) {
       recorder.settled(intent.step(), settlement);
-      record(settlement, Duration.ZERO);
-      return new Finding(
-          intent.step(), intent.command(), settlement.decision(), settlement.evidence(), List.of());
+      return record(settlement, List.of());
     }
 
     Finding settle(Operation.Call call, @Nullable Upid known) {
-      Instant began = recorder.now();
-      Upid[] upid = {known};
-      var flight =
+      var sent =
           new SentCall(intent.step(), call, intent.node(), intent.digest(), intent.at(), known);
       var created = new CreatedBackup(call);
-      CallSettlement asked =
-          parts
-              .settler()
-              .settle(
-                  flight,
-                  created::read,
-                  found -> {
-                    upid[0] = found;
-                    recorder.write(
-                        new JournalRecord.TaskKnown(recorder.now(), intent.step(), found.text()));
-                  });
-      SentCall found = upid[0] == null ? flight : flight.withTask(upid[0]);
+      RunParts.Found found = parts.settle(sent, created::read, recorder);
       CallSettlement settlement =
           new RunningAgain(parts.guests(), parts.tasks(), parts.waits(), limits)
-              .settled(acted(asked, found), found);
+              .settled(acted(found), found.call());
       recorder.settled(intent.step(), settlement);
-      List<String> remarks = leftovers(asked, found);
+      List<String> remarks = leftovers(found);
       String backup = created.remark();
       if (backup != null && settlement instanceof CallSettlement.Done) {
         remarks = List.of(backup);
         recorder.remark(intent.step(), backup);
       }
-      record(settlement, Duration.between(began, recorder.now()));
-      return new Finding(
-          intent.step(), intent.command(), settlement.decision(), settlement.evidence(), remarks);
+      return record(settlement, remarks);
     }
 
     /**
      * The task that submits an HA request succeeds immediately, even if HA later fails to carry out
      * the request.
      */
-    private CallSettlement acted(CallSettlement asked, SentCall flight) {
-      Upid upid = flight.upid();
+    private CallSettlement acted(RunParts.Found found) {
+      CallSettlement asked = found.settlement();
+      Upid upid = found.call().upid();
       if (!(asked instanceof CallSettlement.Done)
           || upid == null
           || !TaskTypes.onlyAsksHa(upid.type())) {
         return asked;
       }
       try {
-        String failure = parts.ha().await(flight, _ -> {}, _ -> {});
+        String failure = parts.ha().await(found.call(), _ -> {}, _ -> {});
         return failure == null ? asked : new CallSettlement.Failed(failure, failure, List.of());
       } catch (ProxmoxException cannotAsk) {
         return new CallSettlement.OutOfReach(
@@ -381,21 +333,16 @@ public final class RunResumer {
       }
     }
 
-    private List<String> leftovers(CallSettlement settlement, SentCall flight) {
-      if (!(settlement instanceof CallSettlement.Failed)) {
+    private List<String> leftovers(RunParts.Found found) {
+      if (!(found.settlement() instanceof CallSettlement.Failed)) {
         return List.of();
       }
-      TaskLeftovers.CleanupResult result =
-          parts
-              .leftovers()
-              .clear(
-                  flight, removing, fingerprint -> recorder.removing(intent.step(), fingerprint));
-      result.remarks().forEach(remark -> recorder.remark(intent.step(), remark));
+      TaskLeftovers.CleanupResult result = parts.clear(found.call(), removing, recorder);
       certain &= result.finished();
       return result.remarks();
     }
 
-    private void record(CallSettlement settlement, Duration took) {
+    private Finding record(CallSettlement settlement, List<String> remarks) {
       StepStatus status =
           switch (settlement) {
             case CallSettlement.Done _ -> StepStatus.DONE;
@@ -405,7 +352,10 @@ public final class RunResumer {
           };
       certain &= status != StepStatus.UNSETTLED;
       recorder.ended(
-          new StepResult(intent.step(), status, settlement.evidence(), took, List.of()), certain);
+          new StepResult(intent.step(), status, settlement.evidence(), Duration.ZERO, List.of()),
+          certain);
+      return new Finding(
+          intent.step(), intent.command(), settlement.decision(), settlement.evidence(), remarks);
     }
   }
 }

@@ -44,8 +44,7 @@ record RunningAgain(
       return attempt;
     }
     if (end.status() != StepStatus.DONE) {
-      PowerState power =
-          end.status() == StepStatus.FAILED && end.settled() ? power(call.vmid()) : null;
+      PowerState power = end.status() == StepStatus.FAILED ? power(call.vmid()) : null;
       if (power == PowerState.RUNNING) {
         spared.run();
       }

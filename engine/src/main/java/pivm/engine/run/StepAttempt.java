@@ -8,13 +8,12 @@ import pivm.engine.run.progress.TaskWarnings;
 /** The result of one attempt to execute a step. */
 sealed interface StepAttempt {
 
-  /**
-   * The step has ended.
-   *
-   * @param settled false if it is unknown whether the step had an effect
-   */
-  record End(StepStatus status, String message, List<String> log, boolean settled)
-      implements StepAttempt {
+  /** The step has ended. */
+  record End(StepStatus status, String message, List<String> log) implements StepAttempt {
+    /** False if it is unknown whether the step had an effect. */
+    boolean settled() {
+      return status != StepStatus.UNSETTLED;
+    }
 
     /**
      * Returns the message. If the step succeeded with warnings, the warnings are appended to the
@@ -33,22 +32,22 @@ sealed interface StepAttempt {
   record Retry(String reason, Duration pause) implements StepAttempt {}
 
   static End done(String message, List<String> log) {
-    return new End(StepStatus.DONE, message, log, true);
+    return new End(StepStatus.DONE, message, log);
   }
 
   static End failed(String message, List<String> log) {
-    return new End(StepStatus.FAILED, message, log, true);
+    return new End(StepStatus.FAILED, message, log);
   }
 
   static End refused(String message) {
-    return new End(StepStatus.REFUSED, message, List.of(), true);
+    return new End(StepStatus.REFUSED, message, List.of());
   }
 
   static End skipped(String message) {
-    return new End(StepStatus.SKIPPED, message, List.of(), true);
+    return new End(StepStatus.SKIPPED, message, List.of());
   }
 
   static End unsettled(String message) {
-    return new End(StepStatus.UNSETTLED, message, List.of(), false);
+    return new End(StepStatus.UNSETTLED, message, List.of());
   }
 }

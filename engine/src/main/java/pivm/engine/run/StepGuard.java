@@ -21,6 +21,15 @@ public interface StepGuard {
    */
   List<Verdict> check(Step step, String node, @Nullable ObservedGuest guest);
 
+  /** Makes the {@link #check}, and says why the step must not be sent; null if it may. */
+  default @Nullable String refusal(Step step, String node, @Nullable ObservedGuest guest) {
+    return check(step, node, guest).stream()
+        .filter(Verdict::isBlocked)
+        .map(verdict -> verdict.rail().word() + ": " + verdict.message())
+        .findFirst()
+        .orElse(null);
+  }
+
   /** Returns the connection for a step's writes below {@code /access}; null if it may send none. */
   default @Nullable Proxmox accessSender(Step step) {
     return null;

@@ -8,6 +8,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.run.follow.RunWaits;
@@ -37,7 +38,7 @@ final class StepRunner {
     // A refusal would only prolong the outage.
     this.restarts =
         new CallRunner(context.withGuard(StepGuard.admitting()), parts, basis, recorder);
-    this.works = new WorkRunner(context, parts, basis, recorder, parts.waits());
+    this.works = new WorkRunner(context, parts, basis, recorder);
   }
 
   /**
@@ -61,7 +62,7 @@ final class StepRunner {
             case Work work -> works.run(step, work, unmet);
           };
     } catch (RunWaits.Stopped stopped) {
-      end = new StepAttempt.End(StepStatus.CANCELLED, "the run was stopped", List.of(), true);
+      end = new StepAttempt.End(StepStatus.CANCELLED, "the run was stopped", List.of());
     } catch (RunWaits.Abandoned abandoned) {
       end = StepAttempt.unsettled("still running in Proxmox; pivm resume checks the result");
     }
@@ -86,7 +87,9 @@ final class StepRunner {
             end.status(),
             end.fullMessage(),
             Duration.between(began, recorder.now()),
-            end.log());
+            end.log(),
+            StepOmission.NONE,
+            recorder.backup(step.id()));
     context.guard().ended(step, result.done());
     recorder.ended(result, end.settled());
     return result;

@@ -9,8 +9,6 @@ import pivm.engine.model.operation.Work;
 import pivm.engine.model.operation.WorkDescription;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
-import pivm.engine.rails.Verdict;
-import pivm.engine.run.follow.RunWaits;
 import pivm.engine.run.lock.LockedProxmox;
 import pivm.engine.run.progress.RunRecorder;
 import pivm.engine.run.progress.StepResult;
@@ -24,37 +22,17 @@ import pivm.proxmox.ProxmoxException;
 /**
  * Executes steps that are {@link Work}: checks the safety rails once more, then calls the worker.
  */
-final class WorkRunner {
-
-  private final RunContext context;
-  private final RunParts parts;
-  private final BasisTracker basis;
-  private final RunRecorder recorder;
-  private final RunWaits waits;
-
-  WorkRunner(
-      RunContext context,
-      RunParts parts,
-      BasisTracker basis,
-      RunRecorder recorder,
-      RunWaits waits) {
-    this.basis = basis;
-    this.context = context;
-    this.parts = parts;
-    this.recorder = recorder;
-    this.waits = waits;
-  }
-
+record WorkRunner(RunContext context, RunParts parts, BasisTracker basis, RunRecorder recorder) {
   StepAttempt.End run(Step step, Work work, List<StepResult> unmet) {
     int most = work.has(WorkDescription.Trait.REPEATABLE) ? context.limits().tries() : 1;
     for (int tries = 1; ; tries++) {
-      switch (attempt(step, work, unmet, tries, tries >= most || waits.stopping())) {
+      switch (attempt(step, work, unmet, tries, tries >= most || parts.waits().stopping())) {
         case StepAttempt.End end -> {
           return end;
         }
         case StepAttempt.Retry retry -> {
           recorder.waiting(step, retry.reason() + "; trying again");
-          waits.whileRunning(retry.pause());
+          parts.waits().whileRunning(retry.pause());
         }
       }
     }
@@ -85,7 +63,7 @@ final class WorkRunner {
   private StepAttempt attempt(
       Step step, Work work, List<StepResult> unmet, int tries, boolean last) {
     if (tries == 1) {
-      waits.checkNotStopping();
+      parts.waits().checkNotStopping();
     }
     OperationWorker worker = context.services().workers().of(work);
     if (worker == null) {
@@ -123,15 +101,14 @@ final class WorkRunner {
     RunContext run = root == null ? context : context.asRoot(root);
     WorkContext around =
         CallRunner.workContext(
-            step, unmet, run, root == null ? parts : RunParts.of(run, waits), recorder);
+            step, unmet, run, root == null ? parts : RunParts.of(run, parts.waits()), recorder);
     try {
       WorkEnd end = worker.work(step.on(node), around);
-      return new StepAttempt.End(
-          end.status(), end.message(), around.logged(), end.status() != StepStatus.UNSETTLED);
+      return new StepAttempt.End(end.status(), end.message(), around.logged());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       String message = "interrupted; pivm resume checks the result";
-      return new StepAttempt.End(StepStatus.UNSETTLED, message, around.logged(), false);
+      return new StepAttempt.End(StepStatus.UNSETTLED, message, around.logged());
     } catch (ProxmoxException error) {
       if (!last && mayPass(error)) {
         return again(error, tries);
@@ -151,11 +128,6 @@ final class WorkRunner {
     if (!context.lock().valid()) {
       return LockedProxmox.LOST;
     }
-    for (Verdict verdict : context.guard().check(step, node, guest)) {
-      if (verdict.result() == Verdict.Result.BLOCKED) {
-        return verdict.rail().word() + ": " + verdict.message();
-      }
-    }
-    return null;
+    return context.guard().refusal(step, node, guest);
   }
 }

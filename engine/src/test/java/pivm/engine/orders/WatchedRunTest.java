@@ -33,7 +33,8 @@ class WatchedRunTest {
     var run = new WatchedRun(RunObserver.none());
     try (var following = run.follow(new StopSignal())) {
       following.on(new RunEvent.RunStarted(Instant.now(), "run-1", "1a2b", 1, List.of()));
-      following.on(new RunEvent.StepStarted(Instant.now(), "106/create", "pve-1", ""));
+      following.on(
+          new RunEvent.StepStarted(Instant.now(), "106/create", "being created", "pve-1", ""));
     }
     assertThat(RunWords.failed("the disk is full", run))
         .isEqualTo(

@@ -16,6 +16,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Rail;
@@ -40,7 +41,7 @@ class ExecutorTest extends ExecutorFixture {
     RunResult run = trial.run(wanted);
 
     trial.ranInOrder("210/create", "210/start", "310/create", "310/start");
-    assertThat(run.word()).isEqualTo("done");
+    assertThat(run.state()).isEqualTo(RunState.DONE);
     assertThat(ToyPlanner.plan(wanted, cluster.as("root@pam", ToyFaults.NONE)).plan().isEmpty())
         .isTrue();
   }
@@ -63,7 +64,7 @@ class ExecutorTest extends ExecutorFixture {
     Trial.ended(run, "1/start", StepStatus.FAILED, "exit code 1");
     Trial.ended(run, "2/start", StepStatus.SKIPPED, "depends on 1/start");
     Trial.ended(run, "3/start", StepStatus.DONE, "");
-    assertThat(run.word()).isEqualTo("failed");
+    assertThat(run.state()).isEqualTo(RunState.FAILED);
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.review.Reviews;
 import pivm.engine.run.progress.RunResult;
@@ -27,7 +28,7 @@ class OmittedStepsTest extends ExecutorFixture {
     RunResult run = trial.run(plan);
 
     trial.ranInOrder("2/start");
-    assertThat(run.word()).isEqualTo("partly");
+    assertThat(run.state()).isEqualTo(RunState.PARTLY);
   }
 
   @Test
@@ -35,7 +36,7 @@ class OmittedStepsTest extends ExecutorFixture {
     cluster.lxc(1);
     var plan = Reviews.unconfirmed(ToyPlanner.of(List.of(start(1)), new TreeMap<>()), "1/start");
 
-    assertThat(new Trial(cluster).run(plan).word()).isEqualTo("partly");
+    assertThat(new Trial(cluster).run(plan).state()).isEqualTo(RunState.PARTLY);
     assertThat(cluster.effects).isEmpty();
   }
 

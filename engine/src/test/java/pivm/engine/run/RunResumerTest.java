@@ -8,6 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.StepStatus;
 import pivm.proxmox.ApiCall;
 
 /** Determines the outcome of a call that a killed run was about to send. */
@@ -45,8 +46,8 @@ class RunResumerTest {
     assertThat(trial.records)
         .filteredOn(JournalRecord.Outcome.class::isInstance)
         .last()
-        .satisfies(
-            end -> assertThat(((JournalRecord.Outcome) end).result()).isEqualTo("cancelled"));
+        .satisfies(end ->
+            assertThat(((JournalRecord.Outcome) end).result()).isEqualTo(StepStatus.CANCELLED));
     assertThat(trial.records.getLast()).isInstanceOf(JournalRecord.RunEnded.class);
   }
 

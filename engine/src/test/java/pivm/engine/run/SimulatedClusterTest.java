@@ -17,6 +17,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.read.ManifestReader;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
@@ -238,7 +239,7 @@ class SimulatedClusterTest {
         .filteredOn(outcome -> outcome.step().equals("310/start"))
         .singleElement()
         .satisfies(outcome -> {
-          assertThat(outcome.result()).isEqualTo("failed");
+          assertThat(outcome.result()).isEqualTo(StepStatus.FAILED);
           assertThat(outcome.message())
               .isEqualTo("start failed: command '/usr/bin/kvm …' failed: got timeout");
         });

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -50,42 +51,24 @@ import pivm.engine.report.PastChanges;
 import pivm.engine.report.PendingRestart;
 import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
-import pivm.engine.run.progress.StepResult;
 import pivm.gitops.git.Commit;
 
 /**
  * The result of applying a commit, or of applying the changes that were left over from an earlier
  * attempt.
  *
+ * @param again true if the commit had already been fully applied and this run reverted manual
+ *     changes
  * @param settings the agent's settings
+ * @param earlier the changes of a run just before, which the status names too
  */
 record CommitResult(
-    Commit commit,
-    boolean again,
-    ApplyOutcome outcome,
-    PlanningResult now,
-    Workspace settings,
-    List<Change> earlier) {
+    Commit commit, boolean again, ApplyOutcome outcome, Workspace settings, List<Change> earlier) {
   private static final int MOST_DETAILS = 20;
 
-  /**
-   * @param again true if the commit had already been fully applied and this run reverted manual
-   *     changes
-   */
-  static CommitResult of(Commit commit, boolean again, ApplyOutcome outcome, Workspace settings) {
-    PlanningResult left = outcome.left();
-    return new CommitResult(
-        commit,
-        again,
-        outcome,
-        left == null ? outcome.prepared().planned() : left,
-        settings,
-        List.of());
-  }
-
-  /** Returns a copy that also names the changes of a run just before. */
-  CommitResult after(List<Change> made) {
-    return new CommitResult(commit, again, outcome, now, settings, made);
+  /** Returns the plan that verified the run; without a run, the plan for it. */
+  private PlanningResult now() {
+    return Objects.requireNonNullElse(outcome.left(), outcome.prepared().planned());
   }
 
   /**
@@ -100,7 +83,7 @@ record CommitResult(
     for (ResourceKind<?> kind : ResourceKinds.planned()) {
       open = kind.equals(ResourceKinds.GUESTS) ? open : open.and(objects(wanted, kind, plan));
     }
-    List<Answer> declined = now.reviewed().declined();
+    List<Answer> declined = now().reviewed().declined();
     return AgentState.Remaining.of(
         open.withCommitsOf(wanted),
         questions().isEmpty() && declined.isEmpty()
@@ -116,13 +99,7 @@ record CommitResult(
   private boolean isOvertaken(Difference difference) {
     return difference.side() == Side.PROXMOX
         && !Set.of(GuestValues.POWER, Difference.EXISTENCE).contains(difference.field())
-        && outcome
-            .prepared()
-            .planned()
-            .plan()
-            .comparison()
-            .differences(difference.about().address())
-            .stream()
+        && outcome.plan().comparison().differences(difference.about().address()).stream()
             .noneMatch(earlier ->
                 earlier.side() == Side.PROXMOX && earlier.field().equals(difference.field()));
   }
@@ -132,12 +109,11 @@ record CommitResult(
    * left.
    */
   private Plan unapplied() {
-    Plan plan = now.plan();
-    RunResult run = outcome.run();
-    if (run == null) {
+    Plan plan = now().plan();
+    if (outcome.run() == null) {
       return plan;
     }
-    Set<String> done = run.done();
+    List<Step> unfinished = outcome.steps(step -> !step.done()).toList();
     List<String> reverts = new ArrayList<>();
     for (Change change : plan.changes()) {
       List<Difference> open =
@@ -146,9 +122,7 @@ record CommitResult(
               .toList();
       if (!open.isEmpty()
           && open.stream().allMatch(this::isOvertaken)
-          && outcome.prepared().planned().plan().steps().stream()
-              .filter(change::includes)
-              .allMatch(step -> done.contains(step.id()))) {
+          && unfinished.stream().noneMatch(change::includes)) {
         plan.steps().stream().filter(change::includes).forEach(step -> reverts.add(step.id()));
       }
     }
@@ -180,14 +154,14 @@ record CommitResult(
 
   /** True unless the guest was seen running after the run. */
   boolean isStopped(int vmid) {
-    ObservedGuest guest = now.inventory().guest(vmid);
+    ObservedGuest guest = now().inventory().guest(vmid);
     return guest != null && !guest.running();
   }
 
   /** True if the agent restarts the guest once the maintenance window opens. */
   private boolean waitsForWindow(Change change, int vmid) {
-    DesiredGuest entry = now.desired().guest(vmid);
-    WindowState window = now.request().window();
+    DesiredGuest entry = now().desired().guest(vmid);
+    WindowState window = now().request().window();
     return change.waits()
         && entry != null
         && entry.restart() == DesiredGuest.Restart.WINDOW
@@ -216,12 +190,12 @@ record CommitResult(
 
   /** Returns the questions that a person has to answer, excluding those that were declined. */
   List<Question> questions() {
-    return now.reviewed().undecided();
+    return now().reviewed().undecided();
   }
 
   /** Returns a sentence for each declined change. */
   List<String> declined() {
-    return now.reviewed().declined().stream().map(one -> declined(one, settings)).toList();
+    return now().reviewed().declined().stream().map(one -> declined(one, settings)).toList();
   }
 
   static String declined(Answer decline, Workspace settings) {
@@ -252,7 +226,7 @@ record CommitResult(
    * @param approve the command that answers the questions; null if there are none
    */
   SyncStatus status(AgentState.Remaining remaining, @Nullable String approve, Instant at) {
-    List<String> failed = failed();
+    List<String> failed = outcome.failures();
     List<String> held = held();
     List<String> declined = declined();
     List<String> kept = Stream.concat(held.stream(), declined.stream()).toList();
@@ -313,7 +287,7 @@ record CommitResult(
             + done()
             + "."
             + unmoved(),
-        Stream.of(restarts(now, settings), outcome.unverified(), manualChanges())
+        Stream.of(restarts(now(), settings), outcome.unverified(), manualChanges())
             .flatMap(List::stream)
             .toList(),
         at);
@@ -321,7 +295,7 @@ record CommitResult(
 
   /** Names the manual changes that stay on the objects which the commit touches. */
   private List<String> manualChanges() {
-    return now.plan().changes().stream()
+    return now().plan().changes().stream()
         .flatMap(change ->
             change.notesWith(MarkedNote.Mark.MANUAL_CHANGE).stream()
                 .map(note -> change.subject() + ": " + note.text()))
@@ -338,8 +312,8 @@ record CommitResult(
             : RequestedFields.NONE;
     List<String> guests = new ArrayList<>();
     for (int vmid : asked.guests()) {
-      DesiredGuest entry = now.desired().guest(vmid);
-      ObservedGuest seen = now.inventory().guest(vmid);
+      DesiredGuest entry = now().desired().guest(vmid);
+      ObservedGuest seen = now().inventory().guest(vmid);
       if (entry != null
           && seen != null
           && !entry.pinned()
@@ -363,7 +337,7 @@ record CommitResult(
             .filter(one -> !one.isAboutWholePlan())
             .flatMap(one -> one.guests().stream())
             .collect(Collectors.toSet());
-    for (Change change : now.plan().changes()) {
+    for (Change change : now().plan().changes()) {
       List<String> live =
           change.fields().stream()
               .filter(field -> field.effect() == ChangeEffect.LIVE)
@@ -408,10 +382,7 @@ record CommitResult(
     RunResult run = outcome.run();
     List<ChangeSummary> changes =
         Stream.concat(
-                earlier.stream(),
-                run == null
-                    ? Stream.empty()
-                    : outcome.prepared().planned().plan().changes().stream())
+                earlier.stream(), run == null ? Stream.empty() : outcome.plan().changes().stream())
             .filter(change ->
                 change.action() != ChangeAction.REPORT && change.action() != ChangeAction.PENDING)
             .map(Change::summary)
@@ -421,34 +392,22 @@ record CommitResult(
         : changes.isEmpty() ? "its pending changes are in effect" : PastChanges.of(changes);
   }
 
-  private List<String> failed() {
-    RunResult run = outcome.run();
-    return run == null
-        ? List.of()
-        : run.steps().stream()
-            .filter(StepResult::counts)
-            .map(step -> step.step() + ": " + step.message())
-            .toList();
-  }
-
   /**
    * Returns a sentence for each held guest, such as a guest that stopped working after it was
    * changed.
    */
   private List<String> held() {
-    return now.reviewed().verdicts().stream()
-        .filter(Verdict::isBlocked)
-        .filter(verdict -> verdict.rail() == Rail.HOLD || verdict.rail() == Rail.DECISION)
-        .map(Verdict::message)
-        .distinct()
-        .toList();
+    return blockedBy(rail -> rail == Rail.HOLD || rail == Rail.DECISION);
   }
 
   /** Returns what blocks changes, other than a person's decision or the maintenance window. */
   private List<String> blocked() {
-    return now.reviewed().verdicts().stream()
-        .filter(Verdict::isBlocked)
-        .filter(one -> !Set.of(Rail.HOLD, Rail.DECISION, Rail.WINDOW).contains(one.rail()))
+    return blockedBy(rail -> !Set.of(Rail.HOLD, Rail.DECISION, Rail.WINDOW).contains(rail));
+  }
+
+  private List<String> blockedBy(Predicate<Rail> wanted) {
+    return now().reviewed().verdicts().stream()
+        .filter(one -> one.isBlocked() && wanted.test(one.rail()))
         .map(Verdict::message)
         .distinct()
         .toList();
@@ -470,20 +429,20 @@ record CommitResult(
 
   private List<String> obstacles() {
     var all = new ArrayList<>(outcome.leftOut());
-    for (Verdict verdict : now.reviewed().verdicts()) {
-      if (verdict.stopsRun() || verdict.isBlocked()) {
+    for (Verdict verdict : now().reviewed().verdicts()) {
+      if (verdict.isBlocked()) {
         all.add((verdict.step() == null ? "" : verdict.step() + ": ") + verdict.message());
       }
     }
-    now.plan().changes().stream()
+    now().plan().changes().stream()
         .filter(one -> one.action() == ChangeAction.GONE)
         .forEach(one -> all.add(one.subject() + " is gone: " + String.join("; ", one.notes())));
-    now.plan().coverage().unseen().forEach(one -> all.add(one.subject() + ": " + one.reason()));
+    now().plan().coverage().unseen().forEach(one -> all.add(one.subject() + ": " + one.reason()));
     return all;
   }
 
   private long windowRestarts() {
-    return now.plan().changes().stream()
+    return now().plan().changes().stream()
         .filter(one ->
             one.vmid() != null
                 && one.action() == ChangeAction.PENDING

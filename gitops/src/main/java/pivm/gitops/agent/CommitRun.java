@@ -196,7 +196,8 @@ record CommitRun(
     try (Manager manager = Manager.open(tree.workspace(), caller(commit))) {
       PreparedPlan prepared = manager.plan(request(delta));
       CommitResult predicted =
-          CommitResult.of(commit, false, new ApplyOutcome(prepared, null, null), settings);
+          new CommitResult(
+              commit, false, new ApplyOutcome(prepared, null, null), settings, List.of());
       AgentState.Remaining remaining = predicted.left(delta, RequestedFields.NONE);
       if (remaining.isEmpty()
           || predicted.declined().size()
@@ -259,7 +260,7 @@ record CommitRun(
       List<Change> approved = approvedFirst(tree, manager, wanted, shutdown);
       ApplyOutcome outcome = apply(tree, manager, wanted, shutdown);
       boolean again = commit.id().equals(state.applied()) && state.left().isEmpty();
-      CommitResult applied = CommitResult.of(commit, again, outcome, settings).after(approved);
+      var applied = new CommitResult(commit, again, outcome, settings, approved);
       RunResult run = outcome.run();
       AgentState.Remaining remaining =
           applied.left(
@@ -356,7 +357,7 @@ record CommitRun(
       ApplyOutcome outcome =
           apply(tree, manager, delta.ofGuests(approved).withCommitsOf(delta), shutdown);
       SortedSet<Integer> done = outcome.wellDone(approved);
-      return outcome.prepared().planned().plan().changes().stream()
+      return outcome.plan().changes().stream()
           .filter(one -> one.vmid() != null && done.contains(one.vmid()))
           .toList();
     }
@@ -369,7 +370,7 @@ record CommitRun(
   private static String asked(Manager manager, Request request, ApplyOutcome outcome)
       throws InterruptedException {
     if (outcome.run() == null) {
-      return outcome.prepared().planned().plan().id();
+      return outcome.plan().id();
     }
     var rest = manager.plan(request);
     manager.carryOut(new Decision.AskLater(rest));

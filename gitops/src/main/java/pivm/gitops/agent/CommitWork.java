@@ -151,7 +151,7 @@ public final class CommitWork {
             ? part.requested()
             : all;
     RequestedFields left =
-        CommitResult.of(commit, false, new ApplyOutcome(shown, null, null), settings)
+        new CommitResult(commit, false, new ApplyOutcome(shown, null, null), settings, List.of())
             .left(asked, RequestedFields.NONE)
             .fields();
     // The first run looks at every guest, because it also records their entries.

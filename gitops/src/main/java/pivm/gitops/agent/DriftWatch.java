@@ -146,12 +146,7 @@ record DriftWatch(CommitRun runs, Store store) {
     if (guests.isEmpty() && outcome.state() == SyncStatus.State.APPLIED) {
       // Somebody may have done the restarts that the status mentions.
       List<String> restarts = CommitResult.restarts(planned, runs.settings());
-      return new SyncStatus(
-          outcome.state(),
-          outcome.sentence(),
-          outcome.plain(),
-          outcome.details().stream().filter(restarts::contains).toList(),
-          outcome.since());
+      return outcome.with(outcome.details().stream().filter(restarts::contains));
     }
     if (guests.isEmpty()) {
       return outcome.state() == SyncStatus.State.DIFFERS

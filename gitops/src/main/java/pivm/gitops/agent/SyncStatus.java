@@ -62,19 +62,17 @@ public record SyncStatus(
 
   /** Variant with an additional detail. */
   SyncStatus and(String detail) {
-    List<String> all = Stream.concat(details.stream(), Stream.of(detail)).toList();
-    return new SyncStatus(state, sentence, plain, all, since);
+    return with(Stream.concat(details.stream(), Stream.of(detail)));
   }
 
   /** Adds the details that it lacks. */
   SyncStatus and(List<String> more) {
-    return new SyncStatus(
-        state,
-        sentence,
-        plain,
-        Stream.concat(details.stream(), more.stream().filter(one -> !details.contains(one)))
-            .toList(),
-        since);
+    return with(
+        Stream.concat(details.stream(), more.stream().filter(one -> !details.contains(one))));
+  }
+
+  SyncStatus with(Stream<String> others) {
+    return new SyncStatus(state, sentence, plain, others.toList(), since);
   }
 
   /** Returns the earlier status if nothing has changed, so that the original timestamp is kept. */

@@ -59,19 +59,13 @@ final class UnattendedClient implements ApplyClient {
   public ProgressListener follow(StopSignal run) {
     ending.during(run);
     told.follows(run);
-    return new ProgressListener() {
-      @Override
-      public void on(RunEvent event) {
-        if (event instanceof RunEvent.Waiting) {
-          waited = true;
-        }
-        told.on(event);
-      }
-
-      @Override
-      public void close() {
-        ending.after();
-      }
-    };
+    return new ProgressListener(
+        event -> {
+          if (event instanceof RunEvent.Waiting) {
+            waited = true;
+          }
+          told.on(event);
+        },
+        ending::after);
   }
 }

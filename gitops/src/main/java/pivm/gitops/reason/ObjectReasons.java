@@ -161,7 +161,7 @@ public record ObjectReasons(
             .filter(step ->
                 step.intents().stream().anyMatch(one -> own.contains(one.operation().address())))
             .toList();
-    return !steps.isEmpty() && steps.stream().allMatch(step -> step.ended("done"));
+    return !steps.isEmpty() && steps.stream().allMatch(step -> step.done());
   }
 
   public Json.Obj json() {

@@ -34,7 +34,6 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.model.plan.StepStatus;
 import pivm.engine.orders.Manager;
 import pivm.engine.orders.records.HoldGuests;
 import pivm.engine.orders.records.ReleaseGuests;
@@ -183,16 +182,9 @@ final class GuestApi implements GuestService {
   /** Returns the last run that did anything to a guest, if it was to destroy it, and failed. */
   private static @Nullable String failedDestroy(ClusterCache.View view, int vmid) {
     for (Run run : view.records().ask(RunQueries.affecting(vmid))) {
-      List<Run.StepRecord> sent =
-          run.steps().stream()
-              .filter(step -> step.vmid() == vmid && !step.intents().isEmpty())
-              .toList();
+      List<Run.StepRecord> sent = run.stepsOf(vmid).filter(Run.StepRecord::wasSent).toList();
       if (!sent.isEmpty()) {
-        boolean failed =
-            sent.stream()
-                .flatMap(step -> Stream.ofNullable(step.outcome()))
-                .anyMatch(end -> end.result().equals(StepStatus.FAILED.word()));
-        return failed
+        return sent.stream().anyMatch(Run.StepRecord::hasFailed)
                 && run.changes().stream()
                     .anyMatch(one -> one.vmid() == vmid && one.action() == ChangeAction.DESTROY)
             ? run.id()

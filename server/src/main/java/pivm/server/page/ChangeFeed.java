@@ -2,13 +2,13 @@ package pivm.server.page;
 
 import java.time.Instant;
 import java.util.List;
+import pivm.engine.model.plan.RunState;
 import pivm.server.service.ChangeLine;
 import pivm.server.service.ChangeLine.Revert;
 import pivm.server.service.ChangeLine.Source;
 import pivm.server.service.ChangeLine.Value;
 import pivm.server.service.CommitLine;
 import pivm.server.service.LatestChanges;
-import pivm.server.service.RunLine.Result;
 
 /**
  * Draws changes: as a short list that fills a panel below its header, or as the timeline's rows.
@@ -160,7 +160,7 @@ final class ChangeFeed {
 
   private static Html result(ChangeLine line) {
     return Html.onlyIf(
-        line.result() != Result.DONE,
+        line.result() != RunState.DONE,
         ", <span class=\"{}\">{}</span>",
         line.failed() ? "loss" : "stir",
         line.result().text());

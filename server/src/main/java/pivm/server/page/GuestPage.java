@@ -6,6 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.LoadText;
 import pivm.engine.text.SpelledTime;
@@ -17,7 +18,6 @@ import pivm.server.service.GuestView.Field;
 import pivm.server.service.HistorySearch;
 import pivm.server.service.LatestChanges;
 import pivm.server.service.LoadView;
-import pivm.server.service.RunLine;
 import pivm.server.service.ShortageCause;
 
 /** The page of a guest. Nothing is ever inserted above its power buttons or its hardware. */
@@ -184,8 +184,7 @@ public final class GuestPage {
   }
 
   private static LoadTable.Moment moment(ChangeLine change) {
-    String result =
-        change.result() == RunLine.Result.DONE ? "" : " (" + change.result().text() + ")";
+    String result = change.result() == RunState.DONE ? "" : " (" + change.result().text() + ")";
     return new LoadTable.Moment(
         change.at(), ChangeFeed.moment(change) + result + ": " + change.what());
   }

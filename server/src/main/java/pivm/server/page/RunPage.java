@@ -1,12 +1,15 @@
 package pivm.server.page;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.action.Action;
+import pivm.engine.model.plan.ObjectResult;
+import pivm.engine.model.plan.ObjectResult.State;
 import pivm.engine.model.plan.StepOmission;
 import pivm.server.service.PageRequest;
 import pivm.server.service.RunView;
@@ -26,12 +29,13 @@ public final class RunPage {
           run.title(),
           waiting(run, frame));
     }
+    var objects = ObjectResult.of(run.steps(), StepView::name).values();
     List<Html> open = new ArrayList<>();
     run.steps().stream()
-        .filter(step -> step.status() == null || step.isFailed())
+        .filter(step -> !step.done() && !step.isLeftOut())
         .forEach(step -> open.add(step(step)));
     if (!run.running()) {
-      open.addAll(left(run.steps()));
+      open.addAll(left(objects));
     }
     return Html.of(
         """
@@ -56,7 +60,7 @@ public final class RunPage {
                         ? "<p class=\"soft\">Nothing was changed.</p>"
                         : "<p class=\"soft\">All steps are done.</p>")
             : Html.all(open),
-        guests(run.steps()),
+        guests(objects),
         run.running() ? stop(run, frame) : Html.NONE,
         Html.ifAny("<p class=\"small soft after\">Run <code>{}</code></p>", run.id()));
   }
@@ -162,59 +166,50 @@ public final class RunPage {
         step.name(),
         step.action(),
         works ? "calm" : "loss",
-        works ? step.detail() : "failed",
+        works ? step.detail() : word(new ObjectResult<>(List.of(step)).state()),
         works ? Html.NONE : Html.of("<p>{}</p>", step.detail()),
         Html.onlyIf(!step.log().isEmpty(), "<pre>{}</pre>", String.join("\n", step.log())));
   }
 
-  /**
-   * Returns one line for the guests that were skipped for each reason. The line gives the root
-   * cause where possible, rather than saying that one step depended on another.
-   */
-  private static List<Html> left(List<StepView> steps) {
-    Map<String, StepView> reasons = new LinkedHashMap<>();
-    for (StepView step : steps) {
-      if (step.isLeftOut()) {
-        reasons.merge(
-            step.name(),
-            step,
-            (first, next) -> first.omission() == StepOmission.DEPENDENT ? next : first);
-      }
-    }
-    Map<Html, List<String>> names = new LinkedHashMap<>();
-    reasons.forEach((name, step) ->
-        names
-            .computeIfAbsent(
+  /** Returns one line for the guests that were left out for each reason. */
+  private static List<Html> left(Collection<ObjectResult<StepView>> objects) {
+    record Reason(State state, Html why) {}
+    Map<Reason, List<String>> names = new LinkedHashMap<>();
+    for (var object : objects) {
+      object
+          .cause()
+          .filter(StepView::isLeftOut)
+          .ifPresent(step -> {
+            Html why =
                 step.omission() == StepOmission.UNAPPROVED
                     ? new Html("it needs approval: <a href=\"/plan\">see the plan</a>")
-                    : Html.of("{}", step.detail()),
-                _ -> new ArrayList<>())
-            .add(name));
+                    : Html.of("{}", step.detail());
+            names
+                .computeIfAbsent(new Reason(object.state(), why), _ -> new ArrayList<>())
+                .add(step.name());
+          });
+    }
     List<Html> left = new ArrayList<>();
     names.forEach((reason, all) ->
         left.add(
             Html.of(
-                "<div class=\"task\"><p><strong>{}</strong> <span class=\"stir\">left out</span></p><p>{}</p></div>",
+                "<div class=\"task\"><p><strong>{}</strong> <span class=\"stir\">{}</span></p><p>{}</p></div>",
                 String.join(", ", all),
-                reason)));
+                word(reason.state()),
+                reason.why())));
     return left;
   }
 
-  /**
-   * Lists the guests with their status. A guest is done when all of its steps are done; otherwise
-   * it is shown with the worst status of any of its steps.
-   */
-  private static Html guests(List<StepView> steps) {
-    Map<String, List<StepView>> guests = new LinkedHashMap<>();
-    steps.forEach(step -> guests.computeIfAbsent(step.name(), _ -> new ArrayList<>()).add(step));
+  /** Lists the guests with their results, the worst first. */
+  private static Html guests(Collection<ObjectResult<StepView>> guests) {
     if (guests.isEmpty()) {
       return Html.NONE;
     }
     List<Html> lines =
-        guests.values().stream()
-            .sorted(Comparator.comparingInt(RunPage::rank))
+        guests.stream()
+            .sorted(Comparator.comparing(ObjectResult::state))
             .limit(MOST_GUESTS)
-            .map(own -> guest(own.getFirst().name(), own))
+            .map(one -> guest(one.state(), one.steps().getLast()))
             .toList();
     return Html.of(
         "<h2>Changes</h2>{}{}",
@@ -224,38 +219,27 @@ public final class RunPage {
             : Html.NONE);
   }
 
-  /** Failures come first, and what is done comes last. */
-  private static int rank(List<StepView> steps) {
-    return steps.stream().anyMatch(StepView::isFailed)
-        ? 0
-        : steps.stream().anyMatch(step -> step.status() == null || step.isLeftOut()) ? 1 : 2;
+  private static String word(State state) {
+    return state == State.UNFINISHED ? "not finished" : state.word().replace('_', ' ');
   }
 
-  private static Html guest(String name, List<StepView> steps) {
-    Html sign = Icons.icon("ok", "good");
-    String state = "done";
-    if (steps.stream().anyMatch(StepView::isFailed)) {
-      sign = Icons.icon("no", "loss");
-      state = "failed";
-    } else if (steps.stream().anyMatch(step -> step.status() == null)) {
-      sign = Icons.icon("wait", "calm");
-      state = "in progress";
-    } else if (steps.stream().anyMatch(StepView::isLeftOut)) {
-      sign = Icons.icon("wait", "stir");
-      state = "left out";
-    }
-    int vmid = steps.getFirst().vmid();
+  private static Html guest(State state, StepView last) {
     return Html.of(
         "<li class=\"done\">{}<div>{} <span class=\"soft\">{}</span></div><span"
             + " class=\"soft\">{}</span></li>",
-        sign,
-        vmid == 0
-            ? Html.of("<strong>{}</strong>", name)
-            : Html.of("<a href=\"/guests/{}\"><strong>{}</strong></a>", vmid, name),
-        steps.getLast().change().isEmpty()
-            ? steps.getLast().action().replaceFirst(state.equals("done") ? "^being " : "^", "")
-            : steps.getLast().change(),
-        state);
+        switch (state) {
+          case FAILED, UNCLEAR -> Icons.icon("no", "loss");
+          case IN_PROGRESS -> Icons.icon("wait", "calm");
+          case UNFINISHED, LEFT_OUT -> Icons.icon("wait", "stir");
+          case DONE -> Icons.icon("ok", "good");
+        },
+        last.vmid() == 0
+            ? Html.of("<strong>{}</strong>", last.name())
+            : Html.of("<a href=\"/guests/{}\"><strong>{}</strong></a>", last.vmid(), last.name()),
+        last.change().isEmpty()
+            ? last.action().replaceFirst(state == State.DONE ? "^being " : "^", "")
+            : last.change(),
+        word(state));
   }
 
   private RunPage() {}

@@ -171,7 +171,7 @@ final class StepTimeline {
   private static String style(StepView step) {
     return step.status() == null
         ? "works"
-        : step.isFailed() ? "failed" : step.isLeftOut() ? "waits" : "done";
+        : step.wentWrong() ? "failed" : step.isLeftOut() ? "waits" : "done";
   }
 
   /** Returns a label, and then ever fewer of its words. */

@@ -8,6 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.RunState;
 
 /**
  * A run, an applied commit or a change in Proxmox, as one user may see it.
@@ -33,7 +34,7 @@ public record ChangeLine(
     List<Value> values,
     String sentence,
     String run,
-    RunLine.Result result,
+    RunState result,
     @Nullable CommitLine commit,
     Revert revert,
     @Nullable Unkept unkept) {
@@ -156,6 +157,6 @@ public record ChangeLine(
   }
 
   public boolean failed() {
-    return result == RunLine.Result.FAILED;
+    return result == RunState.FAILED;
   }
 }

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.GuestState;
 
@@ -81,9 +82,7 @@ public record Overview(
         && held == null
         && waits.stream().noneMatch(Wait::mine)
         && (assistants == null || assistants.asked().isEmpty())
-        && (last == null
-            || last.result() == RunLine.Result.DONE
-            || last.result() == RunLine.Result.SETTLED);
+        && (last == null || last.result() == RunState.DONE || last.result() == RunState.SETTLED);
   }
 
   /**

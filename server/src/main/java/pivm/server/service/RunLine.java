@@ -2,6 +2,7 @@ package pivm.server.service;
 
 import java.time.Instant;
 import java.util.List;
+import pivm.engine.model.plan.RunState;
 
 /**
  * A summary of a past run.
@@ -15,34 +16,10 @@ public record RunLine(
     String id,
     Instant at,
     List<String> people,
-    Result result,
+    RunState result,
     String what,
     int guests,
     String commit) {
-
-  /** The result of a run. */
-  public enum Result {
-    DONE("done"),
-    PARTLY("partly done"),
-    /** The run is done, but the change of the guest in question wasn't approved. */
-    LEFT_OUT("left out"),
-    FAILED("failed"),
-    INTERRUPTED("interrupted"),
-    /** The run was interrupted, and a later run checked how its last steps had ended. */
-    SETTLED("settled"),
-    /** The run is still in progress, or its manager was stopped. */
-    NOT_ENDED("not ended");
-
-    private final String text;
-
-    Result(String text) {
-      this.text = text;
-    }
-
-    public String text() {
-      return text;
-    }
-  }
 
   /** Returns all users and programs that took part, for display. */
   public String by() {

@@ -4,6 +4,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.RunState;
+import pivm.engine.model.plan.StepEnding;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
 
@@ -46,7 +48,7 @@ public record RunView(
   public record Start(
       Instant at,
       String purpose,
-      RunLine.Result result,
+      RunState result,
       String by,
       @Nullable CommitLine commit,
       List<String> approvedBy,
@@ -108,23 +110,11 @@ public record RunView(
       String detail,
       long begin,
       long end,
-      List<String> log) {
-
+      List<String> log)
+      implements StepEnding {
     public StepView withTexts(String otherDetail, List<String> otherLog) {
       return new StepView(
           vmid, name, action, change, node, status, omission, otherDetail, begin, end, otherLog);
-    }
-
-    /** Returns true if the step was sent to Proxmox and didn't succeed. */
-    public boolean isFailed() {
-      return status == StepStatus.FAILED || status == StepStatus.UNSETTLED;
-    }
-
-    /** Returns true if the step was never sent to Proxmox. */
-    public boolean isLeftOut() {
-      return status == StepStatus.REFUSED
-          || status == StepStatus.SKIPPED
-          || status == StepStatus.CANCELLED;
     }
   }
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
 import pivm.server.service.PageHeader;
-import pivm.server.service.RunLine;
 import pivm.server.service.RunView;
 import pivm.server.service.RunView.StepView;
 
@@ -43,12 +43,52 @@ class RunPageTest {
   }
 
   @Test
+  void aGuestThatHasGotAPartOfItsChangeIsNotLeftOut() {
+    var grown =
+        new StepView(
+            102,
+            "ct102",
+            "growing",
+            "",
+            "pve-1",
+            StepStatus.DONE,
+            StepOmission.NONE,
+            "",
+            0,
+            0,
+            List.of());
+
+    assertThat(page(grown, leftOut(StepOmission.BLOCKED, "window: it is closed")))
+        .contains(">not finished<", "window: it is closed")
+        .doesNotContain("left out");
+  }
+
+  @Test
+  void aStepWhoseResultIsNotKnownHasNotFailed() {
+    var lost =
+        new StepView(
+            102,
+            "ct102",
+            "starting",
+            "",
+            "pve-1",
+            StepStatus.UNSETTLED,
+            StepOmission.NONE,
+            "",
+            0,
+            0,
+            List.of());
+
+    assertThat(page(lost)).contains(">unclear<").doesNotContain(">failed<");
+  }
+
+  @Test
   void theTitleIsThePurposeWithTheResult() {
     var start =
         new RunView.Start(
             Instant.EPOCH,
             "“More memory”",
-            RunLine.Result.FAILED,
+            RunState.FAILED,
             "",
             null,
             List.of(),

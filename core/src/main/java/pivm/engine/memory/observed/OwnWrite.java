@@ -13,6 +13,7 @@ import pivm.engine.memory.Run;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.StepStatus;
 
 /**
  * What a step of one of PIVM's runs may have done.
@@ -52,7 +53,7 @@ public record OwnWrite(
         continue;
       }
       Instant until =
-          outcome != null && !step.ended("unsettled")
+          outcome != null && !step.is(StepStatus.UNSETTLED)
               ? outcome.at().truncatedTo(ChronoUnit.MILLIS)
               : active && run.ended() == null
                   ? Instant.MAX
@@ -62,7 +63,7 @@ public record OwnWrite(
         effects = effects.or(OperationEffects.of(call.operation()));
       }
       boolean exact =
-          step.isDone()
+          step.done()
               && (operation instanceof Operation.Call || operation instanceof ObjectOperation);
       writes.add(
           new OwnWrite(

@@ -20,6 +20,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.report.ObservedText;
 import pivm.proxmox.GuestType;
 
@@ -127,7 +128,7 @@ class SightingComparisonTest {
                 List.of(
                     new FieldChange(set.getKey(), null, set.getValue(), ChangeEffect.NONE, ""))),
             new JournalRecord.Intent(at, step, 1, call, "pve-1", null, ""),
-            new JournalRecord.Outcome(at, step, "done", "", List.of()));
+            new JournalRecord.Outcome(at, step, StepStatus.DONE, "", List.of()));
     return new Run("run", lines.subList(0, ends ? 3 : 2), 0);
   }
 

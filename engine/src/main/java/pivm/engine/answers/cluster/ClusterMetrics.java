@@ -14,6 +14,7 @@ import pivm.engine.memory.Run;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.observe.trouble.TroubleReader;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.rebuild.RebuildForecast;
@@ -91,7 +92,7 @@ public record ClusterMetrics(
       JournalRecord.RunEnded end = run.ended();
       if (start != null && end != null) {
         return new MetricsText.LastRun(
-            end.at(), Duration.between(start.at(), end.at()), end.result().equals("failed"));
+            end.at(), Duration.between(start.at(), end.at()), end.result() == RunState.FAILED);
       }
     }
     return null;

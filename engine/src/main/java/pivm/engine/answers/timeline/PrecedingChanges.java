@@ -218,9 +218,9 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
   private Stream<Candidate> ofRuns(Set<ObjectKey> objects, Instant since) {
     List<Candidate> found = new ArrayList<>();
     for (Run run : new History(store).activeSince(since)) {
-      for (Run.StepRecord step : run.steps()) {
-        if (step.isDone() && step.operation() instanceof Operation.Call call && call.makesGuest()) {
-          Instant at = step.intents().getLast().at();
+      for (Run.StepRecord step : run.done()) {
+        if (step.operation() instanceof Operation.Call call && call.makesGuest()) {
+          Instant at = step.sent().at();
           found.add(new Candidate(ObjectKey.guest(call.vmid()), at, at, null, Set.of()));
         }
       }

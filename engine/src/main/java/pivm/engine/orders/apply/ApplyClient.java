@@ -2,6 +2,7 @@ package pivm.engine.orders.apply;
 
 import java.util.List;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.connect.OwnLogin;
 import pivm.engine.plan.result.PreparedPlan;
@@ -76,12 +77,16 @@ public interface ApplyClient {
    */
   ProgressListener follow(StopSignal stop);
 
-  /** Follows the progress of a run until this object is closed. */
-  interface ProgressListener extends AutoCloseable {
-    void on(RunEvent event);
+  /** Follows the progress of a run until it is closed. */
+  record ProgressListener(Consumer<RunEvent> events, Runnable closing) implements AutoCloseable {
+    public void on(RunEvent event) {
+      events.accept(event);
+    }
 
     @Override
-    void close();
+    public void close() {
+      closing.run();
+    }
   }
 
   /** Returns the person who has approved a stored plan; null if there is none. */

@@ -20,7 +20,6 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.EffectTable;
 import pivm.engine.model.plan.FieldSelection;
-import pivm.engine.model.plan.Step;
 import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.PendingChange;
@@ -108,13 +107,8 @@ public record DelayedEffects(
 
   /** The task only warns of that (pve-container, src/PVE/API2/LXC.pm). */
   private static boolean hasKeptItsSize(ApplyOutcome outcome, Operation.Resize resize) {
-    List<String> ids =
-        outcome.prepared().planned().plan().steps().stream()
-            .filter(step -> step.operation().equals(resize))
-            .map(Step::id)
-            .toList();
-    return Objects.requireNonNull(outcome.run()).steps().stream()
-        .filter(step -> ids.contains(step.step()))
+    return outcome
+        .results(step -> step.operation().equals(resize))
         .flatMap(step -> step.warnings().stream())
         .anyMatch(warning -> warning.contains("Failed to update the container's filesystem"));
   }
@@ -128,7 +122,7 @@ public record DelayedEffects(
     keys.removeIf(key -> !change.set().containsKey(key) && !change.delete().contains(key));
     if (!outcome.hasBooted(guest.vmid())) {
       // A value that only cancels a stored one has no such effect.
-      outcome.prepared().planned().plan().changes().stream()
+      outcome.plan().changes().stream()
           .filter(one -> Objects.equals(one.vmid(), guest.vmid()))
           .flatMap(one -> one.fields().stream())
           .filter(field ->

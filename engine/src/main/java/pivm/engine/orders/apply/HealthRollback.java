@@ -293,7 +293,7 @@ public final class HealthRollback {
       }
       complete &= result.succeeded();
       if (result.interrupted()) {
-        result.steps().stream().filter(one -> !one.done()).forEach(one -> open.add(one.step()));
+        open.addAll(result.ids(one -> !one.done()));
       }
     }
     if (!complete) {

@@ -19,7 +19,6 @@ import pivm.engine.rails.Verdict;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.RehearsalText;
 import pivm.engine.report.SameReasons;
-import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
 
 /**
@@ -70,17 +69,12 @@ public record TrialReport(
   }
 
   private static String reason(Step step, ApplyOutcome outcome) {
-    RunResult run = outcome.run();
     return Stream.concat(
-            outcome.prepared().planned().reviewed().verdicts().stream()
-                .filter(
-                    one -> one.isBlocked() && (one.step() == null || step.id().equals(one.step())))
+            outcome
+                .blocked()
+                .filter(one -> one.step() == null || step.id().equals(one.step()))
                 .map(Verdict::message),
-            run == null
-                ? Stream.of()
-                : run.steps().stream()
-                    .filter(one -> one.step().equals(step.id()))
-                    .map(StepResult::message))
+            outcome.results(one -> one.id().equals(step.id())).map(StepResult::message))
         .findFirst()
         .orElse("nothing was run");
   }

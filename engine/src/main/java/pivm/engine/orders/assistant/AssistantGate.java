@@ -22,7 +22,6 @@ import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Step;
-import pivm.engine.model.plan.StepStatus;
 import pivm.engine.plan.pipeline.PipelineContext;
 import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.plan.result.PlanningResult;
@@ -346,9 +345,7 @@ public final class AssistantGate {
    * @param result null if only manifests were changed
    */
   public void end(PreparedPlan approved, @Nullable RunResult result) {
-    if (begun != null
-        && (result == null
-            || result.steps().stream().anyMatch(step -> step.status() != StepStatus.CANCELLED))) {
+    if (begun != null && (result == null || !result.neverBegan())) {
       boolean done = result == null || result.succeeded();
       uncompared = done && result != null && approved.request().isRepeatable() ? begun : null;
       records.end(

@@ -80,7 +80,7 @@ public record TakenApprovals(Store store) {
       giveBackUnused(
           runs.stream()
               .flatMap(run -> run.steps().stream())
-              .filter(step -> !step.intents().isEmpty())
+              .filter(step -> step.wasSent())
               .map(Run.StepRecord::step)
               .collect(Collectors.toSet()));
     }

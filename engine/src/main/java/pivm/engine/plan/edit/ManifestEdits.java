@@ -4,10 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +25,7 @@ import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.plan.result.PreparedPlan;
@@ -150,13 +150,8 @@ public final class ManifestEdits {
         .map(Obstacle::vmid)
         .filter(Objects::nonNull)
         .forEach(left::add);
-    if (result != null) {
-      Map<String, Integer> guests = new HashMap<>();
-      applied.planned().plan().steps().forEach(step -> guests.put(step.id(), step.vmid()));
-      result.steps().stream()
-          .filter(step -> !step.done())
-          .forEach(step -> left.add(guests.getOrDefault(step.step(), 0)));
-    }
+    Set<String> open = PreparedPlan.unfinished(result);
+    left.addAll(applied.planned().plan().ofSteps(step -> open.contains(step.id()), Step::vmid));
     return left;
   }
 }

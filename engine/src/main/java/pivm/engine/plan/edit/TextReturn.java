@@ -3,7 +3,6 @@ package pivm.engine.plan.edit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -184,10 +183,7 @@ public record TextReturn(TextUndo texts) {
     Set<Integer> guests = ((Request.Undo) undo.request()).guests();
     PlannedFields fields = judge.fields();
     Plan plan = undo.planned().plan();
-    Set<String> open = new HashSet<>();
-    if (result != null) {
-      result.steps().stream().filter(step -> !step.done()).forEach(step -> open.add(step.step()));
-    }
+    Set<String> open = PreparedPlan.unfinished(result);
     FieldSet left =
         fields
             .undecided(plan)

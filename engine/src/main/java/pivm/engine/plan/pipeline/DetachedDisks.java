@@ -64,9 +64,8 @@ record DetachedDisks(Store store) {
   }
 
   private static boolean overwrites(Run run, int vmid) {
-    return run.steps().stream()
-        .filter(step -> step.vmid() == vmid && step.ended("done"))
-        .flatMap(step -> step.intents().stream())
-        .anyMatch(one -> one.operation() instanceof Operation.Create create && create.overwrites());
+    return run.carriedOut()
+        .anyMatch(one ->
+            one instanceof Operation.Create create && create.vmid() == vmid && create.overwrites());
   }
 }

@@ -301,7 +301,7 @@ public final class EntryIdentities {
     if (step == null) {
       return false;
     }
-    Instant sent = step.intents().getLast().at();
+    Instant sent = step.sent().at();
     Instant made = VmidHistory.taskStart(step);
     GuestTasks since =
         made == null ? GuestTasks.UNREAD : reader.tasks(guest.vmid(), sent).after(made);

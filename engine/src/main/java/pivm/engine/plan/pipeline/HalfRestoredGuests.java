@@ -54,12 +54,12 @@ record HalfRestoredGuests(Store store, Instant now) {
         return false;
       }
       for (Run.StepRecord step : run.steps().reversed()) {
-        if (step.step().equals(attach) && step.ended("done")) {
+        if (step.step().equals(attach) && step.done()) {
           return false;
         }
         if (step.vmid() == vmid
             && takesDisks(step)
-            && (remnant || step.outcome() == null || step.ended("done"))) {
+            && (remnant || step.outcome() == null || step.done())) {
           // A complete restore leaves a keeper if the backup had a disk in its place.
           return remnant
               || (keeper
@@ -72,14 +72,11 @@ record HalfRestoredGuests(Store store, Instant now) {
   }
 
   private static boolean takesDisks(Run.StepRecord step) {
-    return step.intents().stream()
-        .map(JournalRecord.Intent::operation)
-        .anyMatch(one ->
-            one instanceof Operation.HandOver
-                || (one instanceof Operation.Create create && create.restores()));
+    return step.operation() instanceof Operation.HandOver
+        || (step.operation() instanceof Operation.Create create && create.restores());
   }
 
   private static boolean isComplete(Run run, JournalRecord.RunStarted start) {
-    return run.steps().stream().filter(step -> step.ended("done")).count() >= start.steps().size();
+    return run.steps().stream().filter(step -> step.done()).count() >= start.steps().size();
   }
 }

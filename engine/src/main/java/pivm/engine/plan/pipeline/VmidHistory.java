@@ -6,7 +6,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.GuestFileOperation;
@@ -102,14 +101,10 @@ final class VmidHistory {
       Run run, int vmid, Predicate<Operation> counts) {
     FormerGuestRecord last = null;
     boolean restoring = plansRestore(run, vmid);
-    for (Run.StepRecord step : run.steps()) {
-      JournalRecord.Outcome outcome = step.outcome();
-      if (outcome == null || !outcome.result().equals("done") || step.intents().isEmpty()) {
-        continue;
-      }
-      Operation operation = step.intents().getLast().operation();
+    for (Run.StepRecord step : run.done()) {
+      Operation operation = step.sent().operation();
       if (operation.vmid() == vmid && counts.test(operation)) {
-        Instant at = outcome.at();
+        Instant at = step.at();
         // A guest that was destroyed for a restore is still wanted, with its data.
         restoring |= BackupPurpose.of(operation) == BackupPurpose.BEFORE_RESTORE;
         last =
@@ -133,9 +128,8 @@ final class VmidHistory {
 
   /** A restore may come without the safety backup that would tell of it. */
   private static boolean plansRestore(Run run, int vmid) {
-    JournalRecord.RunStarted start = run.started();
     Set<String> ids = Set.of(vmid + "/restore", vmid + "/" + RootSteps.RESTORE);
-    return start != null && start.steps().stream().anyMatch(step -> ids.contains(step.text()));
+    return run.planned().stream().anyMatch(step -> ids.contains(step.text()));
   }
 
   /** True for the steps that prepare a creation, or clean up after one that failed. */

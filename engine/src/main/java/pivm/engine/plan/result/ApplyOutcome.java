@@ -3,6 +3,7 @@ package pivm.engine.plan.result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -12,11 +13,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.Duty;
 import pivm.engine.memory.OwedStart;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.ObjectResult;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.StepIds;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
+import pivm.engine.rails.Verdict;
 import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
@@ -91,72 +97,102 @@ public record ApplyOutcome(
 
   /** Returns a sentence for each guest that keeps the change which has broken it. */
   public List<String> unreverted() {
-    return run == null
-        ? List.of()
-        : run.steps().stream()
-            .filter(step -> step.step().endsWith(HEALTH_CHECK))
-            .map(StepResult::message)
-            .toList();
+    return results()
+        .filter(step -> step.step().endsWith(HEALTH_CHECK))
+        .map(StepResult::message)
+        .toList();
   }
 
   private static boolean hasSteps(PlanningResult planned, int vmid) {
     return planned.plan().hasStep(step -> step.vmid() == vmid);
   }
 
+  public Plan plan() {
+    return prepared.planned().plan();
+  }
+
+  /** Returns the rails' verdicts that block something. */
+  public Stream<Verdict> blocked() {
+    return prepared.planned().reviewed().verdicts().stream().filter(Verdict::isBlocked);
+  }
+
+  /** Returns the results of all steps; none if nothing was run. */
+  public Stream<StepResult> results() {
+    return run == null ? Stream.empty() : run.steps().stream();
+  }
+
+  /** Returns the results of some of the plan's steps. */
+  public Stream<StepResult> results(Predicate<Step> wanted) {
+    Set<String> ids = plan().ofSteps(wanted, Step::id);
+    return results().filter(result -> ids.contains(result.step()));
+  }
+
+  /** Returns the plan's steps that have ended in a certain way. */
+  public Stream<Step> steps(Predicate<StepResult> ended) {
+    Set<String> ids = run == null ? Set.of() : run.ids(ended);
+    return plan().steps().stream().filter(step -> ids.contains(step.id()));
+  }
+
+  /** Returns what the run did to each object that has steps. */
+  public SequencedMap<Address, ObjectResult<StepResult>> objects() {
+    var ids = new StepIds(plan().steps().stream().map(Step::stepId).toList());
+    return ObjectResult.of(results().toList(), result -> ids.of(result.step()).address());
+  }
+
   /** Returns the guests for which all steps succeeded, even if steps for other guests failed. */
   public SortedSet<Integer> wellDone(SortedSet<Integer> guests) {
     var well = new TreeSet<Integer>();
-    if (run != null) {
-      Set<String> done = run.done();
-      for (int vmid : guests) {
-        List<Step> steps = prepared.planned().plan().stepsOf(vmid).toList();
-        if (!steps.isEmpty() && steps.stream().allMatch(step -> done.contains(step.id()))) {
-          well.add(vmid);
-        }
-      }
-    }
+    objects()
+        .forEach((object, result) -> {
+          if (result.state() == ObjectResult.State.DONE && guests.contains(object.vmid())) {
+            well.add(object.vmid());
+          }
+        });
     return well;
   }
 
   /** True if a restore starts its guest. */
   public boolean leavesRunning(Request.Restore restore) {
     return restore.options().isLive()
-        || prepared.planned().plan().hasStep(step -> step.operation() instanceof Operation.Start);
+        || plan().hasStep(step -> step.operation() instanceof Operation.Start);
   }
 
   /** Returns the guests that the run has tried to start or restart, in vain. */
   public Set<Integer> failedStarts() {
-    return guestsWith(StepStatus.FAILED, step -> OwedStart.bringsUp(step.operation()));
+    return steps(one -> one.is(StepStatus.FAILED))
+        .filter(step -> OwedStart.bringsUp(step.operation()))
+        .map(Step::vmid)
+        .collect(Collectors.toSet());
   }
 
   /** Returns the operations of the steps that succeeded. */
   public Stream<Operation> done() {
-    Set<String> done = run == null ? Set.of() : run.done();
-    return prepared.planned().plan().steps().stream()
-        .filter(step -> done.contains(step.id()))
-        .map(Step::operation);
+    return steps(StepResult::done).map(Step::operation);
   }
 
   /** True if the run has started or restarted a guest. */
   public boolean hasBooted(int vmid) {
-    Set<String> done = run == null ? Set.of() : run.done();
-    return prepared.planned().plan().steps().stream()
-        .filter(step -> step.vmid() == vmid && done.contains(step.id()))
-        .anyMatch(step -> step.boots() || step.effect() == ChangeEffect.RESTART);
+    return steps(StepResult::done)
+        .anyMatch(
+            step -> step.vmid() == vmid && (step.boots() || step.effect() == ChangeEffect.RESTART));
+  }
+
+  /** Returns a sentence for each step that failed, or whose result isn't known. */
+  public List<String> failures() {
+    return results().filter(StepResult::wentWrong).map(ApplyOutcome::sentence).toList();
   }
 
   /** Returns a sentence for each step that the plan allowed, but that the run then left out. */
   public List<String> leftOut() {
-    if (run == null || run.succeeded() || run.interrupted()) {
-      return List.of();
-    }
-    Set<String> allowed =
-        prepared.planned().reviewed().runnable().stream().map(Step::id).collect(Collectors.toSet());
-    return run.steps().stream()
-        .filter(step -> allowed.contains(step.step()) && step.omission() == StepOmission.NONE)
-        .filter(step -> step.status() == StepStatus.REFUSED || step.status() == StepStatus.SKIPPED)
-        .map(step -> step.step() + ": " + step.message())
+    return results()
+        .filter(step -> step.isLeftOut() && !step.is(StepStatus.CANCELLED))
+        .filter(step -> step.omission() == StepOmission.NONE && run != null && !run.interrupted())
+        .map(ApplyOutcome::sentence)
         .toList();
+  }
+
+  private static String sentence(StepResult step) {
+    return step.step() + ": " + step.message();
   }
 
   /**
@@ -172,21 +208,6 @@ public record ApplyOutcome(
 
   /** Returns the guests with a step whose result isn't known. */
   public Set<Integer> unsettled() {
-    return guestsWith(StepStatus.UNSETTLED, _ -> true);
-  }
-
-  /** Returns the guests of the wanted steps that have ended in a certain way. */
-  private Set<Integer> guestsWith(StepStatus status, Predicate<Step> wanted) {
-    Set<String> ended =
-        run == null
-            ? Set.of()
-            : run.steps().stream()
-                .filter(step -> step.status() == status)
-                .map(StepResult::step)
-                .collect(Collectors.toSet());
-    return prepared.planned().plan().steps().stream()
-        .filter(step -> ended.contains(step.id()) && wanted.test(step))
-        .map(Step::vmid)
-        .collect(Collectors.toSet());
+    return steps(one -> one.is(StepStatus.UNSETTLED)).map(Step::vmid).collect(Collectors.toSet());
   }
 }

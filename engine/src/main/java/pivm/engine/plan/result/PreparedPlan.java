@@ -29,7 +29,6 @@ import pivm.engine.rails.review.Rails;
 import pivm.engine.report.TextTable;
 import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
-import pivm.engine.run.progress.StepResult;
 
 /**
  * A reviewed plan with its request.
@@ -163,10 +162,9 @@ public record PreparedPlan(
     return editsWithout(unfinished(result));
   }
 
-  private static List<String> unfinished(@Nullable RunResult result) {
-    return result == null
-        ? List.of()
-        : result.steps().stream().filter(step -> !step.done()).map(StepResult::step).toList();
+  /** Returns the ids of the steps that haven't succeeded; none if nothing had to be run. */
+  public static Set<String> unfinished(@Nullable RunResult result) {
+    return result == null ? Set.of() : result.ids(step -> !step.done());
   }
 
   private List<EntryEdit> editsWithout(Collection<String> steps) {

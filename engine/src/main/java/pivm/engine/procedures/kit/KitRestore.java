@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import pivm.engine.memory.JournalRecord;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.RunJournal;
 import pivm.engine.store.Store;
@@ -70,7 +71,9 @@ public record KitRestore(Kit kit) {
       try (RunJournal journal = history.open(run)) {
         journal.write(
             new JournalRecord.RunEnded(
-                kit.summary().written(), "settled", "it hadn't ended when the kit was written"));
+                kit.summary().written(),
+                RunState.SETTLED,
+                "it hadn't ended when the kit was written"));
       }
     }
   }

@@ -66,15 +66,10 @@ public record OwnChange(
     Map<String, List<FieldChange>> changing = run.fields();
     List<OwnChange> changes = new ArrayList<>();
     for (Run.StepRecord step : run.steps()) {
-      JournalRecord.Outcome outcome = step.outcome();
-      if (step.vmid() != vmid || step.intents().isEmpty()) {
+      if (step.vmid() != vmid || !step.mayHaveEffect()) {
         continue;
       }
-      JournalRecord.Intent intent = step.intents().getLast();
-      String result = outcome == null ? "unsettled" : outcome.result();
-      if (!Set.of("done", "failed", "unsettled").contains(result)) {
-        continue;
-      }
+      JournalRecord.Intent intent = step.sent();
       var fields = new HashMap<String, FieldChange>();
       changing.getOrDefault(step.step(), List.of()).forEach(one -> fields.put(one.path(), one));
       if (intent.operation() instanceof Operation.Create create) {
@@ -86,8 +81,7 @@ public record OwnChange(
               ? Action.CREATED
               : intent.operation() instanceof Operation.Rollback ? Action.ROLLED_BACK : Action.SET;
       if (action != Action.SET || !fields.isEmpty()) {
-        Instant at = outcome == null ? intent.at() : outcome.at();
-        changes.add(new OwnChange(run, at, action, fields, result.equals("done")));
+        changes.add(new OwnChange(run, step.at(), action, fields, step.done()));
       }
     }
     return changes;

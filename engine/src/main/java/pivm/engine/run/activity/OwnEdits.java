@@ -54,32 +54,22 @@ final class OwnEdits {
     String user = start == null || start.user() == null ? "PIVM" : start.user();
     Map<String, List<FieldChange>> fields = run.fields();
     List<ActivityEntry> entries = new ArrayList<>();
-    for (Run.StepRecord step : run.steps()) {
-      JournalRecord.Outcome outcome = step.outcome();
+    for (Run.StepRecord step : run.done()) {
       List<FieldChange> changed = fields.getOrDefault(step.step(), List.of());
-      if (outcome == null
-          || !outcome.result().equals("done")
-          || outcome.at().isBefore(since)
-          || step.intents().isEmpty()) {
+      if (step.at().isBefore(since)) {
         continue;
       }
-      Operation operation = step.intents().getLast().operation();
+      Operation operation = step.sent().operation();
       if (operation instanceof Work work && isListed(work)) {
         String subject = work.vmid() > 0 ? name.apply(work.vmid()) : work.subject();
         entries.add(
             new ActivityEntry(
-                outcome.at(),
-                user,
-                work.vmid(),
-                subject,
-                work.description().done(),
-                false,
-                run.id()));
+                step.at(), user, work.vmid(), subject, work.description().done(), false, run.id()));
       }
       if (operation instanceof Operation.Backup backup) {
         entries.add(
             new ActivityEntry(
-                step.intents().getLast().at().truncatedTo(ChronoUnit.SECONDS),
+                step.sent().at().truncatedTo(ChronoUnit.SECONDS),
                 user,
                 backup.vmid(),
                 name.apply(backup.vmid()).replaceFirst("^\\S+", backup.type().manifestName()),
@@ -99,13 +89,7 @@ final class OwnEdits {
           changed.stream().map(FieldChange::sentence).collect(Collectors.joining("; "));
       entries.add(
           new ActivityEntry(
-              outcome.at(),
-              user,
-              call.vmid(),
-              name.apply(call.vmid()),
-              description,
-              false,
-              run.id()));
+              step.at(), user, call.vmid(), name.apply(call.vmid()), description, false, run.id()));
     }
     return entries;
   }

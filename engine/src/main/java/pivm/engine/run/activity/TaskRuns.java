@@ -86,8 +86,8 @@ public final class TaskRuns {
   private void add(Run run, Run.StepRecord step) {
     step.upids().forEach(upid -> byTask.put(upid, run));
     JournalRecord.Outcome outcome = step.outcome();
-    if (step.upids().isEmpty() && !step.intents().isEmpty() && outcome != null) {
-      JournalRecord.Intent sent = step.intents().getLast();
+    if (step.upids().isEmpty() && step.wasSent() && outcome != null) {
+      JournalRecord.Intent sent = step.sent();
       byGuest
           .computeIfAbsent(String.valueOf(step.vmid()), _ -> new ArrayList<>())
           .add(new LocalCall(run, sent.node(), sent.at().minus(SLACK), outcome.at()));

@@ -1,10 +1,13 @@
 package pivm.engine.run.display;
 
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.memory.JournalRecord;
@@ -14,14 +17,25 @@ import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeSummary;
+import pivm.engine.model.plan.ObjectResult;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.model.plan.StepId;
+import pivm.engine.model.plan.StepOmission;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.report.PastChanges;
 
-/** Summarizes the results of a past run. The run may have skipped guests or failed. */
-public final class CompletedWork {
+/**
+ * What a past run has made of its planned changes, or of some of them.
+ *
+ * @param state the result for these changes. A run that has only left out what wasn't approved
+ *     counts as done, since nothing went wrong
+ * @param left says why changes weren't made: {@code 2 not done; 1 declined}; empty if all were
+ */
+public record CompletedWork(
+    RunState state, List<ChangeSummary> planned, List<ChangeSummary> done, String left) {
   /** A change isn't made as long as one of these steps is missing. */
   private static final List<Class<? extends Operation>> ESSENTIAL =
       List.of(
@@ -36,98 +50,136 @@ public final class CompletedWork {
   private static final Set<String> SAVING =
       Set.of("snapshot", "delete-snapshot", "backup", "remove-backup");
 
-  /**
-   * Returns a short summary: {@code db-01 restarted; 2 not done}.
-   *
-   * @param planned the requested changes, as recorded in the run
-   * @return empty if the run had no planned changes
-   */
-  public static String of(Run run, List<ChangeSummary> planned) {
-    return Stream.of(PastChanges.of(done(run, planned)), left(run, planned))
-        .filter(part -> !part.isEmpty())
-        .collect(Collectors.joining("; "));
-  }
-
-  /** Says why changes weren't made: {@code 2 not done; 1 declined}; empty if all were. */
-  public static String left(Run run, List<ChangeSummary> planned) {
-    int left = (int) intended(planned).count() - done(run, planned).size();
-    int declined = Math.min(left, declined(run));
-    return Stream.of(
-            left == declined
-                ? ""
-                : (left - declined)
-                    + (leftOnlyUnapproved(run) ? " left for approval" : " not done"),
-            declined == 0 ? "" : declined + " declined")
-        .filter(part -> !part.isEmpty())
-        .collect(Collectors.joining("; "));
-  }
-
-  /** Leaves out what a plan only reports, such as the changes in Proxmox that a folder keeps. */
-  private static Stream<ChangeSummary> intended(List<ChangeSummary> planned) {
-    return planned.stream().filter(change -> change.action() != ChangeAction.REPORT);
-  }
-
-  /** Counts the objects whose changes a user had declined. */
-  private static int declined(Run run) {
-    Set<String> steps = new HashSet<>();
-    JournalRecord.RunStarted start = run.started();
-    if (start != null) {
-      start.verdicts().stream().filter(Verdict::isDeclined).forEach(one -> steps.add(one.step()));
-    }
-    return (int)
-        run.steps().stream()
-            .filter(step -> steps.contains(step.step()))
-            .map(step -> step.id().address())
-            .distinct()
-            .count();
+  public static CompletedWork of(Run run) {
+    return of(run, _ -> true);
   }
 
   /**
-   * True if a run made some of its changes and skipped the rest only because they weren't approved.
-   * Users see such a run as done, since nothing went wrong.
+   * @param wanted selects the changes, such as those of one guest
    */
-  public static boolean isDoneExceptUnapproved(Run run, List<ChangeSummary> planned) {
-    return leftOnlyUnapproved(run) && !done(run, planned).isEmpty();
-  }
-
-  /** Returns those of the planned changes that the run has made. */
-  public static List<ChangeSummary> done(Run run, List<ChangeSummary> planned) {
-    var touched = new TreeSet<Integer>();
-    var unfinished = new TreeSet<Integer>();
-
-    for (Run.StepRecord step : run.steps()) {
-      JournalRecord.Outcome outcome = step.outcome();
-      String result = outcome == null ? "" : outcome.result();
-      if (protects(step)) {
+  public static CompletedWork of(Run run, Predicate<ChangeSummary> wanted) {
+    List<ChangeSummary> all = run.changes();
+    List<ChangeSummary> planned = all.stream().filter(wanted).toList();
+    var objects = ObjectResult.of(run.steps(), step -> step.id().address());
+    Set<Address> begun = begun(run);
+    Set<Address> missing = missing(run);
+    List<ChangeSummary> done = new ArrayList<>();
+    List<ObjectResult<Run.StepRecord>> results = new ArrayList<>();
+    Map<String, Integer> left = new LinkedHashMap<>();
+    for (ChangeSummary change : planned) {
+      Address object = holder(change.about().address(), objects.keySet());
+      var result = objects.getOrDefault(object, new ObjectResult<>(List.of()));
+      results.add(result);
+      // A plan only reports such a change, as with those in Proxmox that a folder keeps.
+      if (change.action() == ChangeAction.REPORT) {
         continue;
       }
-      if (result.equals("done")) {
-        touched.add(step.vmid());
-      } else if (!isOfDrain(step.id())
-          && (!result.equals("skipped")
-              || step.id().is(Operation.Destroy.class)
-              || step.id().is(Operation.Create.class))) {
-        // A restart may still be pending when everything else is done.
-        unfinished.add(step.vmid());
+      // An object without steps of its own may be changed by those of another.
+      boolean touched =
+          (result.steps().isEmpty() && !object.isGuest())
+              ? begun.stream().anyMatch(other -> !other.isGuest())
+              : begun.contains(object);
+      if (touched && !missing.contains(object)) {
+        done.add(change);
+      } else {
+        left.merge(why(result.omission()), 1, Integer::sum);
       }
     }
-    JournalRecord.RunStarted start = run.started();
-    if (start != null && run.wasCutOff()) {
-      Set<String> begun =
-          run.steps().stream().map(Run.StepRecord::step).collect(Collectors.toSet());
-      start.steps().stream()
-          .filter(step -> !begun.contains(step.text()) && ESSENTIAL.stream().anyMatch(step::is))
-          .forEach(step -> unfinished.add(step.vmid()));
+    boolean hasOthers = planned.size() < all.size();
+    return new CompletedWork(
+        state(run, hasOthers ? results : objects.values(), hasOthers, !done.isEmpty()),
+        planned,
+        done,
+        left.entrySet().stream()
+            .map(one -> one.getValue() + " " + one.getKey())
+            .collect(Collectors.joining("; ")));
+  }
+
+  /** Returns a short summary: {@code db-01 restarted; 2 not done}; empty if nothing was planned. */
+  public String summary() {
+    return PastChanges.of(done) + (done.isEmpty() || left.isEmpty() ? "" : "; ") + left;
+  }
+
+  /** The steps for a part of a node are about the whole node. */
+  private static Address holder(Address object, Set<Address> withSteps) {
+    return object.isGuest() || withSteps.contains(object)
+        ? object
+        : new Address(object.kind(), object.scope(), "");
+  }
+
+  private static String why(StepOmission omission) {
+    return switch (omission) {
+      case DECLINED -> "declined";
+      case UNAPPROVED -> "left for approval";
+      case NONE, BLOCKED, DEPENDENT -> "not done";
+    };
+  }
+
+  /**
+   * @param hasOthers true if the run was also about other objects, whose results don't count
+   */
+  private static RunState state(
+      Run run, Collection<ObjectResult<Run.StepRecord>> results, boolean hasOthers, boolean made) {
+    if (run.wasCutOff()
+        || run.state() == RunState.DONE
+        || (run.state() == RunState.FAILED && !hasOthers)) {
+      return run.state();
     }
-    // If the run only got as far as shutting the guest down, the guest doesn't count as destroyed.
-    // Objects other than guests can't be told apart here.
-    unfinished.remove(0);
-    touched.removeAll(unfinished);
-    Set<Address> halfDrained = halfDrained(run);
-    return intended(planned)
-        .filter(change ->
-            touched.contains(change.vmid()) && !halfDrained.contains(change.about().address()))
-        .toList();
+    Set<StepOmission> unapproved = Set.of(StepOmission.DECLINED, StepOmission.UNAPPROVED);
+    var worst =
+        results.stream()
+            .filter(one -> !unapproved.contains(one.omission()))
+            .map(ObjectResult::state)
+            .min(Comparator.naturalOrder())
+            .orElse(ObjectResult.State.DONE);
+    RunState nothing = hasOthers ? RunState.LEFT_OUT : RunState.PARTLY;
+    return switch (worst) {
+      case FAILED, UNCLEAR, IN_PROGRESS -> RunState.FAILED;
+      case UNFINISHED -> RunState.PARTLY;
+      case LEFT_OUT -> nothing;
+      case DONE -> !made ? nothing : hasOthers || !isBlocked(run) ? RunState.DONE : RunState.PARTLY;
+    };
+  }
+
+  /** What is blocked may have no steps. */
+  private static boolean isBlocked(Run run) {
+    JournalRecord.RunStarted start = run.started();
+    return start != null && start.verdicts().stream().anyMatch(Verdict::isBlocked);
+  }
+
+  /** Returns the objects for which more was done than to save their state. */
+  private static Set<Address> begun(Run run) {
+    return run.steps().stream()
+        .filter(step -> step.done() && !protects(step))
+        .map(step -> step.id().address())
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Returns the objects that lack a step. If the run only got as far as shutting a guest down, the
+   * guest doesn't count as destroyed.
+   */
+  private static Set<Address> missing(Run run) {
+    Stream<StepId> lacking =
+        run.steps().stream()
+            .filter(step -> isLacking(step) && !protects(step))
+            .map(Run.StepRecord::id);
+    Stream<StepId> essential =
+        run.notDone().stream()
+            .filter(step ->
+                step.is(DrainOperation.OfNode.class)
+                    || (run.wasCutOff() && ESSENTIAL.stream().anyMatch(step::is)));
+    return Stream.concat(lacking, essential).map(StepId::address).collect(Collectors.toSet());
+  }
+
+  /**
+   * A restart may still be pending when everything else is done. The guests of a drain only appear
+   * among the changes with the steps that succeeded.
+   */
+  private static boolean isLacking(Run.StepRecord step) {
+    return step.is(StepStatus.SKIPPED)
+        ? step.id().is(Operation.Destroy.class) || step.id().is(Operation.Create.class)
+        : !step.done() && !step.id().is(DrainOperation.OfGuest.class);
   }
 
   /**
@@ -135,67 +187,14 @@ public final class CompletedWork {
    * making the change itself.
    */
   private static boolean protects(Run.StepRecord step) {
+    Operation sent = step.operation();
     boolean askedFor =
-        step.intents().stream()
-            .anyMatch(intent ->
-                BackupPurpose.of(intent.operation()) == BackupPurpose.REQUESTED
-                    || (intent.operation() instanceof Operation.DeleteSnapshot delete
-                        && !OwnSnapshot.isName(delete.name()))
-                    || (intent.operation() instanceof Operation.TakeSnapshot snapshot
-                        && !OwnSnapshot.isName(snapshot.name())));
+        switch (sent) {
+          case null -> false;
+          case Operation.DeleteSnapshot delete -> !OwnSnapshot.isName(delete.name());
+          case Operation.TakeSnapshot take -> !OwnSnapshot.isName(take.name());
+          default -> BackupPurpose.of(sent) == BackupPurpose.REQUESTED;
+        };
     return !askedFor && step.vmid() != 0 && SAVING.contains(step.id().action());
-  }
-
-  private static boolean leftOnlyUnapproved(Run run) {
-    JournalRecord.RunStarted start = run.started();
-    if (start == null
-        || run.ended() == null
-        || start.verdicts().stream().anyMatch(Verdict::isBlocked)) {
-      return false;
-    }
-    Set<String> asked =
-        start.verdicts().stream()
-            .filter(one -> one.result() == Verdict.Result.CONFIRM)
-            .map(Verdict::step)
-            .filter(Objects::nonNull)
-            .collect(Collectors.toSet());
-    var skipped = new TreeSet<Integer>();
-    var unapproved = new TreeSet<Integer>();
-    for (Run.StepRecord step : run.steps()) {
-      JournalRecord.Outcome outcome = step.outcome();
-      String result = outcome == null ? "" : outcome.result();
-      if (result.equals("skipped") && step.vmid() != 0) {
-        skipped.add(step.vmid());
-        if (asked.contains(step.step())) {
-          unapproved.add(step.vmid());
-        }
-      } else if (!result.equals("done")) {
-        return false;
-      }
-    }
-    return !skipped.isEmpty() && skipped.equals(unapproved);
-  }
-
-  private CompletedWork() {}
-
-  /** The guests of a drain only appear among the changes with the steps that succeeded. */
-  private static boolean isOfDrain(StepId step) {
-    return step.is(DrainOperation.OfGuest.class) || step.is(DrainOperation.OfNode.class);
-  }
-
-  /** Returns the nodes whose drain or return wasn't finished. */
-  private static Set<Address> halfDrained(Run run) {
-    JournalRecord.RunStarted start = run.started();
-    Set<String> done =
-        run.steps().stream()
-            .filter(step -> step.ended("done"))
-            .map(Run.StepRecord::step)
-            .collect(Collectors.toSet());
-    return start == null
-        ? Set.of()
-        : start.steps().stream()
-            .filter(step -> isOfDrain(step) && step.vmid() == 0 && !done.contains(step.text()))
-            .map(StepId::address)
-            .collect(Collectors.toSet());
   }
 }

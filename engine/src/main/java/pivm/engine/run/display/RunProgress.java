@@ -112,7 +112,7 @@ public final class RunProgress {
         began = start.at();
         ids = new StepIds(start.ids());
       }
-      case RunEvent.StepStarted start -> tracked(start.step()).started(start, ids.of(start.step()));
+      case RunEvent.StepStarted start -> tracked(start.step()).started(start);
       case RunEvent.StepLog log -> tracked(log.step()).logged(log);
       case RunEvent.Waiting waiting ->
           tracked(waiting.step()).waits(waiting.step(), waiting.at(), waiting.reason());

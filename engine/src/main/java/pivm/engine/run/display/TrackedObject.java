@@ -3,7 +3,6 @@ package pivm.engine.run.display;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,6 +18,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.operation.SystemChange;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.ObjectResult;
 import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepId;
@@ -44,7 +44,7 @@ final class TrackedObject {
   private final SequencedMap<String, Running> running = new LinkedHashMap<>();
   private final List<StepResult> results = new ArrayList<>();
   private final List<Operation> done = new ArrayList<>();
-  private final Map<String, CreatedBackup> backups = new HashMap<>();
+
   private boolean begun;
   private boolean destroying;
   private @Nullable Instant down;
@@ -88,7 +88,7 @@ final class TrackedObject {
   boolean failedWith(TrackedObject other) {
     return other.leftOut()
         && results.stream()
-            .filter(StepResult::counts)
+            .filter(StepResult::wentWrong)
             .flatMap(result -> Stream.ofNullable(steps.get(result.step())))
             .filter(step -> step.operation() instanceof SystemChange)
             .anyMatch(step ->
@@ -99,11 +99,11 @@ final class TrackedObject {
     return item.noun();
   }
 
-  void started(RunEvent.StepStarted start, StepId id) {
+  void started(RunEvent.StepStarted start) {
     begun = true;
     Step step = steps.get(start.step());
     String doing =
-        step == null ? id.action() : step.operation().activity() + usual(step.operation());
+        step == null ? start.activity() : step.operation().activity() + usual(step.operation());
     running.put(
         start.step(), new Running(item.name(), PrintableText.line(doing), null, "", start.at()));
     destroying |= step != null && step.operation().destroysGuest();
@@ -124,12 +124,6 @@ final class TrackedObject {
     StepProgress far = StepProgress.of(log.line());
     if (far != null) {
       far(log.step(), far);
-    }
-    Step step = steps.get(log.step());
-    if (step != null && step.operation() instanceof Operation.Backup) {
-      CreatedBackup read =
-          backups.computeIfAbsent(step.id(), _ -> new CreatedBackup(step.operation()));
-      read.read(log.line());
     }
   }
 
@@ -156,9 +150,7 @@ final class TrackedObject {
       return;
     }
     done.add(step.operation());
-    // The log names the archive of a backup that fails, too.
-    CreatedBackup made = backups.get(step.id());
-    backup = made == null || made.named() == null ? backup : made;
+    backup = result.backup() == null ? backup : result.backup();
     if (down != null && step.operation().power().endsDowntime()) {
       wasDown = Duration.between(down, at);
     }
@@ -190,14 +182,18 @@ final class TrackedObject {
             && results.stream()
                 .filter(result -> result.status() == StepStatus.FAILED)
                 .anyMatch(result ->
-                    Stream.ofNullable(steps.get(result.step()))
-                            .anyMatch(step -> step.operation() instanceof Operation.Start)
+                    operation(result) instanceof Operation.Start
                         || result.message().contains(StepResult.NOT_RUNNING));
     return off ? item.name() : null;
   }
 
+  private @Nullable Operation operation(StepResult result) {
+    Step step = steps.get(result.step());
+    return step == null ? null : step.operation();
+  }
+
   boolean failed() {
-    return results.stream().anyMatch(StepResult::counts);
+    return results.stream().anyMatch(StepResult::wentWrong);
   }
 
   /** The result of a run with only one object: {@code web-1 created in 1.7 s.} */
@@ -223,9 +219,7 @@ final class TrackedObject {
       }
       // For a rehearsal, the findings are the most important part of the result.
       results.stream()
-          .filter(result ->
-              steps.containsKey(result.step())
-                  && steps.get(result.step()).operation() instanceof RehearsalOperation.Rehearse)
+          .filter(result -> operation(result) instanceof RehearsalOperation.Rehearse)
           .forEach(result -> facts.add(PrintableText.line(result.messageWithoutWarnings())));
       if (!facts.isEmpty()) {
         lines.add(RunSummary.Line.good(isOnlyObject ? "" : item.name(), String.join(", ", facts)));
@@ -240,11 +234,7 @@ final class TrackedObject {
                       PrintableText.line(warning.replaceFirst("^WARN(?:ING)?: ", "")))));
       return lines;
     }
-    // The first failed step is the reason why the others were skipped.
-    results.stream()
-        .filter(result -> !result.done())
-        .min(Comparator.comparingInt(result -> result.counts() ? 0 : 1))
-        .ifPresent(result -> lines.add(left(result)));
+    new ObjectResult<>(results).cause().ifPresent(result -> lines.add(left(result)));
     results.stream()
         .filter(result ->
             !result.done()
@@ -260,7 +250,7 @@ final class TrackedObject {
                   backup,
                   off() == null || isPart() ? 0 : item.steps().getLast().vmid())
               .lines(List.copyOf(results)));
-      if (results.stream().noneMatch(StepResult::counts)) {
+      if (!failed()) {
         lines.addAll(PartialResult.ofMaintenance(item.name(), item.steps()));
       }
     }

@@ -27,7 +27,6 @@ import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.store.Store;
-import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /** The past runs of a cluster, read from their journals. */
@@ -96,7 +95,7 @@ public final class History {
 
   /** Returns all runs, newest first. Each run's journal is only read when it is needed. */
   public Iterable<Run> latestFirst() {
-    return () -> StreamSupport.stream(new NamePages(null), false).map(this::read).iterator();
+    return () -> StreamSupport.stream(new NamePages(null), false).map(this::named).iterator();
   }
 
   /**
@@ -145,7 +144,7 @@ public final class History {
     return names().stream()
         .filter(name -> tooOld.higher(name) == null)
         .mapMulti((name, found) -> {
-          Run run = read(name);
+          Run run = named(name);
           JournalRecord line = event.apply(run);
           if (line != null && line.at().isBefore(since)) {
             // After a clock was set back, a name is later than its run.
@@ -193,7 +192,7 @@ public final class History {
 
   /** Returns the run with exactly that name. */
   public Run named(String name) {
-    return read(name);
+    return parse(name, store.journal(name));
   }
 
   /**
@@ -201,16 +200,16 @@ public final class History {
    * read when it is needed.
    */
   public Iterable<Run> runsAffecting(int vmid) {
-    return () -> store.journalsMentioning(vmid).map(this::read).iterator();
+    return () -> store.journalsMentioning(vmid).map(this::named).iterator();
   }
 
   /** Finds a run by its name or an unambiguous suffix. */
   public Optional<Run> run(String id) {
     List<String> matches = store.journalsEndingWith(id);
     if (matches.contains(id)) {
-      return Optional.of(read(id));
+      return Optional.of(named(id));
     }
-    return matches.size() == 1 ? Optional.of(read(matches.getFirst())) : Optional.empty();
+    return matches.size() == 1 ? Optional.of(named(matches.getFirst())) : Optional.empty();
   }
 
   /**
@@ -277,10 +276,6 @@ public final class History {
     }
   }
 
-  private Run read(String name) {
-    return parse(name, store.journal(name));
-  }
-
   /** Parses a journal. Incomplete lines, and lines written by later versions, are skipped. */
   static Run parse(String name, String text) {
     List<JournalRecord> records = new ArrayList<>();
@@ -289,24 +284,13 @@ public final class History {
       if (line.isBlank()) {
         continue;
       }
-      Parsed parsed = parseLine(line);
-      damaged += parsed.damaged() ? 1 : 0;
-      if (parsed.found() != null) {
-        records.add(parsed.found());
+      try {
+        Optional.ofNullable(RecordForm.read(JsonText.read(line).asObject()))
+            .ifPresent(records::add);
+      } catch (RuntimeException torn) {
+        damaged++;
       }
     }
     return new Run(name, records, damaged);
-  }
-
-  private record Parsed(@Nullable JournalRecord found, boolean damaged) {}
-
-  private static Parsed parseLine(String line) {
-    try {
-      return JsonText.read(line) instanceof Json.Obj form
-          ? new Parsed(RecordForm.read(form), false)
-          : new Parsed(null, true);
-    } catch (RuntimeException torn) {
-      return new Parsed(null, true);
-    }
   }
 }

@@ -8,6 +8,8 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.RunState;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.engine.store.RecordCodec;
@@ -23,6 +25,8 @@ final class RecordForm {
   private static final RecordCodec CODEC =
       RecordCodec.COMMON.with(
           Adapter.word(Rail.class, Rail::word),
+          Adapter.word(StepStatus.class, StepStatus::word),
+          Adapter.word(RunState.class, RunState::word),
           new Adapter<>(
               ChangeAction.class,
               action -> Json.of(action.word()),

@@ -8,8 +8,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
-import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.operation.Operation;
 
@@ -41,25 +39,17 @@ public final class RestartTimes {
   private static SortedMap<Integer, Duration> of(Run run) {
     var down = new TreeMap<Integer, Instant>();
     var took = new TreeMap<Integer, Duration>();
-    for (Run.StepRecord step : run.steps()) {
-      JournalRecord.Outcome outcome = step.outcome();
-      JournalRecord.Intent intent = step.intents().isEmpty() ? null : step.intents().getLast();
-      if (intent == null || outcome == null || !outcome.result().equals("done")) {
-        continue;
-      }
-      Integer vmid = vmid(intent.operation());
-      if (vmid != null && intent.operation().power().beginsDowntime()) {
-        down.putIfAbsent(vmid, intent.at());
-      }
-      Instant since = vmid == null ? null : down.get(vmid);
-      if (vmid != null && since != null && intent.operation().power().endsDowntime()) {
-        took.put(vmid, Duration.between(since, outcome.at()));
+    for (Run.StepRecord step : run.done()) {
+      if (step.operation() instanceof Operation.Call call) {
+        if (call.power().beginsDowntime()) {
+          down.putIfAbsent(call.vmid(), step.sent().at());
+        }
+        Instant since = down.get(call.vmid());
+        if (since != null && call.power().endsDowntime()) {
+          took.put(call.vmid(), Duration.between(since, step.at()));
+        }
       }
     }
     return took;
-  }
-
-  private static @Nullable Integer vmid(Operation operation) {
-    return operation instanceof Operation.Call call ? (Integer) call.vmid() : null;
   }
 }

@@ -148,7 +148,10 @@ public final class NoticeSender {
   public List<String> test(Notice notice) throws InterruptedException {
     List<String> refused = new ArrayList<>();
     for (NoticeChannel channel : channels) {
-      if (!send(channel, notice, "")) {
+      try {
+        channel.send(notice, cluster.get());
+      } catch (IOException failed) {
+        report(channel, "", failed);
         refused.add(channel.name());
       }
     }
@@ -354,12 +357,12 @@ public final class NoticeSender {
         channel.send(notice, cluster.get());
         after = entry.after(true, null);
       } catch (NoticeRefused refused) {
-        sendOnce(channel, refused.partly() ? "" : ", the others are", refused);
+        report(channel, refused.partly() ? "" : ", the others are", refused);
         after =
             entry.after(
                 old || refused.partly(), new Refusal(now, String.valueOf(refused.getMessage())));
       } catch (IOException gone) {
-        sendOnce(channel, ", will retry", gone);
+        report(channel, ", will retry", gone);
         away.add(channel);
         after = entry.failed(old, gone, now);
       }
@@ -381,18 +384,7 @@ public final class NoticeSender {
     return found.get();
   }
 
-  private boolean send(NoticeChannel channel, Notice notice, String next)
-      throws InterruptedException {
-    try {
-      channel.send(notice, cluster.get());
-      return true;
-    } catch (IOException refused) {
-      sendOnce(channel, next, refused);
-      return false;
-    }
-  }
-
-  private void sendOnce(NoticeChannel channel, String next, IOException refused) {
+  private void report(NoticeChannel channel, String next, IOException refused) {
     trouble.accept("Not sent by " + channel.name() + next + ": " + refused.getMessage());
   }
 

@@ -25,22 +25,12 @@ public final class CreatedBackup {
     this.operation = operation;
   }
 
-  /**
-   * Returns the backup's volume.
-   *
-   * @return null if the log line doesn't name a backup
-   */
-  public static @Nullable String volume(Operation operation, String line) {
-    Matcher written = ARCHIVE.matcher(line);
-    return operation instanceof Operation.Backup backup && written.find()
-        ? backup.storage() + ":backup/" + written.group(1)
-        : null;
-  }
-
   /** Takes the next line of the task's log. */
   public void read(String line) {
-    String written = volume(operation, line);
-    volume = written == null ? volume : written;
+    Matcher written = ARCHIVE.matcher(line);
+    if (operation instanceof Operation.Backup backup && written.find()) {
+      volume = backup.storage() + ":backup/" + written.group(1);
+    }
   }
 
   public Operation operation() {

@@ -21,9 +21,11 @@ public sealed interface RunEvent {
   }
 
   /**
+   * @param activity {@code shutting down}
    * @param command the equivalent command, with secrets as {@code "$NAME"}
    */
-  record StepStarted(Instant at, String step, String node, String command) implements RunEvent {}
+  record StepStarted(Instant at, String step, String activity, String node, String command)
+      implements RunEvent {}
 
   /** A line of the task's log. */
   record StepLog(Instant at, String step, String line) implements RunEvent {}

@@ -54,7 +54,7 @@ public final class RunEventForm {
 
   private static Json.Builder run(Json.Builder form, RunResult result) {
     return form.put("run", result.run())
-        .put("result", result.word())
+        .put("result", result.state().word())
         .put("interrupted", result.interrupted())
         .put("steps", Json.array(steps(result)));
   }

@@ -67,7 +67,7 @@ public final class RunRecorder {
     write(
         new JournalRecord.Intent(
             now(), step.id(), attempt, step.operation(), node, digest, command));
-    publish(new RunEvent.StepStarted(now(), step.id(), node, command));
+    publish(new RunEvent.StepStarted(now(), step.id(), step.operation().activity(), node, command));
   }
 
   /**
@@ -80,8 +80,8 @@ public final class RunRecorder {
     }
   }
 
-  public void task(Step step, String upid) {
-    write(new JournalRecord.TaskKnown(now(), step.id(), upid));
+  public void task(String step, String upid) {
+    write(new JournalRecord.TaskKnown(now(), step, upid));
   }
 
   public void settled(String step, CallSettlement settlement) {
@@ -129,7 +129,7 @@ public final class RunRecorder {
    * @param settled false to record no outcome, so that the next run determines it
    */
   public void ended(StepResult result, boolean settled) {
-    CreatedBackup created = backups.get(result.step());
+    CreatedBackup created = backup(result.step());
     String backup = created == null ? null : created.remark();
     if (backup != null && result.done()) {
       remark(result.step(), backup);
@@ -138,6 +138,12 @@ public final class RunRecorder {
       outcome(result);
     }
     publish(new RunEvent.StepEnded(now(), result));
+  }
+
+  /** Returns the backup that a step's log has named; null if there is none. */
+  public @Nullable CreatedBackup backup(String step) {
+    CreatedBackup created = backups.get(step);
+    return created == null || created.named() == null ? null : created;
   }
 
   /** Returns the backup that this run has made of a guest; null if there is none. */
@@ -153,7 +159,7 @@ public final class RunRecorder {
   private void outcome(StepResult result) {
     write(
         new JournalRecord.Outcome(
-            now(), result.step(), result.status().word(), result.message(), result.log()));
+            now(), result.step(), result.status(), result.message(), result.log()));
   }
 
   public StepResult notBegun(Step step, StepStatus status, String message) {

@@ -2,7 +2,9 @@ package pivm.engine.run.progress;
 
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.model.plan.StepStatus;
 
 /**
@@ -25,30 +27,33 @@ public record RunResult(
 
   /** Returns true if a step failed, or if its result isn't known. */
   public boolean hasFailed() {
-    return steps.stream().anyMatch(StepResult::counts);
+    return steps.stream().anyMatch(StepResult::wentWrong);
   }
 
   /** Returns the ids of the steps that succeeded. */
   public Set<String> done() {
-    return steps.stream()
-        .filter(StepResult::done)
-        .map(StepResult::step)
-        .collect(Collectors.toSet());
+    return ids(StepResult::done);
+  }
+
+  /** Returns the ids of the steps that have ended in a certain way. */
+  public Set<String> ids(Predicate<StepResult> ended) {
+    return steps.stream().filter(ended).map(StepResult::step).collect(Collectors.toSet());
+  }
+
+  /** True if the run was stopped before its first step, so that its approval is unused. */
+  public boolean neverBegan() {
+    return count(StepStatus.CANCELLED) == steps.size();
   }
 
   public long count(StepStatus status) {
     return steps.stream().filter(step -> step.status() == status).count();
   }
 
-  /** {@code done}, {@code partly}, {@code failed} or {@code interrupted}. */
-  public String word() {
+  public RunState state() {
     if (interrupted) {
-      return "interrupted";
+      return RunState.INTERRUPTED;
     }
-    if (succeeded()) {
-      return "done";
-    }
-    return hasFailed() ? "failed" : "partly";
+    return succeeded() ? RunState.DONE : hasFailed() ? RunState.FAILED : RunState.PARTLY;
   }
 
   /** The message of the steps that were cancelled because the shared store couldn't record them. */

@@ -2,6 +2,8 @@ package pivm.engine.run.progress;
 
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.StepEnding;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
 
@@ -12,6 +14,7 @@ import pivm.engine.model.plan.StepStatus;
  *     obvious
  * @param log the last lines of the task's log
  * @param omission the cause if it was left out because of an approval or another step
+ * @param backup null unless the step is a backup whose log has named its archive
  */
 public record StepResult(
     String step,
@@ -19,23 +22,21 @@ public record StepResult(
     String message,
     Duration took,
     List<String> log,
-    StepOmission omission) {
+    StepOmission omission,
+    @Nullable CreatedBackup backup)
+    implements StepEnding {
   public StepResult {
     log = List.copyOf(log);
   }
 
   public StepResult(
       String step, StepStatus status, String message, Duration took, List<String> log) {
-    this(step, status, message, took, log, StepOmission.NONE);
+    this(step, status, message, took, log, StepOmission.NONE, null);
   }
 
   /** Returns a copy of the result that says why the step was left out. */
   public StepResult because(StepOmission cause) {
-    return new StepResult(step, status, message, took, log, cause);
-  }
-
-  public boolean done() {
-    return status == StepStatus.DONE;
+    return new StepResult(step, status, message, took, log, cause, backup);
   }
 
   /**
@@ -49,11 +50,6 @@ public record StepResult(
   /** Returns the message for a text that lists the {@link #warnings} separately. */
   public String messageWithoutWarnings() {
     return done() ? message.replace(TaskWarnings.suffix(log), "") : message;
-  }
-
-  /** Returns true if the result counts towards the limit of failed steps. */
-  public boolean counts() {
-    return status == StepStatus.FAILED || status == StepStatus.UNSETTLED;
   }
 
   /** Part of the message of a restart or move after which the guest is off. */

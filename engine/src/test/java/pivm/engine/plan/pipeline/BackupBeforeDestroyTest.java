@@ -1,6 +1,5 @@
 package pivm.engine.plan.pipeline;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -258,8 +257,7 @@ class BackupBeforeDestroyTest {
     assertThat(refusalBeforeRestart(result)).contains("has been on hold since", "still needed");
     assertThat(isThere()).isTrue();
     Run run = new History(manager.context.store()).runs().getFirst();
-    assertThat(CompletedWork.of(run, requireNonNull(run.started()).summaries()))
-        .isEqualTo("1 not done");
+    assertThat(CompletedWork.of(run).summary()).isEqualTo("1 not done");
   }
 
   /** A backup may take hours, during which other users continue to work. */

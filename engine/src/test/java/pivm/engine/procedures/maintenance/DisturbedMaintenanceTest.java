@@ -122,7 +122,7 @@ class DisturbedMaintenanceTest extends MaintenanceScene {
             "to go on: pivm node maintenance pve-2",
             "to bring its guests back: pivm node maintenance pve-2 --end");
     Run run = new History(new FileStore(state)).runs().getFirst();
-    assertThat(CompletedWork.of(run, run.changes()))
+    assertThat(CompletedWork.of(run).summary())
         .contains("app201", "app202", "moved: node pve-2 → ")
         .doesNotContain("app203", "out of service");
   }

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.model.operation.MaintenanceOperation;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.run.history.History;
 import pivm.engine.store.FileStore;
 
@@ -47,7 +48,7 @@ class TaskRunsTest {
     try (var journal = history.open(History.runName(START, "bf7a1fe88987"))) {
       journal.write(new JournalRecord.Intent(START, "back", 1, back, "pve-2", null, ""));
       journal.write(
-          new JournalRecord.Outcome(START.plusSeconds(60), "back", "done", "", List.of()));
+          new JournalRecord.Outcome(START.plusSeconds(60), "back", StepStatus.DONE, "", List.of()));
     }
     var runs = new TaskRuns(history, START);
 

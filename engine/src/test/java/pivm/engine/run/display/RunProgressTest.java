@@ -10,10 +10,12 @@ import org.junit.jupiter.api.Test;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.report.Plans;
 import pivm.engine.report.plan.PlanReport.StepState;
 import pivm.engine.run.display.RunProgress.Running;
+import pivm.engine.run.progress.CreatedBackup;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
@@ -45,13 +47,23 @@ class RunProgressTest {
   }
 
   private void begin(long second, String step) {
-    run.on(new RunEvent.StepStarted(after(second), step, "pve-1", ""));
+    run.on(new RunEvent.StepStarted(after(second), step, "working", "pve-1", ""));
   }
 
   private void end(long second, String step, StepStatus status, String message) {
     var result = new StepResult(step, status, message, Duration.ZERO, List.of());
     results.add(result);
     run.on(new RunEvent.StepEnded(after(second), result));
+  }
+
+  private void backedUp(String logged) {
+    var backup = new CreatedBackup(plan.report(3).steps().getFirst().step().operation());
+    backup.read(logged);
+    var result =
+        new StepResult(
+            "147/0", StepStatus.DONE, "", Duration.ZERO, List.of(), StepOmission.NONE, backup);
+    results.add(result);
+    run.on(new RunEvent.StepEnded(after(60), result));
   }
 
   private RunSummary summary(long second) {
@@ -83,9 +95,7 @@ class RunProgressTest {
   void theResultNamesWhatIsLostDownOrBlocked() {
     run.on(new RunEvent.RunStarted(BEGIN, "run", "plan", 4, List.of()));
     begin(0, "147/0");
-    String archive = "INFO: creating Proxmox Backup Server archive 'vm/147/2026-12-17T07:05:07Z'";
-    run.on(new RunEvent.StepLog(after(1), "147/0", archive));
-    end(60, "147/0", StepStatus.DONE, "");
+    backedUp("INFO: creating Proxmox Backup Server archive 'vm/147/2026-12-17T07:05:07Z'");
     begin(60, "147/1");
     end(62, "147/1", StepStatus.DONE, "");
     begin(1, "203/2");
@@ -120,7 +130,7 @@ class RunProgressTest {
             Duration.ZERO,
             List.of("WARN: no EFI disk"));
 
-    progress.on(new RunEvent.StepStarted(BEGIN, result.step(), "pve-1", ""));
+    progress.on(new RunEvent.StepStarted(BEGIN, result.step(), "working", "pve-1", ""));
     progress.on(new RunEvent.StepEnded(after(17), result));
     RunSummary summary =
         progress.summary(
@@ -172,9 +182,7 @@ class RunProgressTest {
   void aBackupIsNamedAsItsStorageDoes() {
     run.on(new RunEvent.RunStarted(BEGIN, "run", "plan", 4, List.of()));
     begin(0, "147/0");
-    String archive = "INFO: creating vzdump archive '/srv/backups/vzdump-qemu-147-now.vma.zst'";
-    run.on(new RunEvent.StepLog(after(1), "147/0", archive));
-    end(60, "147/0", StepStatus.DONE, "");
+    backedUp("INFO: creating vzdump archive '/srv/backups/vzdump-qemu-147-now.vma.zst'");
     begin(60, "147/1");
     end(62, "147/1", StepStatus.DONE, "");
 

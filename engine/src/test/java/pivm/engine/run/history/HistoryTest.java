@@ -22,6 +22,8 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Described;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.RunState;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.engine.store.FileStore;
@@ -53,8 +55,8 @@ class HistoryTest {
           new JournalRecord.TaskKnown(AT, "210/start", "UPID:x"),
           new JournalRecord.Settled(AT, "210/start", "done", "its task ended: OK"),
           new JournalRecord.Remark(AT, null, "the lock was lost"),
-          new JournalRecord.Outcome(AT, "210/start", "done", "OK", List.of("TASK OK")),
-          new JournalRecord.RunEnded(AT, "done", "1 of 1 steps done"));
+          new JournalRecord.Outcome(AT, "210/start", StepStatus.DONE, "OK", List.of("TASK OK")),
+          new JournalRecord.RunEnded(AT, RunState.DONE, "1 of 1 steps done"));
 
   private History history() {
     return new History(new FileStore(state));
@@ -172,7 +174,7 @@ class HistoryTest {
       List<JournalRecord> before = history().runs().getFirst().records();
       assertThat(before).isEqualTo(RECORDS.subList(0, before.size()));
 
-      write(List.of(new JournalRecord.RunEnded(AT, "settled", "")));
+      write(List.of(new JournalRecord.RunEnded(AT, RunState.SETTLED, "")));
 
       Run run = history().runs().getFirst();
       assertThat(run.ended()).as("cut at %s", length).isNotNull();

@@ -16,7 +16,9 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.Described;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.model.plan.StepId;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.engine.testing.StoredText;
@@ -66,11 +68,12 @@ class RecordFormTest {
           new JournalRecord.TaskKnown(AT, "203/start", "UPID:pve-1:1"),
           new JournalRecord.Mark(AT, "hosts/pve-1/reboot", "drained"),
           new JournalRecord.Settled(AT, "203/start", "done", "it runs"),
-          new JournalRecord.Outcome(AT, "203/start", "failed", "no disk", List.of("one", "two")),
+          new JournalRecord.Outcome(
+              AT, "203/start", StepStatus.FAILED, "no disk", List.of("one", "two")),
           new JournalRecord.Remark(AT, null, "the lock was lost"),
           new JournalRecord.Remark(AT, "203/start", "the lock was removed"),
           new JournalRecord.Removing(AT, "203/create", "f1n9"),
-          new JournalRecord.RunEnded(AT, "partly", "1 step failed"));
+          new JournalRecord.RunEnded(AT, RunState.PARTLY, "1 step failed"));
 
   @Test
   void journalsOfEarlierVersionsAreReadAndWrittenTheSame() {
@@ -120,7 +123,9 @@ class RecordFormTest {
         new Run(
             "r",
             List.of(
-                read, new JournalRecord.Outcome(Instant.EPOCH, "first", "skipped", "", List.of())),
+                read,
+                new JournalRecord.Outcome(
+                    Instant.EPOCH, "first", StepStatus.SKIPPED, "", List.of())),
             0);
 
     assertThat(read).isEqualTo(start);

@@ -6,7 +6,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.records.RunQueries;
@@ -16,14 +15,11 @@ import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.plan.ChangeSummary;
-import pivm.engine.model.plan.StepStatus;
 import pivm.engine.orders.ClusterRecords;
 import pivm.engine.rails.Actor;
-import pivm.engine.report.PastChanges;
 import pivm.engine.run.display.CompletedWork;
 import pivm.server.manager.run.RunDigest;
 import pivm.server.service.RunLine;
-import pivm.server.service.RunLine.Result;
 
 /** Past runs, the newest first. */
 public record RunIndex(List<Entry> entries) {
@@ -84,16 +80,13 @@ public record RunIndex(List<Entry> entries) {
     if (start == null) {
       return null;
     }
-    List<ChangeSummary> changes =
-        run.changes().stream().filter(one -> vmid == 0 || one.vmid() == vmid).toList();
-    if (vmid != 0 && changes.isEmpty()) {
+    var work = CompletedWork.of(run, one -> vmid == 0 || one.vmid() == vmid);
+    if (vmid != 0 && work.planned().isEmpty()) {
       return null;
     }
-    var vmids = new HashSet<Integer>();
-    changes.forEach(one -> vmids.add(one.vmid()));
     var tasks = new HashSet<String>();
     run.steps().forEach(step -> tasks.addAll(step.upids()));
-    RunDigest digest = RunDigest.of(run, run(run, start, changes, vmids), changes);
+    RunDigest digest = RunDigest.of(run, run(run, start, work), work);
     return new Entry(
         digest,
         vmid == 0 ? digest.scope().seen() : Set.of(Address.guest(vmid)),
@@ -106,64 +99,21 @@ public record RunIndex(List<Entry> entries) {
     return !task.isEmpty() && entries.stream().anyMatch(one -> one.tasks().contains(task));
   }
 
-  private static RunLine run(
-      Run run, JournalRecord.RunStarted start, List<ChangeSummary> changes, Set<Integer> vmids) {
+  private static RunLine run(Run run, JournalRecord.RunStarted start, CompletedWork work) {
     Actor actor = Actor.parse(start.actor());
     return new RunLine(
         run.id(),
         start.at(),
         actor.people(),
-        result(run, changes),
-        summary(run, changes),
-        (int) vmids.stream().filter(vmid -> vmid != 0).count(),
+        work.state(),
+        work.summary(),
+        (int)
+            work.planned().stream()
+                .map(ChangeSummary::vmid)
+                .filter(vmid -> vmid != 0)
+                .distinct()
+                .count(),
         actor instanceof Actor.Commit commit ? commit.id() : "");
-  }
-
-  /**
-   * Summarizes a run. If the run hasn't ended, the summary lists all changes that aren't skipped.
-   */
-  public static String summary(Run run, List<ChangeSummary> changes) {
-    if (run.ended() != null) {
-      return CompletedWork.of(run, changes);
-    }
-    Set<Integer> leftOut =
-        run.steps().stream()
-            .filter(step -> step.vmid() != 0 && step.intents().isEmpty() && step.outcome() != null)
-            .map(Run.StepRecord::vmid)
-            .collect(Collectors.toSet());
-    return PastChanges.of(changes.stream().filter(one -> !leftOut.contains(one.vmid())).toList());
-  }
-
-  /**
-   * A run counts as done for a guest if all of that guest's steps succeeded, even if other guests
-   * were skipped.
-   */
-  public static Result result(Run run, List<ChangeSummary> changes) {
-    if (CompletedWork.isDoneExceptUnapproved(run, run.changes())) {
-      return CompletedWork.isDoneExceptUnapproved(run, changes) ? Result.DONE : Result.LEFT_OUT;
-    }
-    Set<Integer> vmids = changes.stream().map(ChangeSummary::vmid).collect(Collectors.toSet());
-    Result all = result(run.ended());
-    List<Run.StepRecord> open =
-        run.steps().stream()
-            .filter(step ->
-                step.outcome() == null || !step.outcome().result().equals(StepStatus.DONE.word()))
-            .toList();
-    boolean others =
-        !open.isEmpty()
-            && open.stream().allMatch(step -> step.vmid() != 0 && !vmids.contains(step.vmid()));
-    Set<Integer> worked =
-        run.steps().stream().map(Run.StepRecord::vmid).collect(Collectors.toSet());
-    return all == Result.PARTLY && others && worked.containsAll(vmids) ? Result.DONE : all;
-  }
-
-  /** Returns the recorded result of a run. */
-  public static Result result(JournalRecord.@Nullable RunEnded end) {
-    String word = end == null ? "" : end.result();
-    return Stream.of(Result.values())
-        .filter(one -> one.name().equalsIgnoreCase(word))
-        .findFirst()
-        .orElse(Result.NOT_ENDED);
   }
 
   /** Returns the runs in which the user may see every affected object. */

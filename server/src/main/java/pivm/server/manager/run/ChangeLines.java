@@ -26,6 +26,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.Difference;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.model.plan.Side;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.report.GuestState;
@@ -42,7 +43,6 @@ import pivm.server.service.CommitLine;
 import pivm.server.service.GuestLine;
 import pivm.server.service.PageRequest;
 import pivm.server.service.RunLine;
-import pivm.server.service.RunLine.Result;
 
 /**
  * Words the changes that a user may see, and decides which of them the user can keep or revert.
@@ -132,7 +132,7 @@ record ChangeLines(
               filter.texts(row.parts()).stream().map(Value::of).toList(),
               filter.text(row.sentence()),
               "",
-              row.failed() ? Result.FAILED : Result.DONE,
+              row.failed() ? RunState.FAILED : RunState.DONE,
               null,
               revert,
               change == null || row.earlier() || revert.state() == Revert.State.DONE
@@ -180,7 +180,7 @@ record ChangeLines(
                 List.of(Value.plain("found changed")),
                 guest.name() + ": found changed",
                 "",
-                Result.DONE,
+                RunState.DONE,
                 null,
                 UNRECORDED,
                 unkeptGuest(vmid)));

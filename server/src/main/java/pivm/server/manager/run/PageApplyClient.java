@@ -1,6 +1,5 @@
 package pivm.server.manager.run;
 
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -13,7 +12,6 @@ import pivm.engine.orders.apply.PlanDecision;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.rails.Answer;
-import pivm.engine.report.DateText;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
 import pivm.server.manager.plan.PlanSelection;
@@ -72,30 +70,22 @@ record PageApplyClient(
     turn.run();
   }
 
-  /** Reports the changes that will only take effect when the guest restarts. */
   @Override
   public void begins(PreparedPlan answered) {
-    PlanningResult planned = answered.planned();
-    tracker.announce(
-        planned.report(), new DateText(ZoneId.systemDefault(), planned.request().now(), false));
+    tracker.announce(answered.planned());
   }
 
   @Override
   public ProgressListener follow(StopSignal stop) {
     cancelled.forwardTo(stop);
-    return new ProgressListener() {
-
-      @Override
-      public void on(RunEvent event) {
-        // A run that only waits for its turn isn't the one that the page's button stops.
-        if (!(event instanceof RunEvent.Waiting) || !tracker.isBusy()) {
-          tracker.follows(stop);
-        }
-        tracker.on(event);
-      }
-
-      @Override
-      public void close() {}
-    };
+    return new ProgressListener(
+        event -> {
+          // A run that only waits for its turn isn't the one that the page's button stops.
+          if (!(event instanceof RunEvent.Waiting) || !tracker.isBusy()) {
+            tracker.follows(stop);
+          }
+          tracker.on(event);
+        },
+        () -> {});
   }
 }

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.IntFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.UndoRights;
 import pivm.engine.answers.records.RunQueries;
@@ -19,21 +18,18 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.plan.ChangeSummary;
-import pivm.engine.model.plan.StepId;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.model.plan.StepIds;
-import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.orders.ClusterRecords;
 import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.plan.result.TextUndo;
-import pivm.engine.rails.Verdict;
 import pivm.engine.report.PastChanges;
+import pivm.engine.run.display.CompletedWork;
 import pivm.server.manager.ProposalApi;
-import pivm.server.manager.cache.RunIndex;
 import pivm.server.manager.plan.PageRequests;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.PageRequest;
-import pivm.server.service.RunLine;
 import pivm.server.service.RunView;
 import pivm.server.service.RunView.Note;
 import pivm.server.service.RunView.StepView;
@@ -90,21 +86,15 @@ public final class PastRuns {
    */
   static RunView view(Run run, IntFunction<String> names) {
     JournalRecord.RunStarted start = start(run);
-    JournalRecord.RunEnded end = run.ended();
     Instant last = run.records().getLast().at();
-    List<StepView> steps = new ArrayList<>();
-    for (Run.StepRecord one : run.steps()) {
-      JournalRecord.Outcome outcome = one.outcome();
-      if (!one.intents().isEmpty()) {
-        steps.add(step(one, start, last, names));
-      } else if (outcome != null) {
-        steps.add(unsent(one.id(), outcome, start, names));
-      }
-    }
-    RunLine.Result result = RunIndex.result(end);
-    String summary = RunIndex.summary(run, run.changes());
+    List<StepView> steps =
+        run.steps().stream()
+            .filter(one -> one.wasSent() || one.outcome() != null)
+            .map(one -> step(one, start, last, names))
+            .toList();
+    String summary = CompletedWork.of(run).summary();
     // For a partly completed run, the summary counts the remaining changes.
-    String title = result == RunLine.Result.PARTLY ? summary : summary + ": " + result.text();
+    String title = run.state() == RunState.PARTLY ? summary : summary + ": " + run.state().text();
     return new RunView(
         run.id(), title, false, since(start.at(), last), List.of(), steps, null, List.of());
   }
@@ -127,68 +117,28 @@ public final class PastRuns {
       JournalRecord.RunStarted start,
       Instant last,
       IntFunction<String> names) {
-    Instant began = start.at();
-    JournalRecord.Intent first = step.intents().getFirst();
+    JournalRecord.Intent first = step.wasSent() ? step.intents().getFirst() : null;
     JournalRecord.Outcome outcome = step.outcome();
     Instant end = outcome == null ? last : outcome.at();
-    boolean done = outcome != null && outcome.result().equals(StepStatus.DONE.word());
+    Instant begin = first == null ? end : first.at();
+    boolean timed = first != null && step.done();
     int vmid = step.vmid();
-    String took = String.format(Locale.ROOT, "%.1f s", since(first.at(), end) / 1000.0);
     return new StepView(
         vmid,
         vmid == 0 ? step.id().object() : names.apply(vmid),
-        first.operation().activity(),
+        first == null ? step.id().action() : first.operation().activity(),
         vmid == 0 ? "" : aim(start.summaries(), vmid),
-        first.node(),
-        done ? StepStatus.DONE : StepStatus.FAILED,
-        StepOmission.NONE,
-        done || outcome == null ? took : outcome.message(),
-        since(began, first.at()),
-        since(began, end),
-        done || outcome == null ? List.of() : outcome.log());
-  }
-
-  /** Returns the view of a step that was never sent to Proxmox or that needed no request. */
-  private static StepView unsent(
-      StepId id,
-      JournalRecord.Outcome outcome,
-      JournalRecord.RunStarted start,
-      IntFunction<String> names) {
-    int vmid = id.vmid();
-    StepStatus status =
-        Stream.of(StepStatus.values())
-            .filter(one -> one.word().equals(outcome.result()))
-            .findFirst()
-            .orElse(StepStatus.SKIPPED);
-    long at = since(start.at(), outcome.at());
-    return new StepView(
-        vmid,
-        vmid == 0 ? id.object() : names.apply(vmid),
-        id.action(),
-        vmid == 0 ? "" : aim(start.summaries(), vmid),
-        "",
-        status,
-        status == StepStatus.SKIPPED
-            ? omission(outcome.step(), start.verdicts())
-            : StepOmission.NONE,
-        outcome.message(),
-        at,
-        at,
-        List.of());
-  }
-
-  private static StepOmission omission(String step, List<Verdict> verdicts) {
-    StepOmission omission = StepOmission.DEPENDENT;
-    for (Verdict one : verdicts) {
-      boolean applies = one.step() == null || one.step().equals(step);
-      if (applies && (one.isBlocked() || one.isDeclined())) {
-        return StepOmission.NONE;
-      }
-      if (applies && one.result() == Verdict.Result.CONFIRM) {
-        omission = StepOmission.UNAPPROVED;
-      }
-    }
-    return omission;
+        first == null ? "" : first.node(),
+        outcome == null ? StepStatus.UNSETTLED : outcome.result(),
+        step.omission(),
+        outcome == null
+            ? "its result isn't known yet"
+            : timed
+                ? String.format(Locale.ROOT, "%.1f s", since(begin, end) / 1000.0)
+                : outcome.message(),
+        since(start.at(), begin),
+        since(start.at(), end),
+        outcome == null || step.done() ? List.of() : outcome.log());
   }
 
   /** Describes a change to a guest, omitting the guest's name at the start. */
@@ -211,9 +161,7 @@ public final class PastRuns {
    * user may go on with it.
    */
   static RunView.@Nullable OpenDrain openDrain(Run run, Inventory seen, AccessRights rights) {
-    boolean finished =
-        run.ended() != null
-            && run.steps().stream().allMatch(step -> step.ended(StepStatus.DONE.word()));
+    boolean finished = run.ended() != null && run.steps().stream().allMatch(Run.StepRecord::done);
     return finished
         ? null
         : run.steps().stream()

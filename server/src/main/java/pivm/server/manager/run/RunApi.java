@@ -14,11 +14,11 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
+import pivm.engine.run.display.CompletedWork;
 import pivm.engine.run.follow.StopSignal;
 import pivm.server.manager.UserLookup;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.ClusterIndex;
-import pivm.server.manager.cache.RunIndex;
 import pivm.server.manager.plan.PlanFilter;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.CommitLine;
@@ -87,10 +87,9 @@ public record RunApi(
     Set<Address> objects = tracker.objects();
     if (!shown.isEmpty()) {
       Run run = PastRuns.find(cache.view().records(), shown);
-      tracker.read(run);
       objects = current ? objects : UndoScope.objects(run);
       view =
-          (current ? tracker.view(index::name) : PastRuns.view(run, index::name))
+          (current ? now : PastRuns.view(run, index::name))
               .with(
                   start(run, rights),
                   current && now.running() ? List.of() : PastRuns.notes(run, index::name));
@@ -123,8 +122,7 @@ public record RunApi(
             ? null
             : cache.view().records().ask(RunQueries.one(now.id())).orElse(null);
     if (run != null && run.started() != null) {
-      tracker.read(run);
-      now = tracker.view(index::name).with(start(run, rights), List.of());
+      now = now.with(start(run, rights), List.of());
     }
     RunView theirs = visible(now, tracker.objects(), rights, false);
     return theirs.steps().stream().allMatch(step -> step.node().isEmpty()) ? null : theirs;
@@ -192,7 +190,7 @@ public record RunApi(
     return new RunView.Start(
         start.at(),
         purpose,
-        RunIndex.result(run, run.changes()),
+        CompletedWork.of(run).state(),
         actor instanceof Actor.Commit ? "" : actor.displayName(),
         line,
         facts.approvers(),

@@ -42,9 +42,10 @@ public record RunDigest(
   private static final int MOST_GROUPS = 5;
 
   /**
-   * @param planned all of the run's changes, or those of one guest
+   * @param work all of the run's changes, or those of one guest
    */
-  public static RunDigest of(Run run, RunLine line, List<ChangeSummary> planned) {
+  public static RunDigest of(Run run, RunLine line, CompletedWork work) {
+    List<ChangeSummary> planned = work.planned();
     List<Subject> objects = planned.stream().map(ChangeSummary::about).distinct().toList();
     RunChanges changes = RunChanges.of(run);
     int vmid = objects.size() == 1 ? planned.getFirst().vmid() : 0;
@@ -54,7 +55,7 @@ public record RunDigest(
         line,
         vmid,
         objects.isEmpty() ? "Run " + Run.shortId(run.id()) : names(objects),
-        values(run, line, planned),
+        values(work),
         ofGuest == null ? List.of() : List.copyOf(ofGuest.fields().values()),
         revert(run, changes, hasOthers),
         UndoScope.of(run, changes));
@@ -73,15 +74,15 @@ public record RunDigest(
         : object.text();
   }
 
-  private static List<Value> values(Run run, RunLine line, List<ChangeSummary> planned) {
-    List<ChangeSummary> done = run.ended() == null ? List.of() : CompletedWork.done(run, planned);
+  private static List<Value> values(CompletedWork work) {
+    List<ChangeSummary> done = work.done();
     if (done.isEmpty()) {
-      return List.of(Value.plain(line.what().isEmpty() ? "Nothing changed" : line.what()));
+      return List.of(Value.plain(work.left().isEmpty() ? "Nothing changed" : work.left()));
     }
     Map<List<String>, List<Subject>> alike = new LinkedHashMap<>();
     done.forEach(one ->
         alike.computeIfAbsent(PastChanges.parts(one), _ -> new ArrayList<>()).add(one.about()));
-    boolean uniform = alike.size() == 1 && done.size() == planned.size();
+    boolean uniform = alike.size() == 1 && done.size() == work.planned().size();
     List<Value> values = new ArrayList<>();
     int shown = 0;
     for (var group : alike.entrySet().stream().limit(MOST_GROUPS).toList()) {
@@ -94,9 +95,8 @@ public record RunDigest(
     if (shown < done.size()) {
       values.add(Value.plain("and " + (done.size() - shown) + " more"));
     }
-    String left = CompletedWork.left(run, planned);
-    if (!left.isEmpty()) {
-      values.add(Value.plain(left));
+    if (!work.left().isEmpty()) {
+      values.add(Value.plain(work.left()));
     }
     return List.copyOf(values);
   }

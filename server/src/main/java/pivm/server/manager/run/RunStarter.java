@@ -1,7 +1,6 @@
 package pivm.server.manager.run;
 
 import java.time.Duration;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -100,10 +99,9 @@ public final class RunStarter {
    */
   public RequestResult start(RunOrder runOrder, PlanningResult chosen, DateText dates) {
     var own = WaitingRun.of(runOrder.visitor().user(), chosen, true, dates);
-    return start(
+    return offer(
         own,
         List.of(runOrder.request(), runOrder.choice()),
-        dates,
         manager -> run(runOrder, null, own, manager));
   }
 
@@ -115,10 +113,9 @@ public final class RunStarter {
   public RequestResult start(
       RunOrder runOrder, EditRun edit, String id, PlanningResult chosen, DateText dates) {
     var own = WaitingRun.of(runOrder.visitor().user(), chosen, false, dates);
-    return start(
+    return offer(
         own,
         id,
-        dates,
         manager -> {
           if (!runOrder.choice().isEmpty()) {
             run(runOrder, edit, own, manager);
@@ -202,7 +199,7 @@ public final class RunStarter {
     return new RequestResult(true, "Merged.");
   }
 
-  private RequestResult start(WaitingRun own, Object order, DateText dates, Job job) {
+  private RequestResult offer(WaitingRun own, Object order, Job job) {
     boolean waits;
     var key = new Keyed(order, own);
     synchronized (this) {
@@ -216,7 +213,7 @@ public final class RunStarter {
         tracker.queueChanged();
       } else {
         by = own.user();
-        tracker.announce(own.chosen().report(), dates);
+        tracker.announce(own.chosen());
       }
     }
     queue(
@@ -253,13 +250,7 @@ public final class RunStarter {
   /** Shows a stored plan's run on the page. */
   public RunObserver observer(StopSignal stop) {
     tracker.follows(stop);
-    return new RunObserver(
-        stop,
-        tracker::on,
-        prepared ->
-            tracker.announce(
-                prepared.planned().report(),
-                new DateText(ZoneId.systemDefault(), prepared.planned().request().now(), false)));
+    return new RunObserver(stop, tracker::on, prepared -> tracker.announce(prepared.planned()));
   }
 
   /** The work of a run. */

@@ -26,6 +26,7 @@ import pivm.engine.model.plan.StepIds;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.orders.ClusterRecords;
+import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.report.DateText;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanReport;
@@ -48,7 +49,7 @@ public final class RunTracker implements RunEventListener {
   private final TimeSource time;
   private final Map<String, TrackedStep> steps = new LinkedHashMap<>();
   private final Map<String, Operation> operations = new HashMap<>();
-  private final Map<String, Operation> recorded = new HashMap<>();
+
   private final Map<Integer, String> aims = new HashMap<>();
   private final List<RunView.Note> remarks = new ArrayList<>();
   private StepIds ids = StepIds.NONE;
@@ -65,6 +66,7 @@ public final class RunTracker implements RunEventListener {
 
   private static final class TrackedStep {
     private final Instant begin;
+    private String activity;
     private String node = "";
     private @Nullable StepStatus status;
     private StepOmission omission = StepOmission.NONE;
@@ -72,8 +74,9 @@ public final class RunTracker implements RunEventListener {
     private @Nullable Instant end;
     private final Deque<String> log = new ArrayDeque<>();
 
-    TrackedStep(Instant begin) {
+    TrackedStep(Instant begin, String activity) {
       this.begin = begin;
+      this.activity = activity;
     }
 
     private void line(String text) {
@@ -104,20 +107,10 @@ public final class RunTracker implements RunEventListener {
     return running || time.now().isBefore(latest.plus(period));
   }
 
-  /**
-   * Reads the step descriptions from the journal, since the agent doesn't announce the plans for
-   * its runs.
-   */
-  synchronized void read(Run journal) {
-    if (journal.id().equals(run)) {
-      journal.steps().stream()
-          .flatMap(step -> step.intents().stream())
-          .forEach(intent -> recorded.put(intent.step(), intent.operation()));
-    }
-  }
-
   /** Receives the next run's plan, from which the step descriptions are taken. */
-  public synchronized void announce(PlanReport plan, DateText dates) {
+  synchronized void announce(PlanningResult planned) {
+    PlanReport plan = planned.report();
+    var dates = new DateText(ZoneId.systemDefault(), planned.request().now(), false);
     operations.clear();
     plan.steps().forEach(line -> operations.put(line.id(), line.step().operation()));
     aims.clear();
@@ -232,7 +225,10 @@ public final class RunTracker implements RunEventListener {
     now.on(event);
     switch (event) {
       case RunEvent.RunStarted _ -> {}
-      case RunEvent.StepStarted start -> step(start.step()).node = start.node();
+      case RunEvent.StepStarted start -> {
+        step(start.step()).node = start.node();
+        step(start.step()).activity = start.activity();
+      }
       case RunEvent.StepLog line -> step(line.step()).line(line.line());
       case RunEvent.Waiting waiting -> step(waiting.step()).detail = waiting.reason();
       case RunEvent.StepProgress far -> {
@@ -262,7 +258,7 @@ public final class RunTracker implements RunEventListener {
     announced = null;
     steps.clear();
     remarks.clear();
-    recorded.clear();
+
     commit = null;
     run = start.run();
     ids = new StepIds(start.ids());
@@ -271,7 +267,10 @@ public final class RunTracker implements RunEventListener {
   }
 
   private TrackedStep step(String id) {
-    return steps.computeIfAbsent(id, _ -> new TrackedStep(latest));
+    Operation planned = operations.get(id);
+    return steps.computeIfAbsent(
+        id,
+        _ -> new TrackedStep(latest, planned == null ? ids.of(id).action() : planned.activity()));
   }
 
   private void ended(StepResult result) {
@@ -304,7 +303,7 @@ public final class RunTracker implements RunEventListener {
           new StepView(
               vmid,
               vmid == 0 ? ids.of(id).object() : names.apply(vmid),
-              doing(id),
+              step.activity,
               aims.getOrDefault(vmid, ""),
               step.node,
               step.status,
@@ -370,11 +369,6 @@ public final class RunTracker implements RunEventListener {
               .orElse(null);
     }
     return commit == null || run.isEmpty() ? "" : commit;
-  }
-
-  private String doing(String step) {
-    Operation operation = operations.getOrDefault(step, recorded.get(step));
-    return operation == null ? ids.of(step).action() : operation.activity();
   }
 
   private long since(Instant moment) {
