@@ -66,8 +66,6 @@ final class KeptBackups {
       call.printProgress(
           "To revert: "
               + RestoreAdvice.command(guest.vmid(), backups.getLast().id())
-              // HA may have moved it away from the node that has the backup.
-              + (replaced.node().equals(guest.node()) ? "" : " --to " + replaced.node())
               + (replaced.running() ? " --start" : ""));
     }
     String oldest = backups.getFirst().id();

@@ -114,7 +114,7 @@ public record RestorePlanner(
       DesiredState desired, Inventory inventory, PlanOptions options, BackupConfigReader reader) {
     ObservedGuest old = inventory.guest(vmid);
     GuestType type = type(desired, inventory);
-    String at = choices.node() != null || old == null ? choices.node() : old.node();
+    String at = node(old, type, inventory);
     if (old != null
         && !inventory.online(old.node())
         && choices.node() != null
@@ -255,6 +255,8 @@ public record RestorePlanner(
     if (old == null) {
       // Otherwise, the summary of what is lost has that date.
       notes.add("that backup was made on " + WayBack.time(found.at()));
+    } else if (at == null) {
+      notes.add(old.node() + " can't read that backup, so the guest moves to " + found.node());
     }
     notes.add(RestoredDisks.note(restore));
     if (old != null && choices.rollback() != null) {
@@ -298,6 +300,22 @@ public record RestorePlanner(
             : subject(desired, inventory),
         pool(old, desired.guest(vmid), inventory),
         inventory);
+  }
+
+  /**
+   * Returns the node to restore it on; null for any that can read the backup. A guest only leaves
+   * its node unasked for a backup that was named, and that this node can't read.
+   */
+  private @Nullable String node(
+      @Nullable ObservedGuest old, @Nullable GuestType type, Inventory inventory) {
+    if (choices.node() != null || old == null) {
+      return choices.node();
+    }
+    boolean follows =
+        choices.backup() != null
+            && inventory.online(old.node())
+            && FoundBackup.of(vmid, type, choices, old.node(), inventory) == null;
+    return follows ? null : old.node();
   }
 
   private static boolean hasExcludedDisks(GuestConfig vm) {

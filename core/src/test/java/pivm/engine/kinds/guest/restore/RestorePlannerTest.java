@@ -200,6 +200,19 @@ class RestorePlannerTest {
             .stoppedVm(310, DISK)
             .holds("pve-02", backup(VM.replace("local", "nfs"), 310, 1));
     assertThat(step(restore(shared), "310/restore").node()).isEqualTo("pve-01");
+    assertThat(step(restore(shared, VM.replace("local", "nfs"), null, "[]"), "310/restore").node())
+        .isEqualTo("pve-01");
+  }
+
+  @Test
+  void aGuestMovesToANamedBackupThatItsNodeCannotRead() {
+    PlanningWorld elsewhere =
+        world().stoppedVm(310, DISK).holds("pve-02", backup(VM, 310, 1)).free("local", 100L << 30);
+    Plan plan = restore(elsewhere, VM, null, "[]");
+    assertThat(steps(plan)).isEqualTo("backup, destroy, restore");
+    assertThat(step(plan, "310/restore").node()).isEqualTo("pve-02");
+    assertThat(plan.changes().getFirst().notes())
+        .contains("pve-01 can't read that backup, so the guest moves to pve-02");
   }
 
   @ParameterizedTest
