@@ -159,8 +159,8 @@ public final class GuestManifests {
   }
 
   /** Returns the defaults of the manifest that new guests are added to. */
-  public NewGuestDefaults defaults() throws IOException {
+  public NewGuestDefaults defaults() {
     Path file = main();
-    return NewGuestDefaults.in(Files.exists(file) ? SafeFile.read(file) : "[]");
+    return NewGuestDefaults.in(Files.exists(file) ? ManifestFile.text(workspace, file) : "[]");
   }
 }

@@ -129,12 +129,13 @@ public final class SafeFile {
   }
 
   /** Returns the reason why a file can't be read or written, as text. */
-  public static String why(IOException cause) {
+  public static String why(Exception cause) {
     return switch (cause) {
       case NoSuchFileException _ -> "there is no such file";
       case AccessDeniedException _ -> "access denied";
       case FileSystemException file when file.getReason() == null -> "it can't be read or written";
-      default -> FileFailure.reason(cause);
+      case IOException other -> FileFailure.reason(other);
+      default -> cause.getCause() instanceof IOException inner ? why(inner) : cause.toString();
     };
   }
 

@@ -30,7 +30,7 @@ public final class UserFiles {
   }
 
   /** Returns the files that the manifests of a workspace can refer to. */
-  public static UserFiles of(Workspace workspace) throws IOException {
+  public static UserFiles of(Workspace workspace) {
     return GuestManifests.of(workspace).userFiles();
   }
 

@@ -65,7 +65,7 @@ public record ImportGuest(int vmid, String word, List<String> fields, boolean dr
     return new Result(List.of(), manager.commits().adopting(() -> importing.all(manager)).added());
   }
 
-  public static boolean isDeclared(Workspace workspace, int vmid) throws IOException {
+  public static boolean isDeclared(Workspace workspace, int vmid) {
     return GuestManifests.of(workspace).declaring(vmid) != null
         || GuestManifests.desired(workspace, NewerKeys.of(workspace)).guest(vmid) != null;
   }

@@ -1,7 +1,5 @@
 package pivm.engine.orders;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -120,8 +118,6 @@ public record UnmetChanges(Order order, PlanningResult compared) {
           .isEmpty();
     } catch (PivmException gone) {
       return false;
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException("the manifests can't be read", unreadable);
     }
   }
 

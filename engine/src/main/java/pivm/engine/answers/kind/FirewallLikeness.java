@@ -1,7 +1,5 @@
 package pivm.engine.answers.kind;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,16 +58,12 @@ public final class FirewallLikeness {
 
   /** Returns what a new entry inherits anyway, and therefore doesn't have to repeat. */
   private static DeclaredFirewall fromDefaults(ClusterSession manager, DesiredGuest model) {
-    try {
-      var trial = new ManifestTexts(manager.workspace());
-      trial.apply(new ManifestChange.RemoveGuests(model.vmid()));
-      trial.apply(
-          new ManifestChange.AddGuest(
-              model.vmid(), List.of("type=" + model.type().manifestName(), "template=EXISTING")));
-      DesiredGuest bare = trial.guests().guest(model.vmid());
-      return bare == null ? DeclaredFirewall.NONE : bare.firewall();
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException("the guest manifest can't be read", unreadable);
-    }
+    var trial = new ManifestTexts(manager.workspace());
+    trial.apply(new ManifestChange.RemoveGuests(model.vmid()));
+    trial.apply(
+        new ManifestChange.AddGuest(
+            model.vmid(), List.of("type=" + model.type().manifestName(), "template=EXISTING")));
+    DesiredGuest bare = trial.guests().guest(model.vmid());
+    return bare == null ? DeclaredFirewall.NONE : bare.firewall();
   }
 }

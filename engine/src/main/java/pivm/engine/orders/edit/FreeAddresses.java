@@ -1,7 +1,5 @@
 package pivm.engine.orders.edit;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -60,8 +58,7 @@ public final class FreeAddresses {
   /**
    * @param changes the edits, which may also put the guests on another network
    */
-  public FreeAddresses(ClusterSession manager, List<ManifestChange> changes, Duration reserved)
-      throws IOException {
+  public FreeAddresses(ClusterSession manager, List<ManifestChange> changes, Duration reserved) {
     this.manager = manager;
     this.reserved = reserved;
     this.seen = manager.connection().observer().observe(ObservationRequest.everything());
@@ -113,18 +110,14 @@ public final class FreeAddresses {
     if (edits.stream().noneMatch(FreeAddresses::asks)) {
       return edits;
     }
-    try {
-      var free = new FreeAddresses(manager, EditChanges.of(edits, manager), ReservedVmids.MERGING);
-      return edits.stream()
-          .flatMap(edit ->
-              asks(edit)
-                  ? edit.guests().stream()
-                      .map(vmid -> edit.with(free.in(vmid, edit.set())).on(List.of(vmid)))
-                  : Stream.of(edit))
-          .toList();
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
-    }
+    var free = new FreeAddresses(manager, EditChanges.of(edits, manager), ReservedVmids.MERGING);
+    return edits.stream()
+        .flatMap(edit ->
+            asks(edit)
+                ? edit.guests().stream()
+                    .map(vmid -> edit.with(free.in(vmid, edit.set())).on(List.of(vmid)))
+                : Stream.of(edit))
+        .toList();
   }
 
   private static boolean asks(Edit edit) {

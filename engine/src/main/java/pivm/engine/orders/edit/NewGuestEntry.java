@@ -1,7 +1,5 @@
 package pivm.engine.orders.edit;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -57,13 +55,9 @@ public record NewGuestEntry(
       if (model != null) {
         viewer.requireEverything();
       }
-      try {
-        return new NewGuestCompletion(
-                cluster, viewer, this, GuestManifests.of(cluster.workspace()).defaults())
-            .entry();
-      } catch (IOException unreadable) {
-        throw new UncheckedIOException("the guest manifest can't be read", unreadable);
-      }
+      return new NewGuestCompletion(
+              cluster, viewer, this, GuestManifests.of(cluster.workspace()).defaults())
+          .entry();
     }
   }
 
@@ -88,15 +82,11 @@ public record NewGuestEntry(
     }
 
     private Stream<String> bridges(ClusterSession cluster) {
-      try {
-        DesiredGuest guest =
-            Objects.requireNonNull(
-                new ManifestTexts(cluster.workspace()).apply(changes).guests().guest(vmid));
-        return NetworkCard.of(guest.type(), Setting.values(guest.settings())).stream()
-            .flatMap(card -> Stream.ofNullable(card.bridge()));
-      } catch (IOException unreadable) {
-        throw new UncheckedIOException("the guest manifest can't be read", unreadable);
-      }
+      DesiredGuest guest =
+          Objects.requireNonNull(
+              new ManifestTexts(cluster.workspace()).apply(changes).guests().guest(vmid));
+      return NetworkCard.of(guest.type(), Setting.values(guest.settings())).stream()
+          .flatMap(card -> Stream.ofNullable(card.bridge()));
     }
   }
 }

@@ -1,7 +1,5 @@
 package pivm.engine.orders.edit;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,20 +56,16 @@ public final class NewGuestFields {
   public NewGuestFields(Workspace workspace, ManifestChange.AddGuest added) {
     this.workspace = workspace;
     this.added = added;
-    try {
-      texts = new ManifestTexts(workspace);
-      texts.apply(new ManifestChange.RemoveGuests(added.vmid()));
-      // The keys may come from a guest that the same request adds.
-      texts.apply(
-          new ManifestChange.AddGuest(
-              added.entry(),
-              withoutSize(added.fields()).stream()
-                  .filter(one -> !GuestLikeness.takesKeys(one))
-                  .toList()));
-      declared = texts.sketched();
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException("the guest manifest can't be read", unreadable);
-    }
+    texts = new ManifestTexts(workspace);
+    texts.apply(new ManifestChange.RemoveGuests(added.vmid()));
+    // The keys may come from a guest that the same request adds.
+    texts.apply(
+        new ManifestChange.AddGuest(
+            added.entry(),
+            withoutSize(added.fields()).stream()
+                .filter(one -> !GuestLikeness.takesKeys(one))
+                .toList()));
+    declared = texts.sketched();
     entry = declared.guest(added.vmid());
   }
 

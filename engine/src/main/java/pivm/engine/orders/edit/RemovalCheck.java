@@ -1,7 +1,5 @@
 package pivm.engine.orders.edit;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
@@ -37,13 +35,9 @@ public record RemovalCheck(
     @Override
     public RemovalCheck answer(ClusterSession cluster, Visibility viewer) {
       viewer.requireEverything();
-      try {
-        if (!proposed) {
-          new ManifestTexts(cluster.workspace())
-              .apply(List.of(new ManifestChange.RemoveDestroyed(vmid)));
-        }
-      } catch (IOException unreadable) {
-        throw new UncheckedIOException("the manifests can't be read", unreadable);
+      if (!proposed) {
+        new ManifestTexts(cluster.workspace())
+            .apply(List.of(new ManifestChange.RemoveDestroyed(vmid)));
       }
       DesiredGuest entry = cluster.declared().guests().guest(vmid);
       if (entry == null && !proposed) {

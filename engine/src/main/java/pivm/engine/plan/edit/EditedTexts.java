@@ -1,6 +1,7 @@
 package pivm.engine.plan.edit;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -63,8 +64,7 @@ public final class EditedTexts {
    * @param empty the text of a manifest of its kind that declares nothing
    * @param check null if the change doesn't have to be checked
    */
-  void edit(Path file, String empty, UnaryOperator<String> edit, @Nullable Check check)
-      throws IOException {
+  void edit(Path file, String empty, UnaryOperator<String> edit, @Nullable Check check) {
     Edited known = edited.get(file);
     String read = known != null ? known.read() : read(file);
     String text = known != null ? known.after() : read;
@@ -83,10 +83,10 @@ public final class EditedTexts {
   /**
    * @throws IllegalArgumentException if the file exists with another text
    */
-  void add(Path file, String text) throws IOException {
+  void add(Path file, String text) {
     if (!Files.exists(file)) {
       edited.put(file, new Edited(null, text, text, null));
-    } else if (!SafeFile.read(file).equals(text)) {
+    } else if (!text.equals(read(file))) {
       throw new IllegalArgumentException(
           workspace.relative(file)
               + " exists with another text; declare it as a source, or move it");
@@ -97,7 +97,7 @@ public final class EditedTexts {
    * @param replaces the digest of the text that the file must have; empty if it must be new
    * @throws IllegalArgumentException if it has neither that text nor the new one
    */
-  void rewrite(Path file, String text, String replaces) throws IOException {
+  void rewrite(Path file, String text, String replaces) {
     String read = read(file);
     if (!text.equals(read) && !replaces.equals(read == null ? "" : ScriptDigests.of(read))) {
       throw new IllegalArgumentException(
@@ -129,15 +129,19 @@ public final class EditedTexts {
   }
 
   /** Returns the current text of a file. */
-  public String text(Path file) throws IOException {
+  public String text(Path file) {
     Edited known = edited.get(file);
     return known != null ? known.after() : Objects.requireNonNullElse(read(file), EMPTY_LIST);
   }
 
   /** Returns null if there is no such file. Writing checks that it hasn't changed since. */
-  private @Nullable String read(Path file) throws IOException {
+  private @Nullable String read(Path file) {
     if (!found.containsKey(file) && Files.exists(file)) {
-      found.put(file, SafeFile.read(file));
+      try {
+        found.put(file, SafeFile.read(file));
+      } catch (IOException unreadable) {
+        throw new UncheckedIOException(workspace.relative(file) + " can't be read", unreadable);
+      }
     }
     return found.get(file);
   }

@@ -37,7 +37,7 @@ record GuestTexts(Workspace workspace, GuestManifests guests, KnownKeys keys, Ed
    * Refuses changes that create a cycle in {@code needs}, or that leave {@code needs} referring to
    * an unknown guest.
    */
-  void requireNeeded() throws IOException {
+  void requireNeeded() {
     boolean any = !Collections.disjoint(texts.files(), files());
     List<Finding> errors = any ? errors(NeedsCheck.findings(desired())) : List.of();
     if (errors.isEmpty()) {
@@ -58,7 +58,7 @@ record GuestTexts(Workspace workspace, GuestManifests guests, KnownKeys keys, Ed
     }
   }
 
-  DesiredState desired() throws IOException {
+  DesiredState desired() {
     List<ManifestReader.Source> sources = new ArrayList<>();
     for (Path file : files()) {
       sources.add(new ManifestReader.Source(workspace.relative(file), texts.text(file)));
@@ -87,7 +87,7 @@ record GuestTexts(Workspace workspace, GuestManifests guests, KnownKeys keys, Ed
    * Writes a guest's existing settings to a manifest. The settings may include keys that PIVM
    * doesn't know. Errors in the file's other entries are ignored.
    */
-  void restate(Path file, UnaryOperator<String> edit) throws IOException {
+  void restate(Path file, UnaryOperator<String> edit) {
     texts.edit(file, EditedTexts.EMPTY_LIST, edit, null);
   }
 
@@ -99,12 +99,12 @@ record GuestTexts(Workspace workspace, GuestManifests guests, KnownKeys keys, Ed
   }
 
   /** Edits a guest manifest. */
-  void edit(Path file, UnaryOperator<String> edit) throws IOException {
+  void edit(Path file, UnaryOperator<String> edit) {
     texts.edit(file, EditedTexts.EMPTY_LIST, edit, this::guestFaults);
   }
 
   /** Returns the file that declares each guest, by VMID. Undeclared guests are omitted. */
-  SortedMap<Integer, Path> declaring(SortedSet<Integer> vmids) throws IOException {
+  SortedMap<Integer, Path> declaring(SortedSet<Integer> vmids) {
     SortedMap<Integer, Path> declaring = new TreeMap<>();
     for (Path file : files()) {
       guests
@@ -120,8 +120,7 @@ record GuestTexts(Workspace workspace, GuestManifests guests, KnownKeys keys, Ed
    * @param typed the fields that were asked for; {@code FIELD=} keeps a field out
    * @param source the entry of the guest that it is cloned from
    */
-  void complete(DesiredGuest entry, List<String> typed, @Nullable DesiredGuest source)
-      throws IOException {
+  void complete(DesiredGuest entry, List<String> typed, @Nullable DesiredGuest source) {
     int vmid = entry.vmid();
     List<String> fields = new ArrayList<>(WizardFields.of(entry));
     for (GuestFile file : source == null ? List.<GuestFile>of() : source.files().all()) {

@@ -1,6 +1,5 @@
 package pivm.engine.plan.edit;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,12 +33,12 @@ record KindTexts(Workspace workspace, EditedTexts texts) {
   private static final List<String> REMOVAL = List.of("state=absent");
   private static final String SETTINGS = "{}\n";
 
-  void image(UnaryOperator<String> edit) throws IOException {
+  void image(UnaryOperator<String> edit) {
     edit(ResourceKinds.IMAGES, EditedTexts.EMPTY_LIST, edit);
   }
 
   /** Sets an object's fields. A removal extends to the entries of what Proxmox deletes with it. */
-  void object(ClusterCollection row, String id, List<String> fields) throws IOException {
+  void object(ClusterCollection row, String id, List<String> fields) {
     edit(row, text -> CollectionEditor.set(row, text, id, fields));
     if (row.hasContent()) {
       dropOwnVersion(row, id);
@@ -53,12 +52,12 @@ record KindTexts(Workspace workspace, EditedTexts texts) {
    * Ends the links that Proxmox ends when it deletes some objects. Otherwise, a later object with
    * the same name would get their permissions and their places in jobs.
    */
-  void unlink(String kind, Set<String> names) throws IOException {
+  void unlink(String kind, Set<String> names) {
     unlink(kind, names, Link::endsByItself);
   }
 
   /** Variant for a guest that somebody else has deleted. It declares nothing as absent. */
-  void forgetGuest(Set<String> names, boolean purged) throws IOException {
+  void forgetGuest(Set<String> names, boolean purged) {
     unlink(
         Address.GUESTS,
         names,
@@ -67,7 +66,7 @@ record KindTexts(Workspace workspace, EditedTexts texts) {
                 && (link.onRemoval() == Link.OnRemoval.UNLISTS ? purged : !link.required()));
   }
 
-  private void unlink(String kind, Set<String> names, Predicate<Link> ends) throws IOException {
+  private void unlink(String kind, Set<String> names, Predicate<Link> ends) {
     for (ClusterCollection row : ClusterCollections.ALL) {
       for (Link link : row.links()) {
         if (link.kind().equals(kind) && ends.test(link)) {
@@ -80,8 +79,7 @@ record KindTexts(Workspace workspace, EditedTexts texts) {
     }
   }
 
-  private void unlink(ClusterCollection row, DesiredObject entry, Link link, Set<String> names)
-      throws IOException {
+  private void unlink(ClusterCollection row, DesiredObject entry, Link link, Set<String> names) {
     Predicate<Map<String, String>> linked =
         values -> link.names().in(entry.id(), values).stream().anyMatch(names::contains);
     // Only a guest is gone by now. The removal of anything else may yet be refused.
@@ -101,7 +99,7 @@ record KindTexts(Workspace workspace, EditedTexts texts) {
   }
 
   /** A version that is that of the declared text would only hide the next edit of that text. */
-  private void dropOwnVersion(ClusterCollection row, String id) throws IOException {
+  private void dropOwnVersion(ClusterCollection row, String id) {
     DesiredObjects all = current(ResourceKinds.of(row)).orElse(DesiredObjects.NONE);
     DesiredObject entry = all.entry(row, id);
     String version = entry == null ? null : entry.value(DeclaredContent.VERSION);
@@ -128,19 +126,19 @@ record KindTexts(Workspace workspace, EditedTexts texts) {
         : workspace.directory().resolve(workspace.manifests());
   }
 
-  void updates(boolean nodes, List<String> fields) throws IOException {
+  void updates(boolean nodes, List<String> fields) {
     edit(
         nodes ? ResourceKinds.HOST_UPDATES : ResourceKinds.CONTAINER_UPDATES,
         SETTINGS,
         text -> UpdateEditor.set(text, nodes, fields));
   }
 
-  void edit(ClusterCollection row, UnaryOperator<String> edit) throws IOException {
+  void edit(ClusterCollection row, UnaryOperator<String> edit) {
     edit(ResourceKinds.of(row), CollectionImport.empty(row), edit);
   }
 
   /** Edits the manifest for one kind of resource other than guests. */
-  void edit(ResourceKind<?> kind, String empty, UnaryOperator<String> edit) throws IOException {
+  void edit(ResourceKind<?> kind, String empty, UnaryOperator<String> edit) {
     texts.edit(
         file(kind),
         empty,
@@ -155,7 +153,7 @@ record KindTexts(Workspace workspace, EditedTexts texts) {
   }
 
   /** Returns what a manifest declares, with the edits so far; empty if there is no manifest. */
-  <T> Optional<T> current(ResourceKind<T> kind) throws IOException {
+  <T> Optional<T> current(ResourceKind<T> kind) {
     Path file = file(kind);
     return Files.isRegularFile(file)
         ? Optional.of(kind.format().read(kind.path(), texts.text(file)).value())

@@ -52,7 +52,7 @@ public final class ManifestEdits {
       if (applied.editsManifests() && workspace.settings().text(GitKeys.URL) == null) {
         write(applied, result);
       }
-    } catch (IOException unwritable) {
+    } catch (IOException | UncheckedIOException unwritable) {
       throw new PivmException(
           ExitCode.PARTLY_DONE,
           unwritable,
@@ -137,11 +137,7 @@ public final class ManifestEdits {
     if (edits.stream().noneMatch(edit -> edit.path().isEmpty())) {
       return;
     }
-    try {
-      new ManifestTexts(workspace).apply(List.of(new ManifestChange.EditEntries(edits)));
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
-    }
+    new ManifestTexts(workspace).apply(List.of(new ManifestChange.EditEntries(edits)));
   }
 
   private static SortedSet<Integer> left(PreparedPlan applied, @Nullable RunResult result) {

@@ -106,8 +106,7 @@ public final class ManifestTexts {
    *
    * @param cluster observes guests, for {@link ManifestChange.AsItRuns}
    */
-  public ManifestTexts(Workspace workspace, Function<ObservationRequest, Inventory> cluster)
-      throws IOException {
+  public ManifestTexts(Workspace workspace, Function<ObservationRequest, Inventory> cluster) {
     this.workspace = workspace;
     this.cluster = cluster;
     this.keys = NewerKeys.of(workspace);
@@ -118,7 +117,7 @@ public final class ManifestTexts {
   }
 
   /** Opens the manifests of a workspace for changes that don't need a connection to the cluster. */
-  public ManifestTexts(Workspace workspace) throws IOException {
+  public ManifestTexts(Workspace workspace) {
     this(
         workspace,
         _ -> {
@@ -164,7 +163,7 @@ public final class ManifestTexts {
   }
 
   /** Applies changes in their order. */
-  public ManifestTexts apply(Collection<? extends ManifestChange> changes) throws IOException {
+  public ManifestTexts apply(Collection<? extends ManifestChange> changes) {
     for (ManifestChange change : changes) {
       apply(change);
     }
@@ -177,7 +176,7 @@ public final class ManifestTexts {
    *
    * @throws PivmException if it can't be applied
    */
-  public void apply(ManifestChange change) throws IOException {
+  public void apply(ManifestChange change) {
     try {
       switch (change) {
         case ManifestChange.SetFields(var vmids, var fields, boolean repeatable) ->
@@ -244,7 +243,7 @@ public final class ManifestTexts {
     }
   }
 
-  private void forget(String kind, String id) throws IOException {
+  private void forget(String kind, String id) {
     if (kind.equals(Address.NETWORK)) {
       kinds.edit(
           ResourceKinds.NETWORK, NetworkEditor.EMPTY, text -> NetworkEditor.without(text, id));
@@ -257,7 +256,7 @@ public final class ManifestTexts {
   }
 
   /** An entry that names a removed HA rule or backup job would make the manifests invalid. */
-  private void leave(ClusterCollection row, String id) throws IOException {
+  private void leave(ClusterCollection row, String id) {
     List<EntryEdit> edits =
         row.guestEnd() instanceof Membership
             ? new MemberEdits(row, entries.desired()).leaveAll(id).ofGuests()
@@ -268,7 +267,7 @@ public final class ManifestTexts {
   }
 
   /** An entry may name a declared guest where the edit has its path, or the other way round. */
-  private String entryId(ClusterCollection row, String id) throws IOException {
+  private String entryId(ClusterCollection row, String id) {
     if (row.compositeId() == null) {
       return id;
     }
@@ -279,7 +278,7 @@ public final class ManifestTexts {
   }
 
   /** A second declaration of an object would make the manifests invalid. */
-  private void requireOwnEntry(ClusterCollection row, String id) throws IOException {
+  private void requireOwnEntry(ClusterCollection row, String id) {
     if (row.guestEnd() instanceof Ownership owners && owners.declares(id, entries.desired())) {
       throw refused(
           ExitCode.WRONG_USAGE,
@@ -298,8 +297,7 @@ public final class ManifestTexts {
     return new PivmException(exit, next.isEmpty() ? List.of(first) : List.of(first, next), null);
   }
 
-  private void set(SortedSet<Integer> vmids, List<String> fields, boolean repeatable)
-      throws IOException {
+  private void set(SortedSet<Integer> vmids, List<String> fields, boolean repeatable) {
     for (var place : declared(vmids).entrySet()) {
       if (repeatable) {
         EntryFields.requireAbsolute(texts.text(place.getKey()), place.getValue(), fields);
@@ -313,7 +311,7 @@ public final class ManifestTexts {
   }
 
   /** Somebody who replaces a key must not take the old one for revoked. */
-  private void noteLogins(SortedSet<Integer> vmids, List<String> fields) throws IOException {
+  private void noteLogins(SortedSet<Integer> vmids, List<String> fields) {
     for (String field : List.of("ssh_keys", "password")) {
       if (fields.stream().anyMatch(one -> one.matches("(?s)" + field + "[.=].*"))) {
         for (DesiredGuest guest : entries.desired().only(vmids).guests()) {
@@ -328,8 +326,7 @@ public final class ManifestTexts {
   /**
    * An import declares the drive among the options, where it would outlast turning cloud-init off.
    */
-  private void dropCloudInitDrives(Map.Entry<Path, SortedSet<Integer>> place, List<String> fields)
-      throws IOException {
+  private void dropCloudInitDrives(Map.Entry<Path, SortedSet<Integer>> place, List<String> fields) {
     for (DesiredGuest guest : entries.desired().only(place.getValue()).guests()) {
       for (String key : CloudInitDrive.keys(Setting.values(guest.settings()))) {
         if (guest.surplusDrive() == DesiredGuest.SurplusDrive.REMOVE
@@ -342,7 +339,7 @@ public final class ManifestTexts {
     }
   }
 
-  private void firewalls(Map<FirewallScope, List<String>> fields) throws IOException {
+  private void firewalls(Map<FirewallScope, List<String>> fields) {
     var ofGuests = new TreeMap<Integer, List<String>>();
     for (var one : fields.entrySet()) {
       if (one.getKey().vmid() == 0) {
@@ -362,8 +359,7 @@ public final class ManifestTexts {
   }
 
   /** Edits the entries of some guests in a file, and notes the edits that will have no effect. */
-  private void editEntries(Map.Entry<Path, SortedSet<Integer>> place, UnaryOperator<String> edit)
-      throws IOException {
+  private void editEntries(Map.Entry<Path, SortedSet<Integer>> place, UnaryOperator<String> edit) {
     // Reading all entries takes time, and few of them ignore anything.
     DesiredState before =
         texts.text(place.getKey()).contains("\"ignore\"") ? entries.desired() : null;
@@ -387,8 +383,7 @@ public final class ManifestTexts {
   }
 
   /** Returns the guests, grouped by the file that declares them. */
-  private SortedMap<Path, SortedSet<Integer>> declared(SortedSet<Integer> vmids)
-      throws IOException {
+  private SortedMap<Path, SortedSet<Integer>> declared(SortedSet<Integer> vmids) {
     SortedMap<Path, SortedSet<Integer>> places = new TreeMap<>();
     SortedMap<Integer, Path> declaring = entries.declaring(vmids);
     for (int vmid : vmids) {
@@ -409,7 +404,7 @@ public final class ManifestTexts {
     return places;
   }
 
-  private void add(ManifestChange.AddGuest added) throws IOException {
+  private void add(ManifestChange.AddGuest added) {
     int vmid = added.vmid();
     Path declaring = declaring(vmid);
     if (declaring != null) {
@@ -444,7 +439,7 @@ public final class ManifestTexts {
   }
 
   /** Returns the entry of the guest that a new guest is cloned from; null if there is none. */
-  private @Nullable DesiredGuest source(ManifestChange.AddGuest added) throws IOException {
+  private @Nullable DesiredGuest source(ManifestChange.AddGuest added) {
     String template = field(added, "template");
     if (Origin.Named.is(template)) {
       TemplateNames names = templates(Map.of());
@@ -464,7 +459,7 @@ public final class ManifestTexts {
         .orElse(added.entry().text(name, ""));
   }
 
-  private TemplateNames templates(Map<Integer, ObservedGuest> existing) throws IOException {
+  private TemplateNames templates(Map<Integer, ObservedGuest> existing) {
     return new TemplateNames(
         entries.desired(),
         kinds.current(ResourceKinds.IMAGES).orElse(DesiredImages.NONE),
@@ -472,16 +467,16 @@ public final class ManifestTexts {
   }
 
   /** Returns the {@link #guests}, {@linkplain TemplateNames#sketched with their templates}. */
-  public DesiredState sketched() throws IOException {
+  public DesiredState sketched() {
     return sketched(Map.of());
   }
 
-  private DesiredState sketched(Map<Integer, ObservedGuest> existing) throws IOException {
+  private DesiredState sketched(Map<Integer, ObservedGuest> existing) {
     DesiredState declared = entries.desired();
     return TemplateNames.areUsed(declared) ? templates(existing).sketched() : declared;
   }
 
-  private void removeImage(String os) throws IOException {
+  private void removeImage(String os) {
     DesiredState before = sketched();
     kinds.image(text -> ImageEditor.remove(text, os));
     for (DesiredGuest now : sketched().guests()) {
@@ -495,7 +490,7 @@ public final class ManifestTexts {
     }
   }
 
-  private List<String> withKeys(List<String> fields) throws IOException {
+  private List<String> withKeys(List<String> fields) {
     List<String> expanded = new ArrayList<>();
     for (String field : fields) {
       expanded.add(
@@ -506,7 +501,7 @@ public final class ManifestTexts {
     return expanded;
   }
 
-  private void remove(SortedSet<Integer> vmids) throws IOException {
+  private void remove(SortedSet<Integer> vmids) {
     for (int vmid : vmids) {
       Path file = declaring(vmid);
       if (file != null) {
@@ -515,8 +510,7 @@ public final class ManifestTexts {
     }
   }
 
-  private void asItRuns(SortedSet<Integer> vmids, boolean minimal, ImportedFields fields)
-      throws IOException {
+  private void asItRuns(SortedSet<Integer> vmids, boolean minimal, ImportedFields fields) {
     SortedMap<Integer, Path> places = entries.declaring(vmids);
 
     boolean declared =
@@ -582,7 +576,7 @@ public final class ManifestTexts {
    * Lets {@code needs} and {@code template} follow those of some entries that have got another
    * name.
    */
-  private void followNames(DesiredState some, DesiredState before) throws IOException {
+  private void followNames(DesiredState some, DesiredState before) {
     if (some.guests().isEmpty()) {
       return;
     }
@@ -604,14 +598,14 @@ public final class ManifestTexts {
   }
 
   /** A new entry doesn't name the HA rules whose own entries list its guest, or remove them. */
-  private Inventory withoutListedMembers(Inventory inventory) throws IOException {
+  private Inventory withoutListedMembers(Inventory inventory) {
     return kinds
         .current(ResourceKinds.of(HaRows.RULES))
         .map(rules -> AffinityMembers.undeclared(inventory, rules))
         .orElse(inventory);
   }
 
-  private void ignore(SortedSet<Integer> vmids, List<String> fields) throws IOException {
+  private void ignore(SortedSet<Integer> vmids, List<String> fields) {
     DesiredState desired = entries.desired();
     var edits = new ArrayList<EntryEdit>();
     for (int vmid : vmids) {
@@ -631,19 +625,19 @@ public final class ManifestTexts {
     edit(edits);
   }
 
-  private void edit(List<EntryEdit> edits) throws IOException {
+  private void edit(List<EntryEdit> edits) {
     for (Path file : entries.files()) {
       entries.restate(file, text -> EntryEdit.apply(text, edits));
     }
   }
 
   /** Returns the file that declares a guest; null if there is none. */
-  public @Nullable Path declaring(int vmid) throws IOException {
+  public @Nullable Path declaring(int vmid) {
     return entries.declaring(new TreeSet<>(List.of(vmid))).get(vmid);
   }
 
   /** Returns the guests' entries with the edits so far. */
-  public DesiredState guests() throws IOException {
+  public DesiredState guests() {
     return entries.desired();
   }
 
@@ -687,7 +681,7 @@ public final class ManifestTexts {
   /**
    * @throws PivmException if the edits give the folder an error, such as between two manifests
    */
-  public ManifestTexts requireNoNewErrors() throws IOException {
+  public ManifestTexts requireNoNewErrors() {
     FolderTexts folder = FolderTexts.of(workspace);
     if (folder == null || texts.files().isEmpty()) {
       return this;

@@ -1,6 +1,7 @@
 package pivm.engine.plan.edit;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +56,7 @@ public record TextReturn(TextUndo texts) {
       return new DeclaredResources(folder.supposing(Map.of(), Map.of())).isSameAs(declared)
           ? undo.with(new TextReturn(texts).predicted(undo, folder))
           : undo;
-    } catch (IOException | PivmException unreadable) {
+    } catch (IOException | UncheckedIOException | PivmException unreadable) {
       // The edit of the fields reports this, and it must not keep the guests from going back.
       return undo;
     }
