@@ -14,10 +14,10 @@ public record ClusterShutdown(@Nullable String left, boolean alone) {
   public static final Query<ClusterShutdown> QUERY =
       (cluster, _) ->
           new ClusterShutdown(
-              cluster.power().unfinished(),
+              cluster.parts().power().unfinished(),
               cluster.context().store().plain() instanceof PowerStore store && store.isAlone());
 
   /** What the start has to wait for, such as missing nodes. */
   public static final Query<Optional<String>> AWAITED =
-      (cluster, _) -> Optional.ofNullable(cluster.power().awaited());
+      (cluster, _) -> Optional.ofNullable(cluster.parts().power().awaited());
 }

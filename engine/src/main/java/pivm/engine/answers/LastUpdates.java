@@ -61,7 +61,7 @@ public record LastUpdates(Map<Part, Json.Arr> results) {
   public record Progress(@Nullable Instant began, boolean interrupted) {
     public static final Query<Progress> QUERY =
         (cluster, _) -> {
-          UpdateAllRun run = cluster.updateAll();
+          UpdateAllRun run = cluster.parts().updateAll();
           return new Progress(run.began(), !run.hosts().open().isEmpty());
         };
   }

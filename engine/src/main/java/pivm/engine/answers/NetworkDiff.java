@@ -25,7 +25,7 @@ public record NetworkDiff(String node, List<String> lines, @Nullable String prob
           try {
             diffs.add(
                 new NetworkDiff(
-                    stage.node(), NetworkPreview.of(cluster.networkWorker(), stage), null));
+                    stage.node(), NetworkPreview.of(cluster.parts().network(), stage), null));
           } catch (ProxmoxException | NetworkPreview.UnavailableException cannot) {
             diffs.add(
                 new NetworkDiff(stage.node(), List.of(), String.valueOf(cannot.getMessage())));

@@ -102,7 +102,7 @@ public final class UpdateQueries {
               .filter(which)
               .toList();
       var agent = new AgentShell(cluster.connection().proxmox(), cluster.time());
-      return cluster.updateAll().patching().waiting(agent, running, seen.rights());
+      return cluster.parts().updateAll().patching().waiting(agent, running, seen.rights());
     }
   }
 

@@ -62,17 +62,16 @@ public record ActionFollowUp(
    */
   static ActionFollowUp of(ClusterManager manager, Request.Act act, ApplyOutcome outcome) {
     SortedSet<Integer> done = outcome.wellDone(act.vmids());
-    List<Finished> unread = new ArrayList<>();
+    var others = new TreeSet<Integer>();
     // An empty plan needs no approval, so it must not let an assistant's command edit entries.
     if (outcome.run() != null
         || (outcome.prepared().planned().plan().isEmpty()
             && !isAssistantsCommand(manager.caller()))) {
-      var others = new TreeSet<>(act.vmids());
+      others.addAll(act.vmids());
       others.removeAll(done);
       others.removeAll(outcome.unsettled());
-      done.addAll(reached(manager, others, act.action(), unread));
     }
-    return of(manager, done, act.action(), outcome.prepared().planned().inventory(), unread);
+    return of(manager, done, others, act.action(), outcome.prepared().planned().inventory());
   }
 
   private static boolean isAssistantsCommand(ManagerCaller caller) {
@@ -121,22 +120,22 @@ public record ActionFollowUp(
         manager.source() != null
             ? act.vmids()
             : new ActionHolds(manager.books()).among(act.vmids(), manager.declared().guests());
-    List<Finished> unread = new ArrayList<>();
-    return of(manager, reached(manager, held, act.action(), unread), act.action(), null, unread);
+    return of(manager, Set.of(), held, act.action(), null);
   }
 
   /**
-   * Returns the guests that are seen in the state that the action leads to, unlike their entries.
-   *
-   * @param unread receives those that can't be read
+   * @param certain the guests on which the action is known to have taken effect
+   * @param doubtful those that only count if they are seen in the state that the action leads to
    */
-  private static SortedSet<Integer> reached(
+  private static ActionFollowUp of(
       ClusterManager manager,
-      SortedSet<Integer> vmids,
+      Set<Integer> certain,
+      Set<Integer> doubtful,
       GuestActionPlanner action,
-      List<Finished> unread) {
-    var reached = new TreeSet<Integer>();
-    for (int vmid : vmids) {
+      @Nullable Inventory before) {
+    var vmids = new TreeSet<>(certain);
+    List<Finished> unread = new ArrayList<>();
+    for (int vmid : doubtful) {
       DesiredGuest entry = manager.declared().guests().guest(vmid);
       try {
         if (entry != null && ActionHolds.outdates(action, entry)) {
@@ -144,24 +143,15 @@ public record ActionFollowUp(
           if (seen == null
               ? action instanceof GuestActionPlanner.Destroy
               : action.settled(seen) != null) {
-            reached.add(vmid);
+            vmids.add(vmid);
           } else if (seen != null && seen.config() == null) {
-            unread.add(new Finished.Unread(vmid, "its node doesn't answer"));
+            unread.add(new Finished.Unread(vmid, "Proxmox returned no configuration"));
           }
         }
       } catch (ProxmoxException failed) {
         unread.add(new Finished.Unread(vmid, String.valueOf(failed.getMessage())));
       }
     }
-    return reached;
-  }
-
-  private static ActionFollowUp of(
-      ClusterManager manager,
-      SortedSet<Integer> vmids,
-      GuestActionPlanner action,
-      @Nullable Inventory before,
-      List<Finished> unread) {
     String done =
         switch (action) {
           case GuestActionPlanner.Start _ -> "started";
@@ -244,7 +234,7 @@ public record ActionFollowUp(
     // This edit is no answer to a guest's other manual changes, so their holds outlast it.
     manager.declared().forget();
     for (Hold hold : others) {
-      manager.books().hold(hold.withEntry(Hold.entry(entry(manager, hold))).on(null));
+      manager.books().hold(hold.withEntry(Hold.entry(entry(manager, hold))));
     }
     return told;
   }

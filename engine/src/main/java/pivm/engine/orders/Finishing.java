@@ -55,6 +55,7 @@ record Finishing(ClusterManager manager, ManagerCaller caller) {
       switch (request) {
         case Request.UpdateAll _, Request.UpdateContainers _, Request.UpdateVms _ ->
             manager
+                .parts()
                 .updateAll()
                 .patching()
                 .expire(

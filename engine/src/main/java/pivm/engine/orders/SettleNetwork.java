@@ -30,7 +30,7 @@ public record SettleNetwork(String node, boolean keep, boolean dryRun)
               + node);
     }
     try {
-      return settle(manager.networks());
+      return settle(manager.parts().networks());
     } catch (NodeRollback.CommandFailedException refused) {
       throw new PivmException(
           ExitCode.FAILED,

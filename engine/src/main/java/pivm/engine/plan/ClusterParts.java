@@ -356,11 +356,11 @@ public final class ClusterParts {
     return containerImages;
   }
 
-  NetworkParts networks() {
+  public NetworkParts networks() {
     return networks;
   }
 
-  NetworkWorker network() {
+  public NetworkWorker network() {
     return network;
   }
 
@@ -388,7 +388,7 @@ public final class ClusterParts {
     return power;
   }
 
-  UpdateAllRun updateAll() {
+  public UpdateAllRun updateAll() {
     return new UpdateAllRun(context.store(), patching, hostUpdate);
   }
 

@@ -36,12 +36,10 @@ import pivm.engine.plan.pipeline.NamedTemplates;
 import pivm.engine.plan.pipeline.PipelineContext;
 import pivm.engine.plan.record.RebuildRecord;
 import pivm.engine.plan.result.PreparedPlan;
-import pivm.engine.procedures.power.ClusterPower;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.engine.run.history.History;
 import pivm.engine.run.workers.image.ImageKind;
-import pivm.engine.run.workers.network.NetworkWorker;
 import pivm.engine.store.Store;
 import pivm.engine.store.postgres.PostgresStore;
 import pivm.proxmox.GuestType;
@@ -331,14 +329,15 @@ public class ClusterSession implements AutoCloseable {
   /** Lists interrupted work that a person, or the next run, has to finish. */
   public List<String> unfinished() throws InterruptedException {
     List<String> unfinished =
-        UnfinishedWork.of(connection.node(), networks(), context().shell(), parts().hostUpdate());
+        UnfinishedWork.of(
+            connection.node(), parts().networks(), context().shell(), parts().hostUpdate());
     if (RebuildRecord.isUnfinished(identityCheck())) {
       unfinished.add("the rebuild of this cluster is unfinished: pivm rebuild");
     }
     unfinished.addAll(openRestarts());
 
     unfinished.addAll(maintenance().scheduled());
-    Optional.ofNullable(power().unfinished()).ifPresent(unfinished::add);
+    Optional.ofNullable(parts().power().unfinished()).ifPresent(unfinished::add);
     if (context().requests().owesChecks()) {
       unfinished.add("some guests still need their health check after a change: pivm resume");
     }
@@ -374,28 +373,12 @@ public class ClusterSession implements AutoCloseable {
     return parts().images().kind(declared.of(ResourceKinds.IMAGES));
   }
 
-  /** Returns the components that manage the networks of nodes. */
-  public NetworkParts networks() {
-    return parts().networks();
-  }
-
-  public NetworkWorker networkWorker() {
-    return parts().network();
-  }
-
   public MaintenanceRequests maintenance() {
     return new MaintenanceRequests(parts(), declared);
   }
 
-  public UpdateAllRun updateAll() {
-    return parts().updateAll();
-  }
-
-  public ClusterPower power() {
-    return parts().power();
-  }
-
-  protected synchronized ClusterParts parts() {
+  /** Returns what plans and runs each kind of work. */
+  public synchronized ClusterParts parts() {
     ClusterParts known = parts;
     if (known == null) {
       known = new ClusterParts(workspace, connection, identify(), openStore(), caller, declared);

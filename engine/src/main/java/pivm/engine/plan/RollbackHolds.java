@@ -201,6 +201,7 @@ public final class RollbackHolds implements PlanRenewal {
       return;
     }
     if (updated.contains(hold.vmid())) {
+      // The name and MAC address from before the rollback must not stay, even if it can't be read.
       books.hold(hold.endingAt(hold.since().plus(AFTER_UPDATE)).on(null));
     } else {
       books.release(hold.vmid());

@@ -3,6 +3,7 @@ package pivm.gitops.agent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -17,7 +18,6 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
-import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
@@ -142,23 +142,17 @@ public record MergePreview(
     CommitTree base = tree(before);
     CommitTree next = tree(after);
     GuestCountLimit.check(next.folder());
-    KnownKeys keys = NewerKeys.remembered(next.workspace());
-    DesiredState now;
-    DesiredState was;
-    try {
-      now = next.declared(keys);
-      was = base.declared();
-    } catch (CommitRefusal wrong) {
-      throw wrong.failure();
-    }
-    RequestedFields fields = GuestValues.between(was, now);
-    SortedSet<Integer> guests = fields.guests();
-    if (guests.isEmpty()) {
-      return null;
-    }
-    var seen = new TreeSet<>(guests);
-    seen.removeIf(vmid -> was.guest(vmid) == null);
+
     try (ClusterManager manager = ClusterManager.open(base.workspace(), caller(after))) {
+      DesiredState now = next.declared(NewerKeys.remembered(next.workspace()));
+      DesiredState was = base.declared();
+      RequestedFields fields = GuestValues.between(was, now);
+      SortedSet<Integer> guests = fields.guests();
+      if (guests.isEmpty()) {
+        return null;
+      }
+      var seen = new TreeSet<>(guests);
+      seen.removeIf(vmid -> was.guest(vmid) == null);
       PipelineContext context = manager.context();
       var planner = new Planner(List.of(new GuestPlanner()));
       PlanOptions options =
@@ -210,7 +204,7 @@ public record MergePreview(
           ReviewRequest.of(
               plan, inventory, now, context.policy(), context.actor(), context.time().now());
       return new PlanningResult(
-          now, inventory, request, Rails.review(request), new TreeMap<>(), Duration.ZERO);
+          now, inventory, request, Rails.review(request), new TreeMap<>(), Duration.ZERO, Map.of());
     } catch (CommitRefusal wrong) {
       throw wrong.failure();
     }

@@ -1,8 +1,8 @@
 package pivm.server.manager;
 
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
@@ -32,24 +32,18 @@ final class PageAnswers {
   }
 
   /** Adds an engine's query. Users with the same rights share its answer for a moment. */
-  <R extends Record> PageAnswers query(Class<R> answer, Function<Inventory, Query<R>> query) {
-    return view(answer, rights -> asked(rights, query, answer));
-  }
-
   <A, R extends Record> PageAnswers query(
       Class<R> answer, Class<A> about, BiFunction<Inventory, A, Query<R>> query) {
     return view(
         answer,
         about,
-        (rights, given) -> asked(rights, seen -> query.apply(seen, given), answer, given));
-  }
-
-  private <R> R asked(AccessRights rights, Function<Inventory, Query<R>> query, Object... key) {
-    Query<R> asked = query.apply(cache.view().planned().inventory());
-    return cache.get(
-        Arrays.asList(rights, Arrays.asList(key)),
-        FRESH,
-        manager -> manager.ask(asked, new Visibility(rights)));
+        (rights, given) -> {
+          Query<R> asked = query.apply(cache.view().planned().inventory(), given);
+          return cache.get(
+              List.of(rights, answer, given),
+              FRESH,
+              manager -> manager.ask(asked, new Visibility(rights)));
+        });
   }
 
   /** Adds an answer that the page's own code puts together, and filters by the user's rights. */

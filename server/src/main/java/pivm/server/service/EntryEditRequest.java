@@ -43,11 +43,7 @@ public record EntryEditRequest(
     /** Excludes the differing fields from the comparison. */
     IGNORE,
     /** Declares all guests that aren't in any manifest yet, using their current configuration. */
-    IMPORT;
-
-    public boolean isOfObject() {
-      return this == OBJECT || this == ADD_OBJECT || this == SET_OBJECT;
-    }
+    IMPORT
   }
 
   public EntryEditRequest {

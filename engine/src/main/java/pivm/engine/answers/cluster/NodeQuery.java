@@ -168,7 +168,7 @@ public record NodeQuery(Inventory seen, Collection<String> names, Set<Part> part
   /** The seconds until each node reverts a change to its network that nobody has confirmed. */
   public static final Query<Map<String, Integer>> UNCONFIRMED =
       (cluster, viewer) -> {
-        NetworkParts parts = cluster.networks();
+        NetworkParts parts = cluster.parts().networks();
         var open = new LinkedHashMap<String, Integer>();
         for (var one :
             UnfinishedNetworkChange.findAll(

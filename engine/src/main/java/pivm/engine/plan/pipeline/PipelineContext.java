@@ -87,71 +87,34 @@ public record PipelineContext(
   }
 
   public PipelineContext withLimits(WaitLimits other) {
-    return new PipelineContext(
-        connection,
-        settings.withLimits(other),
-        services,
-        time,
-        store,
-        preflights,
-        clusterLock,
-        shell,
-        uses,
-        books,
-        base);
+    return with(settings.withLimits(other), services, clusterLock, shell);
   }
 
   public PipelineContext withWorkers(OperationWorkers other) {
-    return new PipelineContext(
-        connection,
-        settings,
-        services.withWorkers(other),
-        time,
-        store,
-        preflights,
-        clusterLock,
-        shell,
-        uses,
-        books,
-        base);
+    return with(settings, services.withWorkers(other), clusterLock, shell);
   }
 
   public PipelineContext withLock(ClusterLock other) {
-    return new PipelineContext(
-        connection, settings, services, time, store, preflights, other, shell, uses, books, base);
+    return with(settings, services, other, shell);
   }
 
   public PipelineContext withShell(NodeShell other) {
+    return with(settings, services, clusterLock, other);
+  }
+
+  private PipelineContext with(
+      RunSettings how, RunServices help, ClusterLock lock, NodeShell root) {
     return new PipelineContext(
-        connection,
-        settings,
-        services,
-        time,
-        store,
-        preflights,
-        clusterLock,
-        other,
-        uses,
-        books,
-        base);
+        connection, how, help, time, store, preflights, lock, root, uses, books, base);
   }
 
   /** Returns a context for a run that doesn't wait for other runs or for quorum. */
   public PipelineContext urgent(UrgentStore own) {
     ClusterLock seizing =
         (_, _) -> lacksQuorum() ? ClusterLock.NONE : clusterLock.seize(own.locked());
+    ClusterBooks offline = ClusterBooks.offline(own);
     return new PipelineContext(
-        connection,
-        settings,
-        services,
-        time,
-        own,
-        preflights,
-        seizing,
-        shell,
-        uses,
-        ClusterBooks.offline(own),
-        base);
+        connection, settings, services, time, own, preflights, seizing, shell, uses, offline, base);
   }
 
   /** Without quorum, Proxmox takes ten seconds to refuse each attempt to write a lock. */

@@ -100,7 +100,8 @@ record ReviewFacts(PipelineContext context) {
         request,
         reviewed,
         withStopped(preflights, reviewed.plan(), inventory),
-        took);
+        took,
+        Map.of());
   }
 
   Map<SecretReference, String> secretMarks(ReviewedPlan reviewed) {

@@ -44,16 +44,6 @@ public record PlanningResult(
     preflights = Collections.unmodifiableSortedMap(new TreeMap<>(preflights));
   }
 
-  public PlanningResult(
-      DesiredState desired,
-      Inventory inventory,
-      ReviewRequest request,
-      ReviewedPlan reviewed,
-      SortedMap<Integer, Preflight> preflights,
-      Duration took) {
-    this(desired, inventory, request, reviewed, preflights, took, Map.of());
-  }
-
   /** Returns the questions that a person can answer, now or for the next maintenance window. */
   public List<Question> questions() {
     return Stream.concat(
