@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Set;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manifests.Workspace;
 import pivm.engine.orders.PlanNotes;
 import pivm.engine.orders.UnmetChanges;
 import pivm.engine.orders.assistant.UserRights;
@@ -19,8 +18,9 @@ import pivm.engine.plan.stored.Fulfilment;
 import pivm.engine.plan.stored.Order;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecord.Needs;
-import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.agent.SyncStatus;
+import pivm.gitops.cluster.ManagedCluster;
+import pivm.gitops.cluster.ManagedClusters;
 import pivm.gitops.proposal.GitPlanRecords;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
@@ -41,8 +41,8 @@ record GitPlans(ToolContext context, ManagerCaller caller, TimeSource time) {
    */
   ToolAnswer propose(Order asked, Set<Integer> planned, UserRights user)
       throws InterruptedException {
-    Workspace settings = FollowedManifests.settings(context.workspace());
-    if (settings == null) {
+    ManagedCluster agent = new ManagedClusters(context.workspace()).own();
+    if (agent == null) {
       return PlanTools.right(
           "This cluster follows a repository, so only merged commits change it. Its agent runs on"
               + " another machine: ask the user to connect you there, or tell them what to change"
@@ -53,7 +53,7 @@ record GitPlans(ToolContext context, ManagerCaller caller, TimeSource time) {
               "needs: person\nA person has stopped all assistants and must allow them again.")
           .with(PlanData.needs(Needs.PERSON));
     }
-    var git = new GitPlanRecords(settings, context.manager().records(), caller, time);
+    var git = new GitPlanRecords(agent.settings(), context.manager().records(), caller, time);
     try (var newest = new ToolContext(git.newest(), caller)) {
       Order resolved = new RequestCompletion(newest, planned).changes(asked, List.of());
       String against = user.declaring(resolved);
@@ -93,13 +93,13 @@ record GitPlans(ToolContext context, ManagerCaller caller, TimeSource time) {
 
   /** Reports whether the proposal was merged, and what the result was. */
   ToolAnswer show(PlanRecord storedPlan, boolean wait) throws InterruptedException {
-    Workspace settings = FollowedManifests.settings(context.workspace());
+    ManagedCluster agent = new ManagedClusters(context.workspace()).own();
     String head = "Plan " + storedPlan.id();
-    if (settings == null) {
+    if (agent == null) {
       return ToolAnswer.of(head + " needs: person\n" + ToolPlanText.merging(storedPlan))
           .with(data(storedPlan, "proposed", Needs.PERSON));
     }
-    var git = new GitPlanRecords(settings, context.manager().records(), caller, time);
+    var git = new GitPlanRecords(agent.settings(), context.manager().records(), caller, time);
     Instant end = time.now().plus(TIMEOUT);
     SyncStatus.State state = git.merged(storedPlan);
     while (wait

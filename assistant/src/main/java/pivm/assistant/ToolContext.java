@@ -43,7 +43,8 @@ final class ToolContext implements AutoCloseable {
    */
   static ToolContext counting(Workspace workspace, ManagerCaller caller)
       throws InterruptedException {
-    return new ToolContext(FollowedManifests.inForce(workspace, caller, false), caller);
+    FollowedManifests git = FollowedManifests.inForce(workspace, caller);
+    return new ToolContext(git == null ? workspace : git.shown(), caller);
   }
 
   Workspace workspace() {

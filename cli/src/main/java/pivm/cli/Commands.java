@@ -12,7 +12,6 @@ import pivm.cli.assistant.McpCommand;
 import pivm.cli.assistant.RunScheduledCommand;
 import pivm.cli.demo.SimCommand;
 import pivm.cli.demo.SimFaultCommand;
-import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.gitops.GitopsCommands;
 import pivm.cli.guests.GuestCommands;
 import pivm.cli.install.BackupServerLoginCommand;
@@ -49,36 +48,31 @@ final class Commands {
 
   /** The sections, in the order of the help. */
   static List<CommandCatalogue.Section> sections() {
-    var followed = new FollowedRepository();
+
     return List.of(
         new CommandCatalogue.Section(
             "Plan and apply",
-            () ->
-                PlanCommands.entries(
-                    followed, () -> RebuildFlow.before(new ResumeCommand(followed)))),
+            () -> PlanCommands.entries(() -> RebuildFlow.before(new ResumeCommand()))),
         new CommandCatalogue.Section("Status and history", InspectionCommands::entries),
-        new CommandCatalogue.Section("Guests", () -> GuestCommands.entries(followed)),
+        new CommandCatalogue.Section("Guests", GuestCommands::entries),
         new CommandCatalogue.Section(
             "Updates",
             () ->
                 both(
                     UpdateCommands.entries(),
-                    ActionCommand.entries(
-                        followed, action -> action.target() == Action.Target.NODE))),
+                    ActionCommand.entries(action -> action.target() == Action.Target.NODE))),
         new CommandCatalogue.Section(
             "Datacenter",
-            () -> both(ObjectCommands.collections(followed), List.of(TokenIssueCommand.entry()))),
-        new CommandCatalogue.Section("Firewall", () -> FirewallCommands.entries(followed)),
+            () -> both(ObjectCommands.collections(), List.of(TokenIssueCommand.entry()))),
+        new CommandCatalogue.Section("Firewall", FirewallCommands::entries),
         new CommandCatalogue.Section(
-            "Node networks",
-            () -> both(ObjectCommands.networks(followed), NetworkCommands.entries())),
+            "Node networks", () -> both(ObjectCommands.networks(), NetworkCommands.entries())),
         new CommandCatalogue.Section(
-            "Images", () -> both(ImageCommands.entries(), ObjectCommands.images(followed))),
+            "Images", () -> both(ImageCommands.entries(), ObjectCommands.images())),
         new CommandCatalogue.Section(
-            "Power cuts",
-            () -> both(PowerCommands.entries(), List.of(RebuildCommand.entry(followed)))),
+            "Power cuts", () -> both(PowerCommands.entries(), List.of(RebuildCommand.entry()))),
         new CommandCatalogue.Section("Recovery kit", KitCommands::entries),
-        new CommandCatalogue.Section("Manifests", () -> ManifestCommands.entries(followed)),
+        new CommandCatalogue.Section("Manifests", ManifestCommands::entries),
         new CommandCatalogue.Section("Git", GitopsCommands::entries),
         new CommandCatalogue.Section("AI assistants", Commands::assistants),
         new CommandCatalogue.Section(

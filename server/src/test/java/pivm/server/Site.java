@@ -137,7 +137,7 @@ final class Site implements AutoCloseable {
         actor ->
             ClusterManager.open(
                 followed != null
-                    ? FollowedManifests.shown(followed.settings(), followed.store())
+                    ? new FollowedManifests(followed.settings(), followed.store()).shown()
                     : workspace,
                 new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY));
     nodes = ConfiguredEndpoints.named(workspace);

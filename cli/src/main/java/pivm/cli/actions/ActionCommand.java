@@ -10,7 +10,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import pivm.cli.nodes.StayingOptions;
 import pivm.cli.plan.ActionFlow;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.plan.RunOptionFlags;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -30,11 +29,11 @@ import pivm.engine.request.Request;
  * The command of a declared action: its targets, then its required parameters. Other parameters are
  * options.
  */
-public record ActionCommand(Action action, FollowedCluster followed) implements Command {
+public record ActionCommand(Action action) implements Command {
   private static final String TIMEOUT = "--timeout";
 
   /** Returns the commands of the actions that declare one. */
-  public static List<CommandEntry> entries(FollowedCluster followed, Predicate<Action> which) {
+  public static List<CommandEntry> entries(Predicate<Action> which) {
     List<CommandEntry> entries = new ArrayList<>();
     for (Action action : Action.values()) {
       Action.Usage usage = action.usage();
@@ -44,7 +43,7 @@ public record ActionCommand(Action action, FollowedCluster followed) implements 
                 usage.command(),
                 usage.summary(),
                 usage.help(),
-                () -> new ActionCommand(action, followed),
+                () -> new ActionCommand(action),
                 usage.examples().toArray(String[]::new)));
       }
     }
@@ -106,7 +105,7 @@ public record ActionCommand(Action action, FollowedCluster followed) implements 
     List<String> words = call.parsed().parameters();
     List<String> targets = words.subList(0, words.size() - required().size());
     Map<Parameter, String> values = values(call, words.subList(targets.size(), words.size()));
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       Request request =
           request(
               call,
@@ -121,7 +120,7 @@ public record ActionCommand(Action action, FollowedCluster followed) implements 
                       ? StayingOptions.choose(
                           call, manager, targets.getFirst(), action == Action.REBOOT_NODE)
                       : StayingGuests.NONE));
-      var flow = new ActionFlow(call, manager, followed);
+      var flow = new ActionFlow(call, manager);
       if (call.parsed().has(DiskOriginal.OPTION)) {
         return new DiskOriginal(flow, manager.guests(targets), words.get(targets.size()))
             .deleteAfter(request);

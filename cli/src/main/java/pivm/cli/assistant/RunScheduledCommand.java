@@ -1,7 +1,6 @@
 package pivm.cli.assistant;
 
 import java.util.List;
-import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.plan.InterruptHandler;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -25,7 +24,7 @@ public final class RunScheduledCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     var stop = new StopSignal();
-    try (Manager manager = new FollowedRepository().acting(call);
+    try (Manager manager = call.followed().acting();
         var _ =
             InterruptHandler.asking(
                 stop,

@@ -37,7 +37,8 @@ public final class GitopsResetCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     ManagedCluster cluster = ClusterSelection.one(call);
-    try (Manager manager = Manager.open(FollowedManifests.workspace(cluster), call.caller())) {
+    try (Manager manager =
+        Manager.open(FollowedManifests.of(cluster).applied().workspace(), call.caller())) {
       var kinds = new TreeSet<ResourceKind<?>>();
       List<String> guests = new ArrayList<>();
       List<ObjectName> objects = new ArrayList<>();

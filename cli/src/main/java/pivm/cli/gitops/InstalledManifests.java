@@ -45,7 +45,7 @@ final class InstalledManifests {
     }
     FollowedManifests.CommitWorkspace applied;
     try {
-      applied = FollowedManifests.applied(cluster);
+      applied = FollowedManifests.of(cluster).applied();
     } catch (PivmException unreadable) {
       return "warning: the manifests in "
           + installed

@@ -5,7 +5,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -17,7 +16,7 @@ import pivm.engine.orders.Manager;
 import pivm.engine.report.TextTable;
 
 /** {@code pivm backup list}: lists each backup, also those of guests that no longer exist. */
-record BackupListCommand(FollowedCluster followed) implements Command {
+final class BackupListCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
@@ -30,7 +29,7 @@ record BackupListCommand(FollowedCluster followed) implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     List<String> words = call.parsed().parameters();
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       Set<Integer> vmids = words.isEmpty() ? Set.of() : manager.guests(words);
       StoredFiles stored = manager.ask(new StoredFiles.Backups(vmids));
       TextTable.Builder table =

@@ -11,7 +11,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.EditFlow;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -39,7 +38,7 @@ import pivm.engine.plan.stored.Edit;
  * {@code pivm guest add} and {@code guest set}: edit a guest's entry and leave the rest of the
  * manifest unchanged.
  */
-public record GuestAddCommand(boolean add, FollowedCluster followed) implements Command {
+public record GuestAddCommand(boolean add) implements Command {
   public static final String FIELDS =
       "fields as in the manifest or in plans: memory=2G storage=local-lvm:12 onboot=1;"
           + " memory=+256 adds to the declared value; --ip next takes a free address; FIELD= removes a field";
@@ -68,7 +67,7 @@ public record GuestAddCommand(boolean add, FollowedCluster followed) implements 
         call.parsed().has("--image")
             && fields.stream().noneMatch(field -> field.startsWith("template="));
     if (add && (created || !first.matches("\\d+"))) {
-      return new NewGuest(call, followed.home(call), first, fields).make();
+      return new NewGuest(call, call.followed().home(), first, fields).make();
     }
     if (add && call.parsed().has("--like")) {
       throw call.parsed().usage("--like needs a name for the new guest, not a VMID");
@@ -82,7 +81,7 @@ public record GuestAddCommand(boolean add, FollowedCluster followed) implements 
       throw call.parsed().usage("FIELD=VALUE is missing");
     }
     List<String> guest = call.parsed().parameters().subList(0, 1);
-    var flow = new EditFlow(call, followed);
+    var flow = new EditFlow(call);
     if (flow.home().proposes()) {
       return propose(call, flow, guest, fields);
     }
@@ -123,7 +122,7 @@ public record GuestAddCommand(boolean add, FollowedCluster followed) implements 
       throws IOException, InterruptedException {
     List<ManifestChange> changes = new ArrayList<>();
     if (!add && vmids.size() == 1) {
-      changes.addAll(new UndeclaredGuest(call, followed, vmids.first()).importFor(fields));
+      changes.addAll(new UndeclaredGuest(call, vmids.first()).importFor(fields));
     }
     changes.addAll(changes(call, flow.home(), call.workspace(), fields, vmids));
     AllManifests before =
@@ -147,7 +146,7 @@ public record GuestAddCommand(boolean add, FollowedCluster followed) implements 
       boolean offered)
       throws IOException {
     String next =
-        followed.repository(call) == null
+        call.followed().repository() == null
             ? "pivm apply."
             : "commit and push it, because the cluster follows git.";
     int vmid = vmids.first();

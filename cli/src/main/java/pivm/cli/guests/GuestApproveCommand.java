@@ -3,7 +3,6 @@ package pivm.cli.guests;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.SortedSet;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -28,7 +27,7 @@ import pivm.engine.request.Request;
  * {@code pivm guest approve GUEST}: lets PIVM control all parts of each declared config value. From
  * then on, PIVM removes any part of such a value that the guest's entry doesn't list.
  */
-public record GuestApproveCommand(FollowedCluster followed) implements Command {
+public final class GuestApproveCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -46,7 +45,7 @@ public record GuestApproveCommand(FollowedCluster followed) implements Command {
       throw new PivmException(
           ExitCode.UNCONFIRMED, "Nothing was approved: only a person at a terminal can do that.");
     }
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       DesiredState desired = manager.declared().guests();
       SortedSet<Integer> vmids = manager.guests(call.parsed().parameters());
       PlanningResult planned =

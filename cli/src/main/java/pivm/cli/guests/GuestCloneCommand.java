@@ -6,7 +6,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.EditOffer;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -19,7 +18,7 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.Subnet;
 
 /** {@code pivm guest clone}: declares a copy of a guest, and creates it. */
-record GuestCloneCommand(FollowedCluster followed) implements Command {
+final class GuestCloneCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
@@ -37,7 +36,7 @@ record GuestCloneCommand(FollowedCluster followed) implements Command {
     List<String> words = call.parsed().parameters();
     // A copy that starts by itself would compete with its source for addresses and work.
     List<String> fields = new ArrayList<>(List.of("state=stopped", "options.onboot=0"));
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       int source = manager.guest(words.getFirst());
       fields.add("template=" + source);
       if (EditOffer.isAttended(call)) {
@@ -52,7 +51,7 @@ record GuestCloneCommand(FollowedCluster followed) implements Command {
             .orElseThrow(() -> call.parsed().usage("the new guest's name is missing"));
     rest.remove(name);
     fields.addAll(rest);
-    return new NewGuest(call, followed.home(call), name.replace("hostname=", ""), fields).make();
+    return new NewGuest(call, call.followed().home(), name.replace("hostname=", ""), fields).make();
   }
 
   /** Returns the fields that replace the source's static addresses, which a copy can't share. */

@@ -3,32 +3,28 @@ package pivm.cli.guests;
 import java.util.List;
 import java.util.stream.Stream;
 import pivm.cli.actions.ActionCommand;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.CommandEntry;
 import pivm.engine.model.action.Action;
 
 /** The commands for individual guests. */
 public final class GuestCommands {
 
-  /**
-   * @param followed finds the manifests of a cluster that follows git
-   */
-  public static List<CommandEntry> entries(FollowedCluster followed) {
+  public static List<CommandEntry> entries() {
     return Stream.of(
-            lifeCycle(followed),
-            ActionCommand.entries(followed, action -> action.target() != Action.Target.NODE),
-            others(followed))
+            lifeCycle(),
+            ActionCommand.entries(action -> action.target() != Action.Target.NODE),
+            others())
         .flatMap(List::stream)
         .toList();
   }
 
-  private static List<CommandEntry> lifeCycle(FollowedCluster followed) {
+  private static List<CommandEntry> lifeCycle() {
     return List.of(
         CommandEntry.of(
             "guest list",
             "list all guests of the cluster",
             "",
-            () -> new GuestListCommand(followed),
+            GuestListCommand::new,
             "pivm guest list",
             "all of them",
             "pivm guest list 10.0.20.7",
@@ -43,7 +39,7 @@ public final class GuestCommands {
             "guest show",
             "show a guest, with its pending changes",
             "",
-            () -> new GuestShowCommand(followed),
+            GuestShowCommand::new,
             "pivm guest show 210",
             "configuration of guest 210",
             "pivm guest show 210 --json",
@@ -52,7 +48,7 @@ public final class GuestCommands {
             "guest add",
             "create a guest, or only declare it",
             "With a name or --image, this command adds an entry and creates the guest right away; it runs, and starts whenever its node boots. With a VMID and fields, it adds the entry, and a terminal offers to create the guest.",
-            () -> new GuestAddCommand(true, followed),
+            () -> new GuestAddCommand(true),
             "pivm guest add web-1 --image debian-13",
             "create and start a container with the next free VMID",
             "pivm guest add web-2 --like web-1",
@@ -64,7 +60,7 @@ public final class GuestCommands {
             "guest set",
             "change a guest",
             "This edits the manifest. A terminal then offers to apply the edit, and --apply does so at once. PIVM can't detect that a secret has changed, so use --secret-refresh after changing one.",
-            () -> new GuestSetCommand(followed),
+            GuestSetCommand::new,
             "pivm guest set 210 memory=2G onboot=1",
             "two fields",
             "pivm guest set 210 memory=2G --apply",
@@ -81,7 +77,7 @@ public final class GuestCommands {
             "guest clone",
             "copy a guest or template",
             "The copy gets its own entry. It stays stopped, also when its node boots, unless you add state=running or onboot=1.",
-            () -> new GuestCloneCommand(followed),
+            GuestCloneCommand::new,
             "pivm guest clone web-1 web-2",
             "with the next free VMID",
             "pivm guest clone 9000 120 hostname=db-2 clone=full state=running",
@@ -90,42 +86,42 @@ public final class GuestCommands {
             "guest resize",
             "enlarge a disk",
             "This edits the manifest. A terminal then offers to enlarge the disk, and --apply does so at once. Disks can't shrink.",
-            () -> new GuestResizeCommand(followed),
+            GuestResizeCommand::new,
             "pivm guest resize web-1 rootfs +10G",
             "10 GiB more"),
         CommandEntry.of(
             "guest forget",
             "stop managing a guest, and leave it as it is",
             "",
-            () -> new GuestForgetCommand(followed),
+            GuestForgetCommand::new,
             "pivm guest forget web-1",
             "only removes its entry"),
         CommandEntry.of(
             "guest identify",
             "say whether a guest was replaced",
             "Only needed if a plan asks for it.",
-            () -> new GuestIdentifyCommand(followed),
+            GuestIdentifyCommand::new,
             "pivm guest identify 210 --same",
             "it only has a new MAC address"),
         CommandEntry.of(
             "guest remove",
             "destroy a guest and remove its entry",
             "PIVM asks for approval and backs the guest up first. That backup stays until you delete it.",
-            () -> new GuestRemoveCommand(followed),
+            GuestRemoveCommand::new,
             "pivm guest remove 210",
             "shows what will be lost, and asks you to type the guest's name"),
         CommandEntry.of(
             "backup list",
             "list backups, newest first",
             "To find guests that lack a recent backup, run pivm backups.",
-            () -> new BackupListCommand(followed),
+            BackupListCommand::new,
             "pivm backup list web-1",
             "the backups of one guest"),
         CommandEntry.of(
             "guest restore",
             "restore a guest from a backup",
             "If the guest exists, PIVM asks for approval, backs it up, and overwrites it. With --as, PIVM leaves the existing guest unchanged and restores a copy that is disconnected from the network.",
-            () -> new GuestRestoreCommand(followed),
+            GuestRestoreCommand::new,
             "pivm guest restore 210",
             "from its latest backup",
             "pivm guest restore 210 --from yesterday --as next",
@@ -138,7 +134,7 @@ public final class GuestCommands {
             "rehearse",
             "test backups by restoring temporary copies",
             "Restores the latest backup of each guest, and of the guests it depends on, as isolated copies. Then runs the health checks inside the copies, and removes the copies. The original guests aren't touched. Run as root on a node or over ssh.",
-            () -> new RehearseCommand(followed),
+            RehearseCommand::new,
             "pivm rehearse web-1",
             "test web-1, together with the guests it depends on",
             "pivm rehearse --share 15",
@@ -149,19 +145,19 @@ public final class GuestCommands {
             "guest recreate",
             "re-create a guest from its manifest, keeping its data disks",
             "Use this command to make changes that aren't possible on an existing guest, or to rebuild a guest that was destroyed. If the guest exists, PIVM asks for approval, then backs it up and destroys it before re-creating it. A container keeps its mount points, and a VM keeps all disks except the boot disk.",
-            () -> new GuestRecreateCommand(followed),
+            GuestRecreateCommand::new,
             "pivm guest recreate 210",
             "shows what is lost and what is kept, and asks you to type the guest's name"),
         CommandEntry.of(
             "guest setup",
             "run a guest's first-start setup again",
             "New guests run their setup once automatically. Use this command if the setup failed or was interrupted, or if you have changed the setup since it ran.",
-            () -> new GuestSetupCommand(followed),
+            GuestSetupCommand::new,
             "pivm guest setup 210",
             "takes a snapshot, installs packages, runs the script"));
   }
 
-  private static List<CommandEntry> others(FollowedCluster followed) {
+  private static List<CommandEntry> others() {
     return List.of(
         CommandEntry.of(
             "guest console",
@@ -175,7 +171,7 @@ public final class GuestCommands {
             "guest hold",
             "put a guest on hold: PIVM doesn't change it",
             "",
-            () -> new HoldCommand(true, followed),
+            () -> new HoldCommand(true),
             "pivm guest hold 210",
             "hold the guest until its entry changes or you release it",
             "pivm guest hold all --for 4h",
@@ -184,28 +180,28 @@ public final class GuestCommands {
             "guest release",
             "end a hold",
             "",
-            () -> new HoldCommand(false, followed),
+            () -> new HoldCommand(false),
             "pivm guest release 210",
             "include the guest in plans again"),
         CommandEntry.of(
             "guest approve",
             "let PIVM remove values that aren't in a guest's entry",
             "To approve a plan, use pivm approve instead.",
-            () -> new GuestApproveCommand(followed),
+            GuestApproveCommand::new,
             "pivm guest approve 210",
             "for example, let PIVM remove a tag that was never in the guest's entry"),
         CommandEntry.of(
             "preflight",
             "show what destroying a guest would delete",
             "",
-            () -> new PreflightCommand(followed),
+            PreflightCommand::new,
             "pivm preflight 210",
             "state, services, disks, backups, dependents"),
         CommandEntry.of(
             "snapshot",
             "take a snapshot of guests",
             "",
-            () -> new SnapshotCommand(followed),
+            SnapshotCommand::new,
             "pivm snapshot 210 before-upgrade",
             "named before-upgrade",
             "pivm snapshot pool:dev before-upgrade",
@@ -216,7 +212,7 @@ public final class GuestCommands {
             "snapshot expire",
             "delete old safety snapshots",
             "Only deletes the snapshots that PIVM took before its own changes and updates, and the backups in their place. A guest's newest backup stays.",
-            () -> new SnapshotExpireCommand(followed),
+            SnapshotExpireCommand::new,
             "pivm snapshot expire",
             "those over 30 days old",
             "pivm snapshot expire --before 7d --guest wiki",
@@ -225,14 +221,14 @@ public final class GuestCommands {
             "snapshot list",
             "list snapshots",
             "",
-            () -> new SnapshotListCommand(followed),
+            SnapshotListCommand::new,
             "pivm snapshot list web-1",
             "the snapshots of one guest"),
         CommandEntry.of(
             "rollback",
             "roll back a guest to a snapshot",
             "If PIVM made a backup in place of a snapshot, that is restored. A rollback needs approval, because all changes made since the snapshot are lost. The guest is put on hold if the next run would repeat the change.",
-            () -> new RollbackCommand(followed),
+            RollbackCommand::new,
             "pivm rollback 210",
             "go back to before the last change or update",
             "pivm rollback 210 --to before-upgrade",
@@ -241,7 +237,7 @@ public final class GuestCommands {
             "next-id",
             "print and reserve the lowest free VMID",
             "",
-            () -> new NextIdCommand(followed),
+            NextIdCommand::new,
             "pivm next-id",
             "a VMID for a new guest"));
   }

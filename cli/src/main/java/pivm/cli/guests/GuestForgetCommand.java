@@ -8,7 +8,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import pivm.cli.plan.EditFlow;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -25,7 +24,7 @@ import pivm.engine.orders.records.IdentifyGuest;
 import pivm.proxmox.ProxmoxException;
 
 /** {@code pivm guest forget}: removes guests' entries, and leaves the guests as they are. */
-record GuestForgetCommand(FollowedCluster followed) implements Command {
+final class GuestForgetCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
@@ -37,7 +36,7 @@ record GuestForgetCommand(FollowedCluster followed) implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    var edit = new EditFlow(call, followed);
+    var edit = new EditFlow(call);
     SortedSet<Integer> vmids;
     List<ManifestChange> changes = new ArrayList<>();
     try (Manager manager = edit.manager()) {

@@ -1,7 +1,6 @@
 package pivm.cli.guests;
 
 import java.io.IOException;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -11,7 +10,7 @@ import pivm.engine.orders.Manager;
 import pivm.engine.orders.records.IdentifyGuest;
 
 /** {@code pivm guest identify}: records whether a guest is the one that its entry had. */
-record GuestIdentifyCommand(FollowedCluster followed) implements Command {
+final class GuestIdentifyCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
@@ -29,7 +28,7 @@ record GuestIdentifyCommand(FollowedCluster followed) implements Command {
     if (same == call.parsed().has("--other")) {
       throw call.parsed().usage("give either --same or --other");
     }
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
 
       int vmid =
           manager.guest(

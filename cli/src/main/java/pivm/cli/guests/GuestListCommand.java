@@ -11,7 +11,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -38,7 +37,7 @@ import pivm.gitops.status.ComparedGuests;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm guest list}: lists all guests in the cluster, declared or not. */
-public record GuestListCommand(FollowedCluster followed) implements Command {
+public final class GuestListCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -60,7 +59,7 @@ public record GuestListCommand(FollowedCluster followed) implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    Set<Integer> declared = declared(followed.workspace(call));
+    Set<Integer> declared = declared(call.followed().workspace());
     String show = call.parsed().text("--show", "").toLowerCase(Locale.ROOT);
     if (!show.isEmpty() && !GuestAspect.WORDS.contains(show)) {
       throw call.parsed().usage("--show takes " + String.join(", ", GuestAspect.WORDS));
@@ -78,7 +77,7 @@ public record GuestListCommand(FollowedCluster followed) implements Command {
     GuestAspect aspect;
     Map<Integer, List<String>> addresses = Map.of();
     SortedMap<Integer, GuestState> states = new TreeMap<>();
-    try (Manager manager = followed.manager(call)) {
+    try (Manager manager = call.followed().manager()) {
       ComparedGuests compared =
           call.output().json() || !show.isEmpty() ? null : compared(call, manager, Set.of());
       Inventory inventory =
@@ -127,7 +126,7 @@ public record GuestListCommand(FollowedCluster followed) implements Command {
           one -> table.row(Integer.toString(one.vmid()), one.name(), one.node(), aspect.text(one)));
       call.output().table(table.build());
     } else {
-      show(call.output(), followed.declaredIn(call), guests, addresses, states);
+      show(call.output(), call.followed().declaredIn(), guests, addresses, states);
     }
     return ExitCode.DONE;
   }

@@ -1,7 +1,6 @@
 package pivm.cli.guests;
 
 import pivm.cli.plan.ApplyFlow;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -12,7 +11,7 @@ import pivm.engine.request.Request;
 /**
  * {@code pivm guest recreate}: creates a guest again from its manifest, and keeps its data disks.
  */
-public record GuestRecreateCommand(FollowedCluster followed) implements Command {
+public final class GuestRecreateCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -22,7 +21,7 @@ public record GuestRecreateCommand(FollowedCluster followed) implements Command 
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
       var flow = new ApplyFlow(call, manager, new Request.Recreate(vmid));
       ExitCode exit = flow.apply();

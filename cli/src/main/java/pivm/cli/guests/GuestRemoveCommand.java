@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.ApplyFlow;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.plan.ProposalPrinter;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -23,7 +22,7 @@ import pivm.engine.orders.edit.RemovalCheck;
 import pivm.engine.request.Request;
 
 /** {@code pivm guest remove}: destroys a guest after a pre-flight check, and removes its entry. */
-public record GuestRemoveCommand(FollowedCluster followed) implements Command {
+public final class GuestRemoveCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -33,8 +32,8 @@ public record GuestRemoveCommand(FollowedCluster followed) implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    ManifestHome home = followed.home(call);
-    try (Manager manager = followed.acting(call)) {
+    ManifestHome home = call.followed().home();
+    try (Manager manager = call.followed().acting()) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
       boolean proposed =
           home.proposes() && GuestManifests.of(home.newest()).declaring(vmid) != null;

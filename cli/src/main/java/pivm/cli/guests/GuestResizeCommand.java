@@ -3,7 +3,6 @@ package pivm.cli.guests;
 import java.io.IOException;
 import java.util.List;
 import pivm.cli.plan.EditFlow;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.plan.RunOptionFlags;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -12,7 +11,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.model.manifest.schema.FieldNames;
 
 /** {@code pivm guest resize}: sets the size of a disk in a guest's entry. */
-record GuestResizeCommand(FollowedCluster followed) implements Command {
+final class GuestResizeCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options.parameters(
@@ -27,7 +26,7 @@ record GuestResizeCommand(FollowedCluster followed) implements Command {
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     List<String> words = call.parsed().parameters();
-    return new GuestAddCommand(false, followed)
+    return new GuestAddCommand(false)
         .write(call, List.of(FieldNames.assignment(words.get(1) + ".size=" + words.get(2))));
   }
 }

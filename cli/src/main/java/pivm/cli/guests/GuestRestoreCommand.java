@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import pivm.cli.plan.ApplyFlow;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -17,7 +16,7 @@ import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
 
 /** {@code pivm guest restore}: restores a guest from a backup. */
-public record GuestRestoreCommand(FollowedCluster followed) implements Command {
+public final class GuestRestoreCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -32,7 +31,10 @@ public record GuestRestoreCommand(FollowedCluster followed) implements Command {
             "--as",
             "NEW",
             "restore the backup as a separate guest; give a free VMID, a name, or 'next'")
-        .value("--to", "NODE", "the node to restore it on (default: its current node)")
+        .value(
+            "--to",
+            "NODE",
+            "the node to restore it on (default: its own, or the one that can read --backup)")
         .flag("--live", "start a VM while it is being restored; requires a Proxmox Backup Server")
         .flag("--start", "start it afterwards")
         .value(
@@ -48,7 +50,7 @@ public record GuestRestoreCommand(FollowedCluster followed) implements Command {
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     RestoreOptions options = options(call);
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       Request.Restore restore =
           manager.ask(RemovedGuests.restoring(call.parsed().parameters().getFirst(), options));
       int vmid = restore.vmid();

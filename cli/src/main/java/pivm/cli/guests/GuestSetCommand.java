@@ -6,7 +6,6 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.EditFlow;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -26,7 +25,7 @@ import pivm.proxmox.GuestType;
  * {@code pivm guest set}: edits the entry of a declared guest, sends one of its secrets again, or
  * makes a one-time change to a guest that isn't in a manifest.
  */
-public record GuestSetCommand(FollowedCluster followed) implements Command {
+public final class GuestSetCommand implements Command {
 
   private static final String REFRESH = "--secret-refresh";
   private static final String DIRECT = "--direct";
@@ -65,17 +64,17 @@ public record GuestSetCommand(FollowedCluster followed) implements Command {
     }
     return call.parsed().has(DIRECT)
         ? direct(call, guest(call))
-        : new GuestAddCommand(false, followed).run(call);
+        : new GuestAddCommand(false).run(call);
   }
 
   private int guest(CommandCall call) throws InterruptedException {
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       return manager.guest(call.parsed().parameters().getFirst());
     }
   }
 
   private ExitCode refresh(CommandCall call, int vmid, String field) throws InterruptedException {
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       GuestActionPlanner sending =
           sending(call, manager.declared().guests().guest(vmid), vmid, field);
       return new ApplyFlow(call, manager, new Request.Act(vmid, sending)).apply();
@@ -88,7 +87,7 @@ public record GuestSetCommand(FollowedCluster followed) implements Command {
       throw new PivmException(
           ExitCode.FAILED,
           "Guest " + vmid + " is not in any manifest, so there is no secret to send.",
-          "Import it first: " + GuestAddCommand.adopting(followed.proposals(call), vmid));
+          "Import it first: " + GuestAddCommand.adopting(call.followed().proposals(), vmid));
     }
     String key = key(call, guest, field);
     if (!(guest.settings().get(key) instanceof Setting.Secret secret)) {
@@ -132,7 +131,7 @@ public record GuestSetCommand(FollowedCluster followed) implements Command {
   }
 
   private ExitCode direct(CommandCall call, int vmid) throws IOException, InterruptedException {
-    ManifestHome git = followed.proposals(call);
+    ManifestHome git = call.followed().proposals();
     Path declaring =
         GuestManifests.of(git == null ? call.workspace() : git.newest()).declaring(vmid);
     if (declaring != null && git != null) {
@@ -148,7 +147,7 @@ public record GuestSetCommand(FollowedCluster followed) implements Command {
           "The next plan would revert a direct change; to edit the manifest instead, leave out "
               + DIRECT);
     }
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       if (manager.ask(new InventoryQuery.Listed()).stream().anyMatch(one -> one.vmid() == vmid)) {
         call.printProgress(
             "Guest "

@@ -1,7 +1,6 @@
 package pivm.cli.guests;
 
 import pivm.cli.plan.ApplyFlow;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -13,7 +12,7 @@ import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
 
 /** {@code pivm guest setup}: runs the first-boot set-up defined in a guest's entry. */
-public record GuestSetupCommand(FollowedCluster followed) implements Command {
+public final class GuestSetupCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -23,7 +22,7 @@ public record GuestSetupCommand(FollowedCluster followed) implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
       DesiredGuest guest = manager.declared().guests().guest(vmid);
       if (guest == null || guest.setup() == null) {

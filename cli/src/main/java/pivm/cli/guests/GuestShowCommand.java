@@ -12,7 +12,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -53,7 +52,7 @@ import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm guest show GUEST}: shows the current settings, pending changes and load. */
-public record GuestShowCommand(FollowedCluster followed) implements Command {
+public final class GuestShowCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -62,9 +61,9 @@ public record GuestShowCommand(FollowedCluster followed) implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    try (Manager manager = followed.manager(call)) {
+    try (Manager manager = call.followed().manager()) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
-      boolean declared = GuestListCommand.declared(followed.workspace(call)).contains(vmid);
+      boolean declared = GuestListCommand.declared(call.followed().workspace()).contains(vmid);
       var one = new TreeSet<>(Set.of(vmid));
       boolean json = call.output().json();
       ComparedGuests compared =
@@ -118,8 +117,8 @@ public record GuestShowCommand(FollowedCluster followed) implements Command {
       fields(call.output(), details, planned);
       boolean byPivm =
           declared
-              && followed.repository(call) == null
-              && followed.proposals(call) == null
+              && call.followed().repository() == null
+              && call.followed().proposals() == null
               && seen.rights().has("/vms/" + vmid, "VM.GuestAgent.Unrestricted");
       load(call.output(), guest, declared, byPivm, details.load());
       printRestorePoints(call.output(), details);
@@ -132,7 +131,7 @@ public record GuestShowCommand(FollowedCluster followed) implements Command {
 
   private String state(
       CommandCall call, @Nullable ComparedGuests compared, int vmid, boolean declared) {
-    DeclaredIn source = followed.declaredIn(call);
+    DeclaredIn source = call.followed().declaredIn();
     if (!declared) {
       return source.text(GuestState.FOREIGN, 1);
     }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -21,7 +20,7 @@ import pivm.engine.report.NameList;
 import pivm.proxmox.TimeSource;
 
 /** {@code pivm guest hold} and {@code pivm guest release}. */
-public record HoldCommand(boolean hold, FollowedCluster followed) implements Command {
+public record HoldCommand(boolean hold) implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -40,7 +39,7 @@ public record HoldCommand(boolean hold, FollowedCluster followed) implements Com
     if (!hold) {
       Actors.needPerson(call, "release a guest from its hold");
     }
-    try (Manager manager = followed.manager(call)) {
+    try (Manager manager = call.followed().manager()) {
       SortedSet<Integer> guests = guests(call, manager);
       call.stopIfDryRun(
           (hold ? "hold " : "release ")

@@ -8,7 +8,6 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.plan.KeepFlow;
 import pivm.cli.plan.ProposalPrinter;
 import pivm.cli.terminal.Command;
@@ -43,7 +42,7 @@ import pivm.engine.orders.keep.UnappliedEdits;
  * {@code pivm import}: adds existing guests and other objects to manifests. Changes nothing on
  * Proxmox.
  */
-public record ImportCommand(FollowedCluster followed) implements Command {
+public final class ImportCommand implements Command {
   private static final String DISCARD = "--discard-edits";
 
   @Override
@@ -75,7 +74,7 @@ public record ImportCommand(FollowedCluster followed) implements Command {
     }
     TerraformHandover terraform = TerraformHandover.of(call);
 
-    ManifestHome git = call.parsed().has("--print") ? null : followed.proposals(call);
+    ManifestHome git = call.parsed().has("--print") ? null : call.followed().proposals();
     if (git != null) {
       if (terraform != null || call.parsed().has("--minimal")) {
         throw new PivmException(

@@ -1,7 +1,6 @@
 package pivm.cli.guests;
 
 import java.io.IOException;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -17,7 +16,7 @@ import pivm.proxmox.json.Json;
  * {@code pivm next-id}: returns a free VMID. Unlike Proxmox's own {@code nextid}, it also reserves
  * the VMID for a while.
  */
-public record NextIdCommand(FollowedCluster followed) implements Command {
+public final class NextIdCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -26,7 +25,7 @@ public record NextIdCommand(FollowedCluster followed) implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    ManifestHome git = followed.proposals(call);
+    ManifestHome git = call.followed().proposals();
     // Include guests that are declared in merged proposals but don't exist yet.
     int id;
     try (Manager manager = git == null ? call.manager() : git.open()) {

@@ -1,7 +1,6 @@
 package pivm.cli.guests;
 
 import java.io.IOException;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.plan.PlanPrinter;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -14,7 +13,7 @@ import pivm.engine.rails.review.PreflightText;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm preflight}: shows the information that PIVM displays before a destructive change. */
-public record PreflightCommand(FollowedCluster followed) implements Command {
+public final class PreflightCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -23,7 +22,7 @@ public record PreflightCommand(FollowedCluster followed) implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
       show(call, manager.ask(new PreflightQuery(vmid)));
       return ExitCode.DONE;

@@ -6,7 +6,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import pivm.cli.plan.ApplyFlow;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -21,7 +20,7 @@ import pivm.engine.request.Request;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm rehearse}: tests backups by restoring temporary copies. */
-public record RehearseCommand(FollowedCluster followed) implements Command {
+public final class RehearseCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -48,7 +47,7 @@ public record RehearseCommand(FollowedCluster followed) implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     int share = call.parsed().has("--clean") ? 0 : call.parsed().number("--share", 100, 1, 100);
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       SortedSet<Integer> vmids = manager.guests(call.parsed().parameters());
       if (call.parsed().has("--last")) {
         return last(call, manager.ask(Rehearsals.of(vmids)));

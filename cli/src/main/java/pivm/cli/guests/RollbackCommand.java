@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import pivm.cli.plan.ActionFlow;
 import pivm.cli.plan.ApplyFlow;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -25,7 +24,7 @@ import pivm.engine.report.SameReasons;
 import pivm.engine.request.Request;
 
 /** {@code pivm rollback}: rolls a guest back to a snapshot or a safety backup. */
-public record RollbackCommand(FollowedCluster followed) implements Command {
+public final class RollbackCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -46,7 +45,7 @@ public record RollbackCommand(FollowedCluster followed) implements Command {
     if (words.size() > 1 && call.parsed().has("--to")) {
       throw call.parsed().usage("name the snapshot only once");
     }
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
       String named = call.parsed().text("--to", words.size() > 1 ? words.get(1) : "");
       Request request = request(call, manager, vmid, named);
@@ -62,7 +61,7 @@ public record RollbackCommand(FollowedCluster followed) implements Command {
               : null;
       if (now != null && !now.running()) {
         exit =
-            new ActionFlow(call, manager, followed)
+            new ActionFlow(call, manager)
                 .runNext(new Request.Act(vmid, new GuestActionPlanner.Start()));
       }
       Hold hold = manager.ask(new HoldsQuery()).get(vmid);

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import pivm.cli.actions.ActionCommand;
 import pivm.cli.plan.ApplyFlow;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -17,7 +16,7 @@ import pivm.engine.plan.ActionRequests.Details;
 import pivm.engine.request.Request;
 
 /** {@code pivm snapshot}. */
-public record SnapshotCommand(FollowedCluster followed) implements Command {
+public final class SnapshotCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -42,7 +41,7 @@ public record SnapshotCommand(FollowedCluster followed) implements Command {
             words.get(1),
             Parameter.NOTE,
             call.parsed().text("--description", ""));
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       var details = Details.of(manager.guests(List.of(words.getFirst())), values);
       Request request =
           ActionCommand.request(call, deletes ? Action.DELETE_SNAPSHOT : Action.SNAPSHOT, details);

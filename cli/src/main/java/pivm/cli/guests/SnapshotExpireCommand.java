@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import pivm.cli.plan.ApplyFlow;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -19,7 +18,7 @@ import pivm.engine.orders.Manager;
 import pivm.engine.request.Request;
 
 /** {@code pivm snapshot expire}: deletes old safety copies. */
-record SnapshotExpireCommand(FollowedCluster followed) implements Command {
+final class SnapshotExpireCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
@@ -42,7 +41,7 @@ record SnapshotExpireCommand(FollowedCluster followed) implements Command {
                 .truncatedTo(ChronoUnit.SECONDS)
             : null;
     List<String> named = call.parsed().texts("--guest");
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       Instant before = given != null ? given : manager.ask(new ExpiredCopies.OldBefore());
       var copies =
           manager.ask(

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -23,7 +22,7 @@ import pivm.engine.plan.edit.NamedGuest;
 import pivm.engine.report.TextTable;
 
 /** {@code pivm snapshot list}. */
-record SnapshotListCommand(FollowedCluster followed) implements Command {
+final class SnapshotListCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options.parameters("GUEST", 0, Integer.MAX_VALUE, "only these guests").connection().manifest();
@@ -37,7 +36,7 @@ record SnapshotListCommand(FollowedCluster followed) implements Command {
             .right("VMID")
             .noWrap("Taken");
     List<UnreadPart> unread = new ArrayList<>();
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       Inventory seen = manager.ask(InventoryQuery.OUTLINE);
       if (words.isEmpty()) {
         VisibilityNote.warn(call, seen, manager);

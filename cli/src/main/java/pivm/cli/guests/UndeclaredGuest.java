@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.List;
 import pivm.cli.plan.EditFlow;
 import pivm.cli.plan.EditOffer;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.kinds.guest.adopt.GuestAdoption;
@@ -15,7 +14,7 @@ import pivm.engine.orders.ManifestHome;
 import pivm.engine.rails.Actor;
 
 /** Imports a guest that a person names in an edit, as an edit of a storage or job does. */
-public record UndeclaredGuest(CommandCall call, FollowedCluster followed, int vmid) {
+public record UndeclaredGuest(CommandCall call, int vmid) {
 
   /**
    * Does nothing if the guest has an entry or isn't to get one, so that the edit says what to do.
@@ -45,7 +44,7 @@ public record UndeclaredGuest(CommandCall call, FollowedCluster followed, int vm
   }
 
   private boolean isWanted() throws IOException {
-    ManifestHome home = followed.home(call);
+    ManifestHome home = call.followed().home();
     return (EditOffer.isAttended(call) || EditFlow.isPlanned(call))
         && Actors.of(call.shell()) instanceof Actor.Human
         && home.kind() == ManifestHome.Kind.FOLDER

@@ -79,7 +79,7 @@ public final class Jobs {
               : null;
       return own == null || AgentState.of(own.store()).applied() == null
           ? Map.of()
-          : JobSchedules.committed(FollowedManifests.applied(own.settings(), own.store()).folder());
+          : JobSchedules.committed(FollowedManifests.of(own).applied().folder());
     } catch (PivmException | ProxmoxException | UncheckedIOException unread) {
       // The folder's may be older than the timers'.
       call.workspace()

@@ -2,7 +2,6 @@ package pivm.cli.kit;
 
 import java.io.IOException;
 import java.util.List;
-import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -14,6 +13,7 @@ import pivm.engine.procedures.kit.KitDestination;
 import pivm.engine.procedures.kit.KitRecord;
 import pivm.engine.store.RecordCodec;
 import pivm.gitops.cluster.ManagedCluster;
+import pivm.gitops.cluster.ManagedClusters;
 import pivm.gitops.kit.KitRun;
 
 /** {@code pivm kit}: writes a recovery kit, or prints its sheet. */
@@ -33,7 +33,7 @@ final class KitCommand implements Command {
       return sheet(call);
     }
     Actors.needPerson(call, "write a kit");
-    ManagedCluster followed = FollowedRepository.own(call);
+    ManagedCluster followed = new ManagedClusters(call.workspace()).followed();
     List<KitDestination> destinations =
         call.parsed().has("--to")
             ? call.parsed().texts("--to").stream()

@@ -2,7 +2,6 @@ package pivm.cli.manifests;
 
 import java.util.List;
 import pivm.cli.guests.ImportCommand;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.secrets.SecretEncryptCommand;
 import pivm.cli.secrets.SecretInitCommand;
 import pivm.cli.terminal.CommandEntry;
@@ -11,16 +10,13 @@ import pivm.engine.kinds.ResourceKinds;
 /** The commands to create and check manifests. */
 public final class ManifestCommands {
 
-  /**
-   * @param followed finds the manifests of a cluster that follows git
-   */
-  public static List<CommandEntry> entries(FollowedCluster followed) {
+  public static List<CommandEntry> entries() {
     return List.of(
         CommandEntry.of(
             "import",
             "write existing guests into the manifest",
             "An import doesn't change anything in Proxmox. Afterwards, the plan shows no differences for the imported guests.",
-            () -> new ImportCommand(followed),
+            ImportCommand::new,
             "pivm import",
             "all guests that aren't in a manifest",
             "pivm import --all",

@@ -11,7 +11,7 @@ import pivm.engine.answers.ConnectionQuery;
 import pivm.engine.orders.AcceptCluster;
 import pivm.engine.orders.Manager;
 import pivm.engine.plan.identity.IdentityFile;
-import pivm.gitops.agent.FollowedManifests;
+import pivm.gitops.cluster.ManagedClusters;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm cluster accept}: records that the manifests are meant for the connected cluster. */
@@ -77,7 +77,7 @@ final class ClusterAcceptCommand implements Command {
   private static boolean hasOwnFolder(CommandCall call) {
     return (call.workspace().tree() != null
             || call.parsed().has("--manifest")
-            || FollowedManifests.settings(call.workspace()) == null)
+            || new ManagedClusters(call.workspace()).own() == null)
         && !call.workspace().borrowsSources();
   }
 }

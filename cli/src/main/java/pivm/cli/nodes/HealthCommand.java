@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -46,7 +45,7 @@ import pivm.proxmox.json.Json;
  * {@code pivm health}: shows risks and predicted outages, as a table on a terminal and as Markdown
  * otherwise.
  */
-public record HealthCommand(FollowedCluster followed) implements Command {
+public final class HealthCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -77,7 +76,7 @@ public record HealthCommand(FollowedCluster followed) implements Command {
           manager.ask(
               new HealthReport.Check(
                   seen,
-                  followed.actingWorkspace(call),
+                  call.followed().actingWorkspace(),
                   call.parsed().has("--disks")
                       ? TroubleReader.Depth.WITH_DISKS
                       : TroubleReader.Depth.FULL,

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -39,7 +38,7 @@ public final class ImagesListCommand implements Command {
     String name = String.join("", call.parsed().parameters());
     List<ImageState> states;
     StoredFiles stored;
-    try (Manager manager = new FollowedRepository().manager(call)) {
+    try (Manager manager = call.followed().manager()) {
       Inventory inventory = manager.ask(InventoryQuery.OUTLINE);
       VisibilityNote.warn(call, inventory, manager);
       states =

@@ -1,7 +1,6 @@
 package pivm.cli.nodes;
 
 import java.io.IOException;
-import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -22,7 +21,7 @@ public final class ImagesSyncCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    try (Manager manager = new FollowedRepository().manager(call)) {
+    try (Manager manager = call.followed().manager()) {
       var flow = new ApplyFlow(call, manager, Request.Reconcile.of(ResourceKinds.IMAGES));
       if (flow.isDryRun()) {
         flow.show();

@@ -1,7 +1,6 @@
 package pivm.cli.nodes;
 
 import java.util.List;
-import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.guests.WhoCanCommand;
 import pivm.cli.plan.ChangesCommand;
 import pivm.cli.plan.DriftCommand;
@@ -19,7 +18,7 @@ public final class InspectionCommands {
             "summary of the cluster, and what to run next",
             "This is the same as running pivm without a command. In JSON output, ages and the time until upcoming events are given in seconds. The \"timers\" key is null if PIVM is not set up; otherwise timers.next"
                 + " lists every enabled timer.",
-            () -> new StatusCommand(new FollowedRepository()),
+            StatusCommand::new,
             "pivm status",
             "cluster, guests, drift, last run",
             "pivm status --json",
@@ -28,7 +27,7 @@ public final class InspectionCommands {
             "drift",
             "differences from the manifests, field by field",
             "",
-            () -> new DriftCommand(new FollowedRepository()),
+            DriftCommand::new,
             "pivm drift",
             "a table of differences",
             "pivm drift --detailed-exitcode --quiet",
@@ -63,7 +62,7 @@ public final class InspectionCommands {
             "who set a guest's value, and which commit declares it",
             "Looks in the manifest, its git history, PIVM's run history and Proxmox's logs. Exits with 5"
                 + " if something could not be looked up.",
-            () -> new WhyCommand(new FollowedRepository()),
+            WhyCommand::new,
             "pivm why web-1 memory",
             "show the manifest line, commit, run or manual change behind the value",
             "pivm why web-1",
@@ -167,7 +166,7 @@ public final class InspectionCommands {
                 + " services or needs a reboot. Other risks include storage that is 90 % full, inactive storage that guests or backup jobs use, a"
                 + " task running for over 12 hours, and loss of quorum. You can change these limits in the health section of variables.json. Exits with 2 if anything is at risk or a promise is broken, or with 5 if"
                 + " something could not be checked. Predicted outages affect the exit code only if you use --if-down or --power-cut. With either option, the exit code is 2 if a guest would stay down or wouldn't fit on the remaining nodes, or if quorum would be lost.",
-            () -> new HealthCommand(new FollowedRepository()),
+            HealthCommand::new,
             "pivm health",
             "everything that needs attention",
             "pivm health --if-down pve-2",

@@ -50,7 +50,7 @@ public final class MetricsCommand implements Command {
         metrics.on(cluster.name());
       }
       try {
-        Workspace workspace = FollowedManifests.workspace(cluster);
+        Workspace workspace = FollowedManifests.of(cluster).applied().workspace();
         add(Manager.open(workspace, call.caller()), metrics);
       } catch (ProxmoxException | PivmException away) {
         call.printProgress(cluster.sentence(String.valueOf(away.getMessage())));

@@ -2,7 +2,6 @@ package pivm.cli.nodes;
 
 import java.io.IOException;
 import java.util.List;
-import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.plan.PlanCommand;
 import pivm.cli.plan.PlanPrinter;
 import pivm.cli.plan.SelectedResources;
@@ -39,7 +38,7 @@ final class NetworkPlanCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    try (Manager manager = new FollowedRepository().manager(call)) {
+    try (Manager manager = call.followed().manager()) {
       PreparedPlan prepared =
           manager.plan(SelectedResources.of(call, List.of(ResourceKinds.NETWORK)));
       PlanningResult planned = prepared.planned();

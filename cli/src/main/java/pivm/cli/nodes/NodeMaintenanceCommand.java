@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -46,7 +45,7 @@ public final class NodeMaintenanceCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
-    try (Manager manager = new FollowedRepository().acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       if (call.parsed().has("--cancel")) {
         return cancel(call, manager, request(call, StayingOptions.read(call, manager)).node());
       }

@@ -1,7 +1,6 @@
 package pivm.cli.nodes;
 
 import java.io.UncheckedIOException;
-import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.PivmException;
 import pivm.engine.manifests.Workspace;
@@ -14,7 +13,7 @@ public final class PowerManager {
   public static Manager open(CommandCall call) throws InterruptedException {
     Workspace workspace;
     try {
-      workspace = FollowedRepository.lastKnown(call);
+      workspace = call.followed().lastKnown();
     } catch (PivmException | UncheckedIOException unreadable) {
       call.printProgress(
           "The manifests from git can't be read, so PIVM uses the manifests in this folder.");

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.install.NextTimers;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.plan.HistoryCommand;
 import pivm.cli.plan.PlanPrinter;
 import pivm.cli.terminal.Command;
@@ -47,7 +46,7 @@ import pivm.proxmox.json.Json;
  * {@code pivm status}, the default command: shows a summary of the cluster and suggests the next
  * command.
  */
-public record StatusCommand(FollowedCluster followed) implements Command {
+public final class StatusCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -56,7 +55,8 @@ public record StatusCommand(FollowedCluster followed) implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    if (!Manager.isConfigured(call.hasOwnManifests() ? call.workspace() : call.connected())) {
+    if (!Manager.isConfigured(
+        call.workspace().hasOwnManifests() ? call.workspace() : call.connected())) {
       NodeAccess.requireMounted();
       return unconnected(call);
     }
@@ -65,7 +65,7 @@ public record StatusCommand(FollowedCluster followed) implements Command {
       parts.add(StatusReport.Part.CATCH_UP);
     }
     StatusReport status;
-    try (Manager manager = followed.manager(call)) {
+    try (Manager manager = call.followed().manager()) {
       status = manager.ask(new StatusReport.Read(call.workspace(), parts));
     }
     VisibilityNote.warn(

@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.ReadOnlyStore;
 import pivm.cli.terminal.Command;
@@ -98,7 +97,7 @@ record UpdateCommand(@Nullable Part part) implements Command {
     if (type() != null && call.parsed().has("--waiting")) {
       return waiting(call);
     }
-    try (Manager manager = Manager.open(new FollowedRepository().working(call), call.caller())) {
+    try (Manager manager = Manager.open(call.followed().working(), call.caller())) {
       boolean resume = type() == null && call.parsed().has("--continue");
       if (resume || last) {
         Progress progress = manager.ask(Progress.QUERY);

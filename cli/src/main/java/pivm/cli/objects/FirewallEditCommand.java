@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import pivm.cli.guests.UndeclaredGuest;
 import pivm.cli.plan.EditFlow;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -28,7 +27,7 @@ import pivm.engine.report.PrintableText;
  *
  * @param verb empty for {@code set}
  */
-public record FirewallEditCommand(String verb, FollowedCluster followed) implements Command {
+public record FirewallEditCommand(String verb) implements Command {
   @Override
   public void declare(CommandOptions options) {
     options.parameters(
@@ -49,17 +48,17 @@ public record FirewallEditCommand(String verb, FollowedCluster followed) impleme
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     List<String> words = call.parsed().parameters();
     List<String> typed = fields(call, words.subList(1, words.size()));
-    if (followed.proposals(call) == null) {
+    if (call.followed().proposals() == null) {
       // Fails outside a manifest folder.
       GuestManifests.of(call.workspace()).main();
     }
-    var flow = new EditFlow(call, followed);
+    var flow = new EditFlow(call);
     var fields = new LinkedHashMap<FirewallScope, List<String>>();
     try (Manager manager = flow.manager()) {
       var lists = manager.ask(FirewallAdoption.lists(words.getFirst()));
       int vmid = lists.size() == 1 ? lists.getFirst().owner().vmid() : 0;
       if (vmid != 0 && manager.declared().guests().guest(vmid) == null) {
-        if (!new UndeclaredGuest(call, followed, vmid).importFor(List.of()).isEmpty()) {
+        if (!new UndeclaredGuest(call, vmid).importFor(List.of()).isEmpty()) {
           call.stopIfDryRun("import guest " + vmid + ", and edit its firewall");
         }
         manager.declared().forget();

@@ -1,7 +1,6 @@
 package pivm.cli.objects;
 
 import java.util.List;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -15,7 +14,7 @@ import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm firewall list}. */
-record FirewallListCommand(FollowedCluster followed) implements Command {
+final class FirewallListCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -28,7 +27,7 @@ record FirewallListCommand(FollowedCluster followed) implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     FirewallListing found;
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       found =
           manager.ask(
               FirewallListing.of(call.parsed().parameters().stream().findFirst().orElse(null)));

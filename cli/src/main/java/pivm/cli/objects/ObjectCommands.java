@@ -2,7 +2,6 @@ package pivm.cli.objects;
 
 import java.util.ArrayList;
 import java.util.List;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.CommandEntry;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -20,14 +19,13 @@ public final class ObjectCommands {
   private ObjectCommands() {}
 
   /** Returns the commands for storages, pools and the other collections. */
-  public static List<CommandEntry> collections(FollowedCluster followed) {
+  public static List<CommandEntry> collections() {
     return ClusterCollections.ALL.stream()
         .flatMap(row ->
             all(
                     ResourceKinds.of(row),
                     CountedNouns.withArticle(row.kind().noun()),
-                    row.example().replaceFirst("^\\S+!\\S+", "'$0'"),
-                    followed)
+                    row.example().replaceFirst("^\\S+!\\S+", "'$0'"))
                 .stream()
                 .filter(entry ->
                     row.verbs().contains(entry.name().substring(entry.name().indexOf(' ') + 1))))
@@ -36,20 +34,16 @@ public final class ObjectCommands {
         .toList();
   }
 
-  public static List<CommandEntry> networks(FollowedCluster followed) {
+  public static List<CommandEntry> networks() {
     return all(
-        ResourceKinds.NETWORK,
-        "a node's interface",
-        "pve-1/vmbr9 type=bridge cidr=10.20.0.11/24",
-        followed);
+        ResourceKinds.NETWORK, "a node's interface", "pve-1/vmbr9 type=bridge cidr=10.20.0.11/24");
   }
 
-  public static List<CommandEntry> images(FollowedCluster followed) {
-    return edits(ResourceKinds.IMAGES, "images", "an image", "alpine keep=2", followed);
+  public static List<CommandEntry> images() {
+    return edits(ResourceKinds.IMAGES, "images", "an image", "alpine keep=2");
   }
 
-  private static List<CommandEntry> all(
-      ResourceKind<?> kind, String noun, String example, FollowedCluster followed) {
+  private static List<CommandEntry> all(ResourceKind<?> kind, String noun, String example) {
     String word = kind.command();
     List<CommandEntry> entries = new ArrayList<>();
     entries.add(
@@ -57,7 +51,7 @@ public final class ObjectCommands {
             word + " list",
             "list the " + kind.plural(),
             "",
-            () -> new ObjectListCommand(kind, followed),
+            () -> new ObjectListCommand(kind),
             "pivm " + word + " list",
             "whether or not a manifest declares them"));
     entries.add(
@@ -65,29 +59,29 @@ public final class ObjectCommands {
             word + " show",
             "show " + noun,
             "",
-            () -> new ObjectShowCommand(kind, followed),
+            () -> new ObjectShowCommand(kind),
             "pivm " + word + " show" + id(kind, example),
             "its fields in Proxmox"));
-    entries.addAll(edits(kind, word, noun, example, followed));
+    entries.addAll(edits(kind, word, noun, example));
     return entries;
   }
 
   private static List<CommandEntry> edits(
-      ResourceKind<?> kind, String word, String noun, String example, FollowedCluster followed) {
+      ResourceKind<?> kind, String word, String noun, String example) {
     String next = "then: pivm apply " + applied(kind);
     return List.of(
         CommandEntry.of(
             word + " add",
             "add " + noun + " to the manifest",
             EDITS,
-            () -> new ObjectEditCommand(kind, Edit.Verb.CREATE, followed),
+            () -> new ObjectEditCommand(kind, Edit.Verb.CREATE),
             "pivm " + word + " add " + example,
             next),
         CommandEntry.of(
             word + " set",
             "change " + noun + " in the manifest",
             EDITS,
-            () -> new ObjectEditCommand(kind, Edit.Verb.CHANGE, followed),
+            () -> new ObjectEditCommand(kind, Edit.Verb.CHANGE),
             "pivm "
                 + word
                 + " set"
@@ -100,7 +94,7 @@ public final class ObjectCommands {
                 ? "remove an image from the manifest"
                 : "mark " + noun + " for removal",
             EDITS,
-            () -> new ObjectEditCommand(kind, Edit.Verb.REMOVE, followed),
+            () -> new ObjectEditCommand(kind, Edit.Verb.REMOVE),
             "pivm " + word + " remove" + id(kind, example),
             next));
   }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 import pivm.cli.plan.EditFlow;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -23,8 +22,7 @@ import pivm.engine.plan.stored.Edit;
 import pivm.proxmox.GuestType;
 
 /** {@code pivm storage add}, {@code set} and {@code remove}, and the same for other kinds. */
-public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCluster followed)
-    implements Command {
+public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb) implements Command {
   @Override
   public void declare(CommandOptions options) {
     if (verb == Edit.Verb.REMOVE) {
@@ -75,11 +73,11 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
       }
     }
     List<ManifestChange> secrets = SecretEdits.of(asked);
-    if (followed.proposals(call) == null) {
+    if (call.followed().proposals() == null) {
       // Fails outside a manifest folder.
       GuestManifests.of(call.workspace()).main();
     }
-    var flow = new EditFlow(call, followed);
+    var flow = new EditFlow(call);
     List<ManifestChange> changes;
     try (Manager manager = flow.manager()) {
       Edit edit =

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -17,7 +16,7 @@ import pivm.engine.report.TextTable;
 import pivm.engine.store.RecordCodec;
 
 /** {@code pivm pool list}, and the same for other kinds. */
-record ObjectListCommand(ResourceKind<?> kind, FollowedCluster followed) implements Command {
+record ObjectListCommand(ResourceKind<?> kind) implements Command {
   /** The most fields in the table. A kind lists its important fields first. */
   private static final int COLUMNS = 5;
 
@@ -30,7 +29,7 @@ record ObjectListCommand(ResourceKind<?> kind, FollowedCluster followed) impleme
   public ExitCode run(CommandCall call) throws InterruptedException {
     ObjectListing listing;
     Map<String, String> states;
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       listing = manager.ask(ObjectListing.of(kind));
       states = manager.ask(new ObjectStates(kind, listing, call.output().dates()));
     }

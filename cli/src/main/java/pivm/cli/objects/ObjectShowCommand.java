@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -21,7 +20,7 @@ import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.orders.Manager;
 
 /** {@code pivm storage show}, and the same for other kinds. */
-record ObjectShowCommand(ResourceKind<?> kind, FollowedCluster followed) implements Command {
+record ObjectShowCommand(ResourceKind<?> kind) implements Command {
   @Override
   public void declare(CommandOptions options) {
     if (!ObjectCommands.isOnly(kind)) {
@@ -34,7 +33,7 @@ record ObjectShowCommand(ResourceKind<?> kind, FollowedCluster followed) impleme
   public ExitCode run(CommandCall call) throws InterruptedException {
     String id =
         ObjectCommands.isOnly(kind) ? ObjectKind.ONLY : call.parsed().parameters().getFirst();
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       ObjectListing listing = manager.ask(ObjectListing.of(kind));
       id = manager.ask(listing.listed(kind, id));
       listing.require(kind, id);

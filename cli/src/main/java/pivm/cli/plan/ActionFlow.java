@@ -13,7 +13,7 @@ import pivm.engine.orders.WaitingEdits;
 import pivm.engine.request.Request;
 
 /** Shows, schedules or runs an action's request. */
-public record ActionFlow(CommandCall call, Manager manager, FollowedCluster followed) {
+public record ActionFlow(CommandCall call, Manager manager) {
   static final String AT = "--at";
   private static final String FOR = "--for";
 
@@ -38,7 +38,7 @@ public record ActionFlow(CommandCall call, Manager manager, FollowedCluster foll
   public ExitCode run(Request asked) throws IOException, InterruptedException {
     String at = call.parsed().given(AT);
     if (at != null) {
-      return new ScheduleFlow(call, manager, followed.proposals(call) != null).run(asked, at);
+      return new ScheduleFlow(call, manager, call.followed().proposals() != null).run(asked, at);
     }
     Request request =
         asked instanceof Request.Act act

@@ -18,7 +18,7 @@ import pivm.engine.request.Request;
 import pivm.gitops.agent.CommitWork;
 
 /** {@code pivm approvals}: lists what waits for a person's approval. */
-record ApprovalsCommand(FollowedCluster followed) implements Command {
+final class ApprovalsCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options.connection().manifest();
@@ -27,7 +27,7 @@ record ApprovalsCommand(FollowedCluster followed) implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     TextTable.Builder table = TextTable.of("Waiting", "From", "Next").noWrap("Next");
-    Workspace applied = followed.appliedWorkspace(call);
+    Workspace applied = call.followed().appliedWorkspace();
     List<UnreadPart> unread = List.of();
     try (Manager manager =
         Manager.open(applied == null ? call.workspace() : applied, call.caller())) {

@@ -43,7 +43,7 @@ import pivm.engine.report.TextTable;
 import pivm.engine.request.Request;
 
 /** {@code pivm approve ID}: approves a plan that an assistant or a timer will apply. */
-public record ApproveCommand(FollowedCluster followed) implements Command {
+public final class ApproveCommand implements Command {
   private static final int SHORTEST_ID = 6;
 
   @Override
@@ -124,7 +124,7 @@ public record ApproveCommand(FollowedCluster followed) implements Command {
       Workspace commit =
           manager.ask(LoginNeed.of(List.of(prepared))).sendsChanges()
                   && (storedPlan.actor() instanceof Actor.Commit || manager.ask(FollowsGit.NOW))
-              ? followed.applied(call)
+              ? call.followed().applied()
               : null;
       if (commit == null) {
         return answer(call, manager, storedPlan, prepared);
@@ -145,7 +145,7 @@ public record ApproveCommand(FollowedCluster followed) implements Command {
     }
     try (Manager manager = manager(call)) {
       return find(manager, id).isOfOtherManager(call.workspace())
-          ? followed.appliedWorkspace(call)
+          ? call.followed().appliedWorkspace()
           : null;
     }
   }

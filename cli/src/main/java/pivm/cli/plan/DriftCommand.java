@@ -39,7 +39,7 @@ import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.TextTable;
 
 /** {@code pivm drift}: shows the differences field by field, with the commands to resolve them. */
-public record DriftCommand(FollowedCluster followed) implements Command {
+public final class DriftCommand implements Command {
 
   private static final List<String> COLUMNS =
       List.of("Guest", "Node", "Field", "Is", "Declared", "Effect", "Side");
@@ -70,8 +70,8 @@ public record DriftCommand(FollowedCluster followed) implements Command {
     List<OutdatedUnits.Difference> units = OutdatedUnits.of(call);
     List<String> ofUnits = units.stream().map(one -> one.sentence() + ".").toList();
     boolean outdated = units.stream().anyMatch(one -> !one.overridden());
-    DeclaredIn source = followed.declaredIn(call);
-    try (Manager manager = followed.manager(call)) {
+    DeclaredIn source = call.followed().declaredIn();
+    try (Manager manager = call.followed().manager()) {
       PreparedPlan prepared = manager.plan(SelectedResources.toPlan(call, manager).keeping(false));
       planned = prepared.planned();
       watched = manager.ask(FollowsGit.AT_ALL.forAdvice(planned.inventory()));

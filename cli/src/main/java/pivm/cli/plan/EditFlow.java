@@ -41,12 +41,12 @@ public final class EditFlow {
     void print(boolean offered) throws IOException;
   }
 
-  public EditFlow(CommandCall call, FollowedCluster followed) {
+  public EditFlow(CommandCall call) {
     if (call.parsed().has(APPLY) && call.parsed().has(EditOffer.NO_APPLY)) {
       throw call.parsed().usage("give " + APPLY + " or " + EditOffer.NO_APPLY + ", not both");
     }
     this.call = call;
-    this.home = followed.home(call);
+    this.home = call.followed().home();
   }
 
   /** Declares the options of a command whose edit can be applied at once. */

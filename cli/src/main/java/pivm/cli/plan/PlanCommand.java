@@ -31,7 +31,7 @@ import pivm.engine.request.Request;
 import pivm.proxmox.json.JsonText;
 
 /** {@code pivm plan}. */
-public record PlanCommand(FollowedCluster followed) implements Command {
+public final class PlanCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -90,7 +90,7 @@ public record PlanCommand(FollowedCluster followed) implements Command {
     boolean follows;
     boolean isNew;
     KeepScreen screen;
-    try (Manager manager = followed.manager(call)) {
+    try (Manager manager = call.followed().manager()) {
       Request.Reconcile request = KeepFlow.chosen(call, SelectedResources.toPlan(call, manager));
       guests = request.guests();
       prepared = manager.plan(request);
@@ -121,8 +121,7 @@ public record PlanCommand(FollowedCluster followed) implements Command {
     PlanPrinter.diff(call, diff);
     boolean outdated = call.parsed().parameters().isEmpty() && SelectedResources.warnOfUnits(call);
     PlanReport report = planned.report();
-    ExitCode tried =
-        call.parsed().has("--try") ? PlanTrial.run(call, followed, guests) : ExitCode.DONE;
+    ExitCode tried = call.parsed().has("--try") ? PlanTrial.run(call, guests) : ExitCode.DONE;
     String page = call.parsed().text("--html");
     if (page != null) {
       SafeFile.write(call.shell().directory().resolve(page), PlanHtml.of(report));
@@ -175,9 +174,9 @@ public record PlanCommand(FollowedCluster followed) implements Command {
           command -> call.parsed().lineOf(KeepFlow.withChoice(call, command)),
           !call.parsed().parameters().isEmpty() || new Prompt(call).present());
     }
-    return FollowedCluster.usesRepository(call)
-        ? "Next: pivm drift     shows how to resolve the drift"
-        : "Next: commit and push it, because the cluster follows git";
+    return call.workspace().hasOwnManifests()
+        ? "Next: commit and push it, because the cluster follows git"
+        : "Next: pivm drift     shows how to resolve the drift";
   }
 
   /**

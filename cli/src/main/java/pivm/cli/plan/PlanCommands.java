@@ -10,10 +10,7 @@ import pivm.cli.terminal.CommandEntry;
 /** The commands to plan, apply and undo changes. */
 public final class PlanCommands {
 
-  /**
-   * @param followed finds the manifests of a cluster that follows git
-   */
-  public static List<CommandEntry> entries(FollowedCluster followed, Supplier<Command> resume) {
+  public static List<CommandEntry> entries(Supplier<Command> resume) {
     return List.of(
         CommandEntry.of(
             "demo",
@@ -40,7 +37,7 @@ public final class PlanCommands {
             "plan",
             "show what apply would change",
             "Changes nothing.",
-            () -> new PlanCommand(followed),
+            PlanCommand::new,
             "pivm plan",
             "everything in this folder's manifests",
             "pivm plan --detailed-exitcode --json",
@@ -65,21 +62,21 @@ public final class PlanCommands {
             "approvals",
             "list what waits for approval",
             "",
-            () -> new ApprovalsCommand(followed),
+            ApprovalsCommand::new,
             "pivm approvals",
             "from manifests, commits and assistants"),
         CommandEntry.of(
             "approve",
             "approve a plan so an assistant or timer can apply it",
             "Only a person working in a terminal can approve a plan. Changes to access are applied at once, with your own Proxmox login.",
-            () -> new ApproveCommand(followed),
+            ApproveCommand::new,
             "pivm approve 7f3c2a9b01de",
             "show the plan and ask"),
         CommandEntry.of(
             "undo",
             "undo a run, including its manifest changes",
             "An undo is checked by the same safety rails as any other plan. It doesn't overwrite changes that other people made after the run, and it lists anything that can't be undone.",
-            () -> new UndoCommand(followed),
+            UndoCommand::new,
             "pivm undo",
             "undo the last run that changed something",
             "pivm undo 7f3c2a9b01de web-1",

@@ -28,10 +28,10 @@ import pivm.proxmox.json.Json;
  */
 record PlanTrial(CommandCall call) implements ApplyClient {
 
-  static ExitCode run(CommandCall call, FollowedCluster followed, SortedSet<Integer> guests)
+  static ExitCode run(CommandCall call, SortedSet<Integer> guests)
       throws IOException, InterruptedException {
     TrialReport report;
-    try (Manager manager = followed.manager(call)) {
+    try (Manager manager = call.followed().manager()) {
       Instant began = manager.time().now();
       ApplyOutcome outcome =
           manager.apply(

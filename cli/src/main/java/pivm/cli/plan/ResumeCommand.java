@@ -11,7 +11,6 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manifests.Workspace;
 import pivm.engine.orders.InterruptedPlans;
 import pivm.engine.orders.Manager;
 import pivm.engine.orders.ResumeClient;
@@ -25,7 +24,7 @@ import pivm.engine.request.Request;
  * {@code pivm resume}: determines the results of an interrupted run, then finishes what that run
  * had set out to do.
  */
-public record ResumeCommand(FollowedCluster followed) implements Command {
+public final class ResumeCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -95,30 +94,6 @@ public record ResumeCommand(FollowedCluster followed) implements Command {
     @Override
     public void warn(String sentence) {
       call.printReason(sentence);
-    }
-
-    @Override
-    public Manager withAppliedCommit() throws InterruptedException {
-      return followed.acting(call);
-    }
-
-    /** Under git, work on guests and nodes goes on with the applied commit's manifests. */
-    @Override
-    public Workspace inGit(Request request) throws InterruptedException {
-      return switch (request) {
-        case Request.UpdateAll _,
-            Request.UpdateHosts _,
-            Request.UpdateContainers _,
-            Request.UpdateVms _ ->
-            followed.working(call);
-        case Request.Reconcile _,
-            Request.Rebuild _,
-            Request.RevertNetwork _,
-            Request.ShutDownCluster _,
-            Request.StartCluster _ ->
-            call.workspace();
-        default -> followed.actingWorkspace(call);
-      };
     }
 
     @Override

@@ -11,7 +11,7 @@ import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
 
 /** {@code pivm undo}: reverts the changes of a run, or a change that was made in Proxmox. */
-public record UndoCommand(FollowedCluster followed) implements Command {
+public final class UndoCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -25,7 +25,7 @@ public record UndoCommand(FollowedCluster followed) implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       var found = manager.ask(RunQueries.ToUndo.of(call.parsed().parameters()));
       Request.Undo request = found.request();
       found.passedOver().map(PrintableText::line).ifPresent(call::printReason);

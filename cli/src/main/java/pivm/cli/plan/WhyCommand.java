@@ -16,7 +16,7 @@ import pivm.gitops.reason.ReasonText;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm why}: shows who set a value, and where it is declared. */
-public record WhyCommand(FollowedCluster followed) implements Command {
+public final class WhyCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -33,7 +33,7 @@ public record WhyCommand(FollowedCluster followed) implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     List<String> words = call.parsed().parameters();
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       String field = words.size() > 1 ? words.get(1) : "";
       var text = new ReasonText(call.output().dates(), UnaryOperator.identity());
       ObjectName object = SelectedResources.object(manager, words.getFirst());

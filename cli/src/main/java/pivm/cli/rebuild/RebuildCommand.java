@@ -1,7 +1,6 @@
 package pivm.cli.rebuild;
 
 import java.io.IOException;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEntry;
@@ -11,18 +10,12 @@ import pivm.engine.orders.Manager;
 
 /** {@code pivm rebuild}: brings back a lost cluster, or predicts how that would go. */
 public final class RebuildCommand implements Command {
-  private final FollowedCluster followed;
-
-  private RebuildCommand(FollowedCluster followed) {
-    this.followed = followed;
-  }
-
-  public static CommandEntry entry(FollowedCluster followed) {
+  public static CommandEntry entry() {
     return CommandEntry.of(
         "rebuild",
         "bring back a lost cluster, or see what would come back",
         "The dry run only reads. It exits with 2 if something would stop a rebuild or would not come back, or with 5 if that is unknown.",
-        () -> new RebuildCommand(followed),
+        RebuildCommand::new,
         "pivm rebuild --dry-run",
         "what would come back if the cluster were lost now",
         "pivm rebuild --dry-run --lost pve-2",
@@ -57,7 +50,7 @@ public final class RebuildCommand implements Command {
               "the dry run is for a working cluster; without it, the rebuild shows what it would do, and asks");
     }
     try (Manager manager =
-        Manager.openForManyReads(followed.actingWorkspace(call), call.caller())) {
+        Manager.openForManyReads(call.followed().actingWorkspace(), call.caller())) {
       return new DryRun(call).show(manager);
     }
   }

@@ -84,7 +84,7 @@ record ServedClusters(CommandCall call, @Nullable Fleet fleet) {
     return place(
             basis(cluster),
             settings,
-            actor -> Manager.open(FollowedManifests.shown(cluster), caller(actor)),
+            actor -> Manager.open(FollowedManifests.of(cluster).shown(), caller(actor)),
             () -> {
               if (fleet == null || fleet.has(cluster.name())) {
                 wakeAgent(settings);

@@ -1,7 +1,6 @@
 package pivm.cli.terminal;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -210,14 +209,9 @@ public final class CommandCall {
         : workspace;
   }
 
-  /**
-   * True if the call has manifests other than those of {@code pivm setup} or {@code pivm login}.
-   */
-  public boolean hasOwnManifests() {
-    Path tree = shell.tree();
-    return workspace.option("--manifest") != null
-        || workspace.option("--updates") != null
-        || (tree != null && !tree.equals(workspace.installed()));
+  /** Returns the call's access to the repository that its cluster follows. */
+  public FollowedCluster followed() {
+    return new FollowedCluster(this);
   }
 
   /**
@@ -228,7 +222,8 @@ public final class CommandCall {
    *     which may be meant for another cluster
    */
   public Workspace connected() {
-    ManagedCluster implied = hasOwnManifests() ? impliedCluster() : null;
+    var clusters = new ManagedClusters(workspace);
+    ManagedCluster implied = workspace.hasOwnManifests() ? clusters.implied() : null;
     if (implied != null) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
@@ -238,25 +233,15 @@ public final class CommandCall {
               + " "
               + implied.name());
     }
-    return withImpliedCluster();
+    return clusters.withImplied();
   }
 
   /**
    * Variant of {@link #connected} for a command that doesn't use the current folder's manifests.
    */
   public Workspace connectedFromAnyFolder() {
-    return new ManagedClusters(workspace).withAgentsFiles(withImpliedCluster());
-  }
-
-  private Workspace withImpliedCluster() {
-    ManagedCluster implied = impliedCluster();
-    return implied == null
-        ? workspace
-        : new ManagedClusters(workspace).withSettings(workspace, implied);
-  }
-
-  private @Nullable ManagedCluster impliedCluster() {
-    return new ManagedClusters(workspace).implied();
+    var clusters = new ManagedClusters(workspace);
+    return clusters.withAgentsFiles(clusters.withImplied());
   }
 
   /**

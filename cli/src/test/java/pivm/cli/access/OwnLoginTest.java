@@ -324,9 +324,10 @@ class OwnLoginTest extends GrantingFixture {
     if (route.equals("page")) {
       Files.writeString(folder.resolve("variables.json"), "{}");
       applyOnPage(
-          FollowedManifests.shown(
-              workspace(Map.of("PIVM_GITOPS_URL", git.folder().toString())),
-              FileStores.all(folder.resolve("state")).getFirst()));
+          new FollowedManifests(
+                  workspace(Map.of("PIVM_GITOPS_URL", git.folder().toString())),
+                  FileStores.all(folder.resolve("state")).getFirst())
+              .shown());
     } else {
       ended(ExitCode.DONE, person("yes\n" + AS_EVA, "approve", AssistantScene.plan(status)));
     }

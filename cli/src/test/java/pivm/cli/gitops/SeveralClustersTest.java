@@ -17,11 +17,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.assistant.AssistantTools;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.GitFolder;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.edit.SectionEditor;
+import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
@@ -138,6 +141,28 @@ class SeveralClustersTest {
     run(person, ExitCode.DONE, "assistant", "disconnect", "claude", "--cluster", "berlin");
     run(person, ExitCode.FAILED, "assistant", "disconnect", "claude", "--cluster", "berlin");
     run(person, ExitCode.DONE, "assistant", "disconnect", "claude", "--cluster", "hamburg");
+  }
+
+  @Test
+  void anAssistantOfAnotherClusterDoesNotGetTheFollowedOne() throws Exception {
+    declare("default", 640, "");
+    git.commit("For the unnamed cluster");
+    enable(ExitCode.DONE, "default", berlin);
+    run(ExitCode.DONE, "gitops", "run", "--once");
+    assertThat(memory(berlin)).isEqualTo("640");
+
+    var variables = new HashMap<>(pivm().environment());
+    variables.put("PIVM_ENDPOINT", hamburg.endpoint());
+    variables.put("PIVM_TOKEN", hamburg.token());
+    variables.put("PIVM_FINGERPRINT", hamburg.fingerprint());
+    Path own = git.folder().resolve("clusters/hamburg");
+    var workspace = new Workspace(own, own, own, variables, Map.of(), _ -> {});
+    try (var tools = new AssistantTools(workspace, "test", TimeSource.system())) {
+      assertThat(
+              tools.call("gemini-cli", "show_guest", Json.object().put("vmid", 100).build()).text())
+          .contains("704")
+          .doesNotContain("640");
+    }
   }
 
   @Test

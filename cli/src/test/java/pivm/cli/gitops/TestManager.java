@@ -93,7 +93,7 @@ final class TestManager implements AutoCloseable {
               "",
               actor ->
                   ClusterManager.open(
-                      FollowedManifests.shown(one.settings(), one.store()),
+                      FollowedManifests.of(one).shown(),
                       new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY)),
               ConfiguredEndpoints.named(one.settings()),
               Set.of(),

@@ -80,7 +80,7 @@ final class OtherFrontEnds {
     try {
       return page(
           scene,
-          FollowedManifests.shown(cluster.settings(), cluster.store()),
+          FollowedManifests.of(cluster).shown(),
           (api, root) -> {
             api.proposeBy(new GitProposals(cluster.settings(), "test", TimeSource.system()));
             return question.apply(api, root);

@@ -225,6 +225,14 @@ public final class Workspace {
     return folder != null && isManifestFolder(folder) ? folder : null;
   }
 
+  /** True if it has manifests other than those of {@code pivm setup} or {@code pivm login}. */
+  public boolean hasOwnManifests() {
+    Path tree = treeAbove(directory);
+    return option("--manifest") != null
+        || option("--updates") != null
+        || (tree != null && !tree.equals(installed()));
+  }
+
   /**
    * Returns a command for the user to run next, with this cluster selected: {@code pivm plan
    * --cluster berlin}.

@@ -18,17 +18,22 @@ public interface ManifestRepository {
    */
   Branch open(Workspace settings, String version);
 
-  /**
-   * Returns the applied commit's manifests while this machine's git agent is in charge of the
-   * cluster, and otherwise the given ones.
-   *
-   * @param updates true to keep this machine's connection, which may be root's
-   */
-  Workspace inForce(Workspace own, ManagerCaller caller, boolean updates)
-      throws InterruptedException;
+  /** Returns what takes the place of a command's manifests; null if it keeps its own. */
+  @Nullable InForce inForce(Workspace own);
+
+  /** Does the same for a task, whose own folder doesn't count while the git agent is in charge. */
+  @Nullable InForce inForce(Workspace own, ManagerCaller caller);
 
   static Optional<ManifestRepository> provided() {
     return ServiceLoader.load(ManifestRepository.class).findFirst();
+  }
+
+  /** The manifests of the applied commit. */
+  interface InForce {
+    /**
+     * @param updates true to keep this machine's connection, which may be root's
+     */
+    Workspace inPlaceOf(Workspace own, boolean updates) throws InterruptedException;
   }
 
   /** The branch that a cluster follows. */

@@ -23,7 +23,6 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
-import pivm.engine.model.settings.GitKeys;
 import pivm.engine.orders.assistant.EntryChange;
 import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.orders.edit.EditChanges;
@@ -84,16 +83,16 @@ public final class OrderDraft implements AutoCloseable {
     this.order = order;
     this.follows = follows;
     this.depth = Depth.of(order, follows);
-    boolean isCheckout =
-        workspace.option("--manifest") != null && workspace.settings().text(GitKeys.URL) != null;
-    ManifestRepository git =
-        order.task() == null || isCheckout ? null : ManifestRepository.provided().orElse(null);
-    Workspace commit =
-        git == null ? workspace : git.inForce(workspace, caller, order.is(Action.UPDATE));
-    boolean inFolder = commit.equals(workspace);
+    ManifestRepository.InForce git =
+        order.task() == null
+            ? null
+            : ManifestRepository.provided().map(one -> one.inForce(workspace, caller)).orElse(null);
     this.workspace =
-        order.request() == null && inFolder ? ManifestFolder.of(workspace).workspace() : workspace;
-    this.manifests = inFolder ? this.workspace : commit;
+        order.request() == null && git == null
+            ? ManifestFolder.of(workspace).workspace()
+            : workspace;
+    this.manifests =
+        git == null ? this.workspace : git.inPlaceOf(workspace, order.is(Action.UPDATE));
     this.copy =
         order.edits().isEmpty() || order.removesGuests() ? null : ManifestCopy.of(workspace);
     Workspace drafted = copy == null ? manifests : copy.workspace();

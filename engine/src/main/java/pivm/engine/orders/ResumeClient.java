@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
-import pivm.engine.manifests.Workspace;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.orders.apply.ApplyClient;
@@ -13,10 +12,7 @@ import pivm.engine.plan.result.Finished;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.request.Request;
 
-/**
- * The front end of a {@link Resumption}: it shows plans and asks their questions, and knows the
- * repository that a cluster follows.
- */
+/** The front end of a {@link Resumption}: it shows plans and asks their questions. */
 public interface ResumeClient {
   /**
    * @param outcome null if there was no plan
@@ -58,12 +54,6 @@ public interface ResumeClient {
   void inform(String sentence);
 
   void warn(String sentence);
-
-  /** Opens a manager that has the entries of the applied commit. */
-  Manager withAppliedCommit() throws InterruptedException;
-
-  /** Returns the manifests with which a request goes on if the cluster follows git. */
-  Workspace inGit(Request request) throws InterruptedException;
 
   /** Says what became of the manifests. */
   void show(List<Finished> finished);

@@ -114,7 +114,7 @@ public final class Resumption {
     if (manager.source() == null) {
       exit = finishRestores(manager, restores);
     } else {
-      try (ClusterManager withEntries = ClusterManager.of(client.withAppliedCommit())) {
+      try (ClusterManager withEntries = manager.with(inGit(false))) {
         exit = finishRestores(withEntries, restores);
       }
     }
@@ -220,8 +220,11 @@ public final class Resumption {
       passed.add(begun.plan());
       return finish();
     }
-    Workspace workspace =
-        manager.source() == null ? inFolder(begun) : client.inGit(begun.request());
+    Workspace workspace = manager.source() == null ? inFolder(begun) : inGit(begun.request());
+    String commit = workspace.option(Workspace.APPLIED_COMMIT);
+    if (commit != null) {
+      client.inform("Manifests of commit " + commit + ".");
+    }
     ExitCode ended = null;
     try (ClusterManager own = ClusterManager.resuming(workspace, caller, owed)) {
       ExitCode exit = ExitCode.DONE;
@@ -298,6 +301,30 @@ public final class Resumption {
       requests().change(one -> one.equals(begun) ? less : one);
       throw new Overtaken();
     }
+  }
+
+  /** Under git, work on guests and nodes goes on with the applied commit's manifests. */
+  private Workspace inGit(Request request) throws InterruptedException {
+    return switch (request) {
+      case Request.UpdateAll _,
+          Request.UpdateHosts _,
+          Request.UpdateContainers _,
+          Request.UpdateVms _ ->
+          inGit(true);
+      case Request.Reconcile _,
+          Request.Rebuild _,
+          Request.RevertNetwork _,
+          Request.ShutDownCluster _,
+          Request.StartCluster _ ->
+          here;
+      default -> inGit(false);
+    };
+  }
+
+  private Workspace inGit(boolean updates) throws InterruptedException {
+    ManifestRepository.InForce git =
+        ManifestRepository.provided().map(one -> one.inForce(here)).orElse(null);
+    return git == null ? here : git.inPlaceOf(here, updates);
   }
 
   private Workspace inFolder(OpenRequest begun) {

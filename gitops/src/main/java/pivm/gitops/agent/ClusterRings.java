@@ -186,7 +186,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
     for (ManagedCluster ring : before) {
       var caller = new ManagerCaller(new Actor.Timer("rings"), version, NetworkConfirmation.NOBODY);
       try (ClusterManager manager =
-          ClusterManager.open(FollowedManifests.workspace(ring.settings(), ring.store()), caller)) {
+          ClusterManager.open(FollowedManifests.of(ring).applied().workspace(), caller)) {
         // Check this before the holds: a rolled-back guest is put on hold before it stops counting
         // as unsettled.
         if (manager.context().requests().owesChecks()) {

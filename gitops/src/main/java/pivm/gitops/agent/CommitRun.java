@@ -166,7 +166,8 @@ record CommitRun(
   void startDue(ShutdownSignal shutdown) throws InterruptedException {
     var stop = new StopSignal();
     shutdown.during(stop);
-    try (Manager manager = Manager.open(FollowedManifests.shown(settings, store), ownCaller())) {
+    try (Manager manager =
+        Manager.open(new FollowedManifests(settings, store).shown(), ownCaller())) {
       manager.carryOut(
           ScheduledPlans.runningDue(new RunObserver(stop, events::on, _ -> events.follows(stop))));
     } catch (IOException | PivmException | ProxmoxException later) {

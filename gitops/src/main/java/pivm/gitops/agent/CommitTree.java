@@ -20,6 +20,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.settings.GitKeys;
 import pivm.gitops.git.Commit;
 
 /**
@@ -40,6 +41,12 @@ record CommitTree(Commit commit, Path folder, Workspace workspace) {
         settings.at(
             folder, Map.of("--variables", file.toString(), "--manifest", folder.toString()));
     return new CommitTree(commit, folder, workspace);
+  }
+
+  /** True for a workspace that {@link #of} has made, and for a stored plan's copy of one. */
+  static boolean isReadBy(Workspace workspace) {
+    return workspace.directory().toString().equals(workspace.option("--manifest"))
+        && workspace.settings().text(GitKeys.URL) != null;
   }
 
   /**

@@ -12,8 +12,8 @@ import pivm.engine.answers.Query;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.plan.RequestedFields;
-import pivm.engine.model.settings.GitKeys;
 import pivm.engine.orders.ClusterManager;
+import pivm.engine.orders.ManifestRepository;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.store.Store;
 import pivm.engine.store.StoreUnavailable;
@@ -24,43 +24,51 @@ import pivm.gitops.git.GitException;
 import pivm.gitops.git.RepositoryMirror;
 import pivm.proxmox.json.Json;
 
-/** The manifests that are in force on a cluster that follows git. */
-public final class FollowedManifests {
+/**
+ * The manifests that are in force on a cluster that follows git.
+ *
+ * @param settings the agent's
+ */
+public record FollowedManifests(Workspace settings, Store store)
+    implements ManifestRepository.InForce {
   private static final int SHORTEST = 7;
   private static final String LAST_KNOWN = "applied-commit";
 
-  /** Returns the settings of the agent for this cluster; null if there is none on this machine. */
-  public static @Nullable Workspace settings(Workspace workspace) {
-    ManagedCluster own = new ManagedClusters(workspace).own();
-    return own == null ? null : own.settings();
+  public static FollowedManifests of(ManagedCluster cluster) {
+    return new FollowedManifests(cluster.settings(), cluster.store());
   }
 
-  /** See {@link pivm.engine.orders.ManifestRepository#inForce}. */
-  public static Workspace inForce(Workspace own, ManagerCaller caller, boolean updates)
-      throws InterruptedException {
-    Workspace settings = settings(own);
-    if (settings == null) {
-      return own;
-    }
-    try (var agent = ClusterManager.open(settings, caller)) {
-      Store store = agent.context().store();
-      if (agent.activeSource() == null) {
-        return own;
-      }
-      return updates && own.settings().text(GitKeys.URL) == null
-          ? applied(settings, store).with(own, own.manifests())
-          : shown(settings, store);
-    }
+  /** Returns those of a workspace's cluster; null if its agent isn't set up on this machine. */
+  public static @Nullable FollowedManifests of(Workspace own) {
+    ManagedCluster cluster = new ManagedClusters(own).followed();
+    return cluster == null ? null : of(cluster);
   }
 
   /**
-   * Returns a workspace with the manifests of the applied commit.
-   *
-   * @param settings the agent's settings
-   * @throws PivmException if none was applied yet
+   * Returns the manifests that take the place of a workspace's; null if it keeps its own. Those
+   * that {@code pivm setup} installed never count once the cluster follows a repository.
    */
-  public static Workspace workspace(Workspace settings, Store store) throws InterruptedException {
-    return applied(settings, store).workspace();
+  public static @Nullable FollowedManifests inForce(Workspace own) {
+    return own.hasOwnManifests() ? null : of(own);
+  }
+
+  /**
+   * Does the same for a task or an assistant's question. While the agent is in charge of the
+   * cluster, a folder's own manifests don't count for these either.
+   */
+  public static @Nullable FollowedManifests inForce(Workspace own, ManagerCaller caller) {
+    FollowedManifests git = CommitTree.isReadBy(own) ? null : of(own);
+    if (git == null || !own.hasOwnManifests()) {
+      return git;
+    }
+    try (var agent = ClusterManager.open(git.settings, caller)) {
+      return agent.activeSource() == null ? null : git;
+    }
+  }
+
+  @Override
+  public Workspace inPlaceOf(Workspace own, boolean updates) throws InterruptedException {
+    return updates ? applied().inPlaceOf(own) : shown();
   }
 
   /**
@@ -68,9 +76,8 @@ public final class FollowedManifests {
    *
    * @throws PivmException if none was applied yet, or it can't be read
    */
-  public static CommitWorkspace applied(Workspace settings, Store store)
-      throws InterruptedException {
-    CommitWorkspace applied = of(settings, AgentState.of(store).applied());
+  public CommitWorkspace applied() throws InterruptedException {
+    CommitWorkspace applied = at(AgentState.of(store).applied());
     if (settings.usesDatabase()) {
       store.local().change(LAST_KNOWN, _ -> Json.of(applied.commit().id()));
     }
@@ -81,12 +88,11 @@ public final class FollowedManifests {
    * Like {@link #applied}, but without the database it returns the commit that this machine last
    * read.
    */
-  public static CommitWorkspace lastKnown(Workspace settings, Store store)
-      throws InterruptedException {
+  public CommitWorkspace lastKnown() throws InterruptedException {
     try {
-      return applied(settings, store);
+      return applied();
     } catch (StoreUnavailable away) {
-      return of(settings, store.local().read(LAST_KNOWN).asText());
+      return at(store.local().read(LAST_KNOWN).asText());
     }
   }
 
@@ -94,9 +100,9 @@ public final class FollowedManifests {
    * Before the agent's first run, returns the manifests that a person confirmed; later, the applied
    * ones.
    */
-  public static Workspace confirmed(Workspace settings, Store store) throws InterruptedException {
+  public Workspace confirmed() throws InterruptedException {
     String first = AgentState.of(store).confirmed();
-    return first == null ? shown(settings, store) : of(settings, first).workspace();
+    return first == null ? shown() : at(first).workspace();
   }
 
   /** Returns the fields of the {@link #confirmed} manifests that the agent has yet to set. */
@@ -104,8 +110,7 @@ public final class FollowedManifests {
     return AgentState.of(store).waiting();
   }
 
-  private static CommitWorkspace of(Workspace settings, @Nullable String applied)
-      throws InterruptedException {
+  private CommitWorkspace at(@Nullable String applied) throws InterruptedException {
     RepositorySettings repository = RepositorySettings.of(settings);
     if (applied == null) {
       throw new PivmException(
@@ -148,13 +153,11 @@ public final class FollowedManifests {
    * @param workspace reads them, with the agent's settings
    */
   public record CommitWorkspace(Commit commit, Path folder, Workspace workspace) {
-    /**
-     * Reads them with other settings than the agent's, since its token can't install updates.
-     *
-     * @param own the manifest folder of this machine
-     */
-    public Workspace with(Workspace settings, Path own) {
-      return settings.readingApplied(folder, commit.title(), own);
+    /** Reads them with a machine's own settings, since the agent's token can't install updates. */
+    public Workspace inPlaceOf(Workspace own) {
+      return new ManagedClusters(own)
+          .withImplied()
+          .readingApplied(folder, commit.title(), own.manifests());
     }
   }
 
@@ -162,9 +165,9 @@ public final class FollowedManifests {
    * This variant is for callers that only display the cluster. The workspace it returns is empty
    * until the first commit is applied.
    */
-  public static Workspace shown(Workspace settings, Store store) throws InterruptedException {
+  public Workspace shown() throws InterruptedException {
     if (AgentState.of(store).applied() != null) {
-      return workspace(settings, store);
+      return applied().workspace();
     }
     Path folder = RepositorySettings.of(settings).state().resolve("nothing");
     Path manifest = folder.resolve(ResourceKinds.GUESTS.path());
@@ -209,26 +212,8 @@ public final class FollowedManifests {
     }
   }
 
-  private FollowedManifests() {}
-
-  /** Asks a manager for the same as {@link #shown(Workspace, Store)}. */
+  /** Asks a manager for the {@link #shown()} manifests. */
   public static Query<Workspace> shown(Workspace settings) {
-    return (cluster, _) -> shown(settings, cluster.context().store());
-  }
-
-  public static Workspace workspace(ManagedCluster cluster) throws InterruptedException {
-    return workspace(cluster.settings(), cluster.store());
-  }
-
-  public static CommitWorkspace applied(ManagedCluster cluster) throws InterruptedException {
-    return applied(cluster.settings(), cluster.store());
-  }
-
-  public static CommitWorkspace lastKnown(ManagedCluster cluster) throws InterruptedException {
-    return lastKnown(cluster.settings(), cluster.store());
-  }
-
-  public static Workspace shown(ManagedCluster cluster) throws InterruptedException {
-    return shown(cluster.settings(), cluster.store());
+    return (cluster, _) -> new FollowedManifests(settings, cluster.context().store()).shown();
   }
 }

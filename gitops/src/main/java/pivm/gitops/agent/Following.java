@@ -58,7 +58,7 @@ public final class Following {
       if (GitSource.of(store) == null || !Files.exists(clusters.place(name))) {
         return preview.request();
       }
-      Workspace before = FollowedManifests.confirmed(clusters.find(name).settings(), store);
+      Workspace before = new FollowedManifests(clusters.find(name).settings(), store).confirmed();
       return preview
           .request()
           .only(
@@ -158,7 +158,7 @@ public final class Following {
   private static Ended keepManualChanges(ClusterManager agent) throws InterruptedException {
     Store store = agent.context().store();
     try (ClusterManager manager =
-        agent.with(FollowedManifests.confirmed(agent.workspace(), store))) {
+        agent.with(new FollowedManifests(agent.workspace(), store).confirmed())) {
       var held =
           ActionHolds.against(
               manager,

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.connect.ClusterConnection;
+import pivm.engine.connect.NodeAccess;
 import pivm.engine.manifests.PageAddress;
 import pivm.engine.manifests.SafeFile;
 import pivm.engine.manifests.StateFolder;
@@ -361,5 +362,30 @@ public final class ManagedClusters {
   /** Returns the cluster that a command means if its settings name none; otherwise null. */
   public @Nullable ManagedCluster implied() {
     return ClusterConnection.isConfigured(workspace) ? null : own();
+  }
+
+  /** Returns the workspace, with the settings of the {@link #implied} cluster if there is one. */
+  public Workspace withImplied() {
+    ManagedCluster implied = implied();
+    return implied == null ? workspace : withSettings(workspace, implied);
+  }
+
+  /**
+   * Like {@link #own}, but asks Proxmox where the settings leave a doubt: they may point to another
+   * node of the same cluster, or to a different cluster.
+   */
+  public @Nullable ManagedCluster followed() {
+    String here = workspace.settings().text(SettingKeys.ENDPOINT);
+    if (here == null && selected().size() > 1 && NodeAccess.here() != null) {
+      String known = connected();
+      return known == null ? null : find(known);
+    }
+    ManagedCluster own = own();
+    if (own == null
+        || here == null
+        || here.equals(own.settings().settings().text(SettingKeys.ENDPOINT))) {
+      return own;
+    }
+    return own.name().equals(connected()) ? own : null;
   }
 }

@@ -147,7 +147,7 @@ record KitSources(ClusterSession manager, @Nullable ManagedCluster followed) {
       throws IOException, InterruptedException {
     RepositorySettings repository = RepositorySettings.of(settings);
     FollowedManifests.CommitWorkspace applied =
-        FollowedManifests.applied(settings, manager.context().store());
+        new FollowedManifests(settings, manager.context().store()).applied();
     // A commit doesn't choose which files of this machine are read; gitops.secrets does.
     draft.manifests(applied.folder(), StateFolder.of(settings));
     String url =

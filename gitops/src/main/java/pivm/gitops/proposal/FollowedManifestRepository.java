@@ -1,5 +1,6 @@
 package pivm.gitops.proposal;
 
+import org.jspecify.annotations.Nullable;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.orders.ManifestRepository;
 import pivm.engine.plan.ManagerCaller;
@@ -14,8 +15,12 @@ public final class FollowedManifestRepository implements ManifestRepository {
   }
 
   @Override
-  public Workspace inForce(Workspace own, ManagerCaller caller, boolean updates)
-      throws InterruptedException {
-    return FollowedManifests.inForce(own, caller, updates);
+  public @Nullable InForce inForce(Workspace own) {
+    return FollowedManifests.inForce(own);
+  }
+
+  @Override
+  public @Nullable InForce inForce(Workspace own, ManagerCaller caller) {
+    return FollowedManifests.inForce(own, caller);
   }
 }

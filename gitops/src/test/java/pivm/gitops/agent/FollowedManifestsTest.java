@@ -26,11 +26,11 @@ class FollowedManifestsTest {
             "PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
     var settings = new Workspace(folder, folder, folder, environment, Map.of(), _ -> {});
     var store = new FileStore(folder.resolve("store"));
-    Workspace shown = FollowedManifests.shown(settings, store);
+    Workspace shown = new FollowedManifests(settings, store).shown();
     assertThat(GuestManifests.of(shown).files())
         .hasSize(1)
         .allSatisfy(file -> assertThat(file).hasContent("[]"));
-    assertThatThrownBy(() -> FollowedManifests.workspace(settings, store))
+    assertThatThrownBy(() -> new FollowedManifests(settings, store).applied().workspace())
         .isInstanceOf(PivmException.class)
         .hasMessageContaining("No commit has been applied yet");
   }
