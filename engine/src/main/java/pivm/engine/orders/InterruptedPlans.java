@@ -185,7 +185,8 @@ public record InterruptedPlans(ClusterSession manager) {
               + ". To see what is left: pivm status",
           false);
     }
-    boolean done = run.state() == RunState.DONE && manager.parts().updateAll().hosts().open().isEmpty();
+    boolean done =
+        run.state() == RunState.DONE && manager.parts().updateAll().hosts().open().isEmpty();
     return new RunWords(
         done ? State.DONE : State.FAILED,
         run.id(),
