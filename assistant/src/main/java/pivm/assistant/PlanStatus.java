@@ -153,7 +153,7 @@ final class PlanStatus {
     if (run == null || start == null) {
       return unknown(id);
     }
-    JournalRecord.RunEnded end = run.ended();
+
     List<String> lines = new ArrayList<>();
     lines.add(
         "Run "
@@ -163,7 +163,7 @@ final class PlanStatus {
             + ", "
             + context.dates().moment(start.at())
             + ": "
-            + (end == null ? "not ended" : end.result()));
+            + run.state().word());
     start.changes().stream()
         .limit(MOST_CHANGES)
         .forEach(change -> lines.add(UntrustedText.change(change, context.seen())));

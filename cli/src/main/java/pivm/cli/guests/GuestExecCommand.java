@@ -7,7 +7,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.CommandFlow;
-import pivm.cli.plan.FollowedCluster;
 import pivm.cli.plan.RunOptionFlags;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -22,7 +21,7 @@ import pivm.engine.request.Request;
 import pivm.engine.text.UserText;
 
 /** {@code pivm guest exec}: runs a command as root in guests. */
-public record GuestExecCommand(FollowedCluster followed) implements Command {
+public final class GuestExecCommand implements Command {
   private static final String SCRIPT = "--script";
   private static final String TIMEOUT = "--timeout";
 
@@ -48,7 +47,7 @@ public record GuestExecCommand(FollowedCluster followed) implements Command {
     var action =
         new GuestActionPlanner.Exec(
             command(call), !parsed.has(CommandFlow.NO_SNAPSHOT), limit(parsed));
-    try (Manager manager = followed.acting(call)) {
+    try (Manager manager = call.followed().acting()) {
       var request = new Request.Act(manager.guests(parsed.parameters()), action);
       return new CommandFlow(call, manager, request.in(RunOptionFlags.of(call)))
           .attached(request.vmids().size() == 1 && namesOne(parsed.parameters()))

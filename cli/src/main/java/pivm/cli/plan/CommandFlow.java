@@ -181,27 +181,23 @@ public final class CommandFlow implements ApplyClient, CommandClient {
             ? RunProgressView.of(aside, new RunProgress(approved.report(), call.output().dates()))
             : null;
     InterruptHandler interruption = InterruptHandler.asking(stop, () -> {});
-    return new ProgressListener() {
-      @Override
-      public void on(RunEvent event) {
-        if (event instanceof RunEvent.RunEnded) {
-          interruption.awaitCommand();
-        }
-        if (view != null) {
-          view.on(event);
-        } else {
-          announce(event);
-        }
-      }
-
-      @Override
-      public void close() {
-        if (view != null) {
-          view.close();
-        }
-        interruption.close();
-      }
-    };
+    return new ProgressListener(
+        event -> {
+          if (event instanceof RunEvent.RunEnded) {
+            interruption.awaitCommand();
+          }
+          if (view != null) {
+            view.on(event);
+          } else {
+            announce(event);
+          }
+        },
+        () -> {
+          if (view != null) {
+            view.close();
+          }
+          interruption.close();
+        });
   }
 
   /** Only says what holds the command up. */

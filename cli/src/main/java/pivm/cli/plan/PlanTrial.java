@@ -28,10 +28,10 @@ import pivm.proxmox.json.Json;
  */
 record PlanTrial(CommandCall call) implements ApplyClient {
 
-  static ExitCode run(CommandCall call, FollowedCluster followed, SortedSet<Integer> guests)
+  static ExitCode run(CommandCall call, SortedSet<Integer> guests)
       throws IOException, InterruptedException {
     TrialReport report;
-    try (Manager manager = followed.manager(call)) {
+    try (Manager manager = call.followed().manager()) {
       Instant began = manager.time().now();
       ApplyOutcome outcome =
           manager.apply(
@@ -79,20 +79,14 @@ record PlanTrial(CommandCall call) implements ApplyClient {
     InterruptHandler interruption =
         InterruptHandler.asking(
             stop, () -> call.printProgress("Stopping: removing the copies first."));
-    return new ProgressListener() {
-      @Override
-      public void on(RunEvent event) {
-        if (event instanceof RunEvent.StepLog log) {
-          call.printProgress("… " + PrintableText.line(log.line()));
-        } else if (event instanceof RunEvent.Waiting waiting && waiting.step().equals("run")) {
-          call.printProgress("… waits " + PrintableText.line(waiting.reason()));
-        }
-      }
-
-      @Override
-      public void close() {
-        interruption.close();
-      }
-    };
+    return new ProgressListener(
+        event -> {
+          if (event instanceof RunEvent.StepLog log) {
+            call.printProgress("… " + PrintableText.line(log.line()));
+          } else if (event instanceof RunEvent.Waiting waiting && waiting.step().equals("run")) {
+            call.printProgress("… waits " + PrintableText.line(waiting.reason()));
+          }
+        },
+        interruption::close);
   }
 }

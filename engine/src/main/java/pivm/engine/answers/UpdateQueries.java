@@ -101,7 +101,7 @@ public final class UpdateQueries {
               .filter(which)
               .toList();
       var inside = cluster.connection().guests(cluster.time());
-      return cluster.updateAll().patching().waiting(inside, running, seen.rights());
+      return cluster.parts().updateAll().patching().waiting(inside, running, seen.rights());
     }
   }
 

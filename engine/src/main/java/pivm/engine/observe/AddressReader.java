@@ -58,9 +58,7 @@ public final class AddressReader {
         ClusterAnswers.tolerate(
             guest.subject(), new ArrayList<>(), () -> proxmox.call(question(guest)));
     for (Json.Obj card : answer == null ? List.<Json.Obj>of() : cards(guest.type(), answer)) {
-      byMac
-          .computeIfAbsent(mac(card), _ -> new ArrayList<>())
-          .addAll(networks(card));
+      byMac.computeIfAbsent(mac(card), _ -> new ArrayList<>()).addAll(networks(card));
     }
     // A guest doesn't speak for the cards of others.
     byMac.keySet().retainAll(macs(guest));
@@ -70,7 +68,8 @@ public final class AddressReader {
   /** Returns a card's addresses, without link-local ones. */
   public static List<Subnet> networks(Json.Obj card) {
     return card.get("ip-addresses").objects().stream()
-        .flatMap(one -> Stream.ofNullable(Subnet.parse(one.text("ip-address") + "/" + one.text("prefix"))))
+        .flatMap(one ->
+            Stream.ofNullable(Subnet.parse(one.text("ip-address") + "/" + one.text("prefix"))))
         .filter(one -> !one.address().startsWith("fe80:"))
         .toList();
   }

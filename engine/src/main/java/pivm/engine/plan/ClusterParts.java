@@ -382,11 +382,11 @@ public final class ClusterParts {
     return containerImages;
   }
 
-  NetworkParts networks() {
+  public NetworkParts networks() {
     return networks;
   }
 
-  NetworkWorker network() {
+  public NetworkWorker network() {
     return network;
   }
 
@@ -425,7 +425,7 @@ public final class ClusterParts {
     return power;
   }
 
-  UpdateAllRun updateAll() {
+  public UpdateAllRun updateAll() {
     return new UpdateAllRun(context.store(), patching, hostUpdate);
   }
 

@@ -201,6 +201,7 @@ public final class RollbackHolds implements PlanRenewal {
       return;
     }
     if (updated.contains(hold.vmid())) {
+      // The name and MAC address from before the rollback must not stay, even if it can't be read.
       books.hold(hold.endingAt(hold.since().plus(AFTER_UPDATE)).on(null));
     } else {
       books.release(hold.vmid());
@@ -257,9 +258,7 @@ public final class RollbackHolds implements PlanRenewal {
 
   /** Proxmox restores the configuration last, so a failed rollback leaves nothing to revert. */
   private static boolean mayHaveRun(Step step, RunResult result) {
-    return result.steps().stream()
-        .anyMatch(one ->
-            one.step().equals(step.id()) && (one.done() || one.status() == StepStatus.UNSETTLED));
+    return result.ids(one -> one.done() || one.is(StepStatus.UNSETTLED)).contains(step.id());
   }
 
   private void hold(int vmid, String reached) {

@@ -35,7 +35,8 @@ public record InsideProbe(Set<Part> parts, List<String> extras, Duration limit) 
 
   /** Services, with the last lines of those that don't run. */
   public static final InsideProbe FAILURES =
-      new InsideProbe(Set.of(Part.SERVICES, Part.CONTAINERS), List.of("causes"), Duration.ofSeconds(15));
+      new InsideProbe(
+          Set.of(Part.SERVICES, Part.CONTAINERS), List.of("causes"), Duration.ofSeconds(15));
 
   static final InsideProbe WATCH =
       new InsideProbe(
@@ -59,13 +60,16 @@ public record InsideProbe(Set<Part> parts, List<String> extras, Duration limit) 
   }
 
   static GuestShell.Command command(Duration limit, List<String> words) {
-    return GuestShell.Command.script(NAME, Script.TEXT, limit.plus(MARGIN), words.toArray(String[]::new))
+    return GuestShell.Command.script(
+            NAME, Script.TEXT, limit.plus(MARGIN), words.toArray(String[]::new))
         .inSandbox();
   }
 
   GuestShell.Command command(GuestType type) {
     var words =
-        new ArrayList<>(List.of("look", type == GuestType.LXC ? "lxc" : "qemu", Long.toString(limit.toSeconds())));
+        new ArrayList<>(
+            List.of(
+                "look", type == GuestType.LXC ? "lxc" : "qemu", Long.toString(limit.toSeconds())));
     parts.stream().sorted().map(ProbeAnswer::word).forEach(words::add);
     words.addAll(extras);
     return command(limit, words);
@@ -85,6 +89,7 @@ public record InsideProbe(Set<Part> parts, List<String> extras, Duration limit) 
   }
 
   static IOException notRun(GuestShell.Result result) {
-    return new IOException(result.exitCode() == 127 ? "it has no /bin/sh" : "its shell can't run PIVM's script");
+    return new IOException(
+        result.exitCode() == 127 ? "it has no /bin/sh" : "its shell can't run PIVM's script");
   }
 }

@@ -23,17 +23,17 @@ import pivm.engine.model.inside.ProbeAnswer;
 import pivm.engine.model.inventory.FileSystemUse;
 import pivm.engine.model.inventory.GuestAgent;
 import pivm.engine.model.inventory.GuestDisk;
-import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Reading;
+import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.LoadReader;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.config.BooleanText;
-import pivm.proxmox.GuestType;
 
 /**
  * Looks inside guests with the best access there is: the probe, or else what Proxmox and the guest
@@ -42,7 +42,8 @@ import pivm.proxmox.GuestType;
 public final class InsideReader {
   public static final String NO_AGENT = "it has no guest agent";
   public static final String SILENT_AGENT = "its guest agent doesn't answer";
-  public static final String NO_EXEC = "PIVM's account may not run commands through its guest agent";
+  public static final String NO_EXEC =
+      "PIVM's account may not run commands through its guest agent";
   public static final String AGENT_REFUSES = "its guest agent runs no commands";
   public static final String NO_ROOT = "PIVM has no root shell on its node";
   static final String WINDOWS = "Windows only tells what its agent reports";
@@ -72,7 +73,10 @@ public final class InsideReader {
    * @param barred says why the probe may not run in a guest, as a fragment; null if it may
    */
   public InsideReader(
-      Proxmox proxmox, GuestShell shell, TimeSource time, Function<ObservedGuest, @Nullable String> barred) {
+      Proxmox proxmox,
+      GuestShell shell,
+      TimeSource time,
+      Function<ObservedGuest, @Nullable String> barred) {
     this.proxmox = proxmox;
     this.shell = shell;
     this.time = time;
@@ -87,14 +91,20 @@ public final class InsideReader {
       throws InterruptedException {
     InsideProbe probe = depth == Depth.ALL ? InsideProbe.ALL : InsideProbe.WATCH;
     List<ObservedGuest> running = guests.stream().filter(ObservedGuest::running).toList();
-    Duration limit = probe.limit().plus(InsideProbe.MARGIN.multipliedBy(2)).plus(FOR_EACH.multipliedBy(running.size()));
+    Duration limit =
+        probe
+            .limit()
+            .plus(InsideProbe.MARGIN.multipliedBy(2))
+            .plus(FOR_EACH.multipliedBy(running.size()));
     var found = new TreeMap<Integer, GuestInside>();
     // Closing it would wait for the guests that hang.
     ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE, Thread.ofVirtual().factory());
     try {
       List<Future<GuestInside>> looks =
           threads.invokeAll(
-              running.stream().<Callable<GuestInside>>map(guest -> () -> read(guest, probe)).toList(),
+              running.stream()
+                  .<Callable<GuestInside>>map(guest -> () -> read(guest, probe))
+                  .toList(),
               limit.toMillis(),
               TimeUnit.MILLISECONDS);
       for (int i = 0; i < looks.size(); i++) {
@@ -105,7 +115,8 @@ public final class InsideReader {
               case SUCCESS -> look.resultNow();
               case FAILED -> GuestInside.unread(time.now(), reason(look.exceptionNow()));
               case CANCELLED, RUNNING ->
-                  GuestInside.unread(time.now(), "it didn't answer within " + limit.toSeconds() + " s");
+                  GuestInside.unread(
+                      time.now(), "it didn't answer within " + limit.toSeconds() + " s");
             });
       }
     } finally {
@@ -122,7 +133,10 @@ public final class InsideReader {
         return GuestInside.unread(at, NO_AGENT);
       }
       // Only the agent knows the disk of a file system. If it is silent, each call waits for 3 s.
-      told = Reading.attempt(() -> LoadReader.fileSystems(proxmox.call(ApiCall.get(guest.path() + "/agent/get-fsinfo"))));
+      told =
+          Reading.attempt(() ->
+              LoadReader.fileSystems(
+                  proxmox.call(ApiCall.get(guest.path() + "/agent/get-fsinfo"))));
       if (told instanceof Reading.Unreadable(String why, _)
           && (SILENT.matcher(why).find() || why.contains("No QEMU guest agent"))) {
         return GuestInside.unread(at, SILENT.matcher(why).find() ? SILENT_AGENT : NO_AGENT);
@@ -131,7 +145,8 @@ public final class InsideReader {
     GuestInside probed;
     try {
       String bar = barred.apply(guest);
-      probed = bar == null ? probe(guest, probe, told.orElse(List.of())) : GuestInside.unread(at, bar);
+      probed =
+          bar == null ? probe(guest, probe, told.orElse(List.of())) : GuestInside.unread(at, bar);
     } catch (IOException missing) {
       probed = GuestInside.unread(at, reason(missing));
     }
@@ -141,14 +156,16 @@ public final class InsideReader {
   private GuestInside probe(ObservedGuest guest, InsideProbe probe, List<FileSystemUse> told)
       throws IOException, InterruptedException {
     Instant at = time.now();
-    ProbeAnswer answer = probe.run(shell, new GuestLocation(guest.type(), guest.vmid(), guest.node()), at);
+    ProbeAnswer answer =
+        probe.run(shell, new GuestLocation(guest.type(), guest.vmid(), guest.node()), at);
     boolean container = guest.type() == GuestType.LXC;
     var known =
         new ProbeAnswer.Known(
             container ? OutsideView.started(guest, at) : null,
             disks(guest, told),
             !NetworkCard.of(guest.config()).isEmpty());
-    return answer.inside(probe.parts(), known, container ? Duration.ZERO : ahead(guest, answer, at));
+    return answer.inside(
+        probe.parts(), known, container ? Duration.ZERO : ahead(guest, answer, at));
   }
 
   /** This machine's clock may be the wrong one, so the node decides. */
@@ -161,11 +178,14 @@ public final class InsideReader {
         .orElse(answer.ahead(at));
   }
 
-  private static Map<String, ProbeAnswer.Disk> disks(ObservedGuest guest, List<FileSystemUse> told) {
+  private static Map<String, ProbeAnswer.Disk> disks(
+      ObservedGuest guest, List<FileSystemUse> told) {
     Map<String, ProbeAnswer.Disk> disks = new HashMap<>();
     told.stream()
         .filter(one -> !one.disk().isEmpty())
-        .forEach(one -> disks.put(one.path(), new ProbeAnswer.Disk(OutsideView.text(one.disk()), false, false)));
+        .forEach(one ->
+            disks.put(
+                one.path(), new ProbeAnswer.Disk(OutsideView.text(one.disk()), false, false)));
     if (guest.type() == GuestType.LXC) {
       disks.put("/", new ProbeAnswer.Disk("rootfs", false, false));
       for (GuestDisk disk : GuestDisk.of(guest)) {

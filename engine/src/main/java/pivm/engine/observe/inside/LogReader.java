@@ -28,11 +28,18 @@ public record LogReader(GuestShell shell) {
   public Excerpt read(GuestLocation guest, String name, Duration since, int most)
       throws IOException, InterruptedException {
     GuestShell.Result result =
-        shell.run(guest, InsideProbe.command(LIMIT, List.of("logs", Long.toString(since.toSeconds()), Integer.toString(most), name)));
+        shell.run(
+            guest,
+            InsideProbe.command(
+                LIMIT,
+                List.of("logs", Long.toString(since.toSeconds()), Integer.toString(most), name)));
     List<String> lines =
-        result.output().lines()
+        result
+            .output()
+            .lines()
             .limit(6L * most + 1)
-            .map(line -> ProbeLines.printable(line.substring(0, Math.min(line.length(), LONGEST_LINE))))
+            .map(line ->
+                ProbeLines.printable(line.substring(0, Math.min(line.length(), LONGEST_LINE))))
             .toList();
     String source =
         switch (lines.isEmpty() ? "" : lines.getFirst()) {

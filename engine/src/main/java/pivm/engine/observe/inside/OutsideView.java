@@ -18,8 +18,8 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.observe.AddressReader;
 import pivm.proxmox.ApiCall;
-import pivm.proxmox.Proxmox;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.Proxmox;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
 
@@ -41,7 +41,8 @@ record OutsideView(Proxmox proxmox, ObservedGuest guest, Reading<List<FileSystem
     List<String> mounts = probed.mounts();
     if (!probed.hasRead(Part.FILE_SYSTEMS) && files.isEmpty()) {
       FileSystemUse root = guest.root();
-      List<FileSystemUse> known = vm ? told.orElse(List.of()) : root == null ? List.of() : List.of(root);
+      List<FileSystemUse> known =
+          vm ? told.orElse(List.of()) : root == null ? List.of() : List.of(root);
       files = known.stream().limit(MOST).map(this::fileSystem).toList();
       mounts = files.stream().map(FileSystem::path).toList();
       if (vm && told.isKnown()) {
@@ -52,7 +53,8 @@ record OutsideView(Proxmox proxmox, ObservedGuest guest, Reading<List<FileSystem
     List<Card> cards = network.cards();
     if (asked.contains(Part.ADDRESSES)
         && !probed.hasRead(Part.ADDRESSES)
-        && Reading.attempt(() -> proxmox.call(AddressReader.question(guest))) instanceof Reading.Known(Json answer)) {
+        && Reading.attempt(() -> proxmox.call(AddressReader.question(guest)))
+            instanceof Reading.Known(Json answer)) {
       cards = cards(answer);
       unread.remove(Part.ADDRESSES);
     }
@@ -64,7 +66,15 @@ record OutsideView(Proxmox proxmox, ObservedGuest guest, Reading<List<FileSystem
     Machine machine = probed.machine();
     if (asked.contains(Part.MACHINE) && !probed.hasRead(Part.MACHINE)) {
       Json.Obj system = vm ? agent("get-osinfo") : Json.object().build();
-      machine = new Machine(text(system.text("pretty-name", system.text("name", ""))), started(guest, probed.at()), 0, 0, 0, "", "");
+      machine =
+          new Machine(
+              text(system.text("pretty-name", system.text("name", ""))),
+              started(guest, probed.at()),
+              0,
+              0,
+              0,
+              "",
+              "");
       if ("mswindows".equals(system.text("id"))) {
         unread.replaceAll((_, _) -> InsideReader.WINDOWS);
       }

@@ -1,9 +1,9 @@
 package pivm.engine.plan.edit;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,7 +56,7 @@ public record TextReturn(TextUndo texts) {
       return new DeclaredResources(folder.supposing(Map.of(), Map.of())).isSameAs(declared)
           ? undo.with(new TextReturn(texts).predicted(undo, folder))
           : undo;
-    } catch (IOException | PivmException unreadable) {
+    } catch (IOException | UncheckedIOException | PivmException unreadable) {
       // The edit of the fields reports this, and it must not keep the guests from going back.
       return undo;
     }
@@ -184,10 +184,7 @@ public record TextReturn(TextUndo texts) {
     Set<Integer> guests = ((Request.Undo) undo.request()).guests();
     PlannedFields fields = judge.fields();
     Plan plan = undo.planned().plan();
-    Set<String> open = new HashSet<>();
-    if (result != null) {
-      result.steps().stream().filter(step -> !step.done()).forEach(step -> open.add(step.step()));
-    }
+    Set<String> open = PreparedPlan.unfinished(result);
     FieldSet left =
         fields
             .undecided(plan)

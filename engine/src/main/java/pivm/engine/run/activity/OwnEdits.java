@@ -57,15 +57,14 @@ final class OwnEdits {
     Map<String, List<FieldChange>> fields = run.fields();
     List<ActivityEntry> entries = new ArrayList<>();
     for (Run.StepRecord step : run.steps()) {
-      JournalRecord.Outcome outcome = step.outcome();
       List<FieldChange> changed = fields.getOrDefault(step.step(), List.of());
       // A command that has failed, or whose end is unknown, may have changed as much as any other.
       if (step.operation() instanceof CommandRun command
-          && !step.ended(StepStatus.REFUSED.word())
-          && !step.intents().getLast().at().isBefore(since)) {
+          && step.status() != StepStatus.REFUSED
+          && !step.sent().at().isBefore(since)) {
         entries.add(
             new ActivityEntry(
-                step.intents().getLast().at(),
+                step.sent().at(),
                 user,
                 command.vmid(),
                 name.apply(command.vmid()),
@@ -73,29 +72,20 @@ final class OwnEdits {
                 step.hasFailed(),
                 run.id()));
       }
-      if (outcome == null
-          || !outcome.result().equals("done")
-          || outcome.at().isBefore(since)
-          || step.intents().isEmpty()) {
+      if (!step.wasSent() || !step.done() || step.at().isBefore(since)) {
         continue;
       }
-      Operation operation = step.intents().getLast().operation();
+      Operation operation = step.sent().operation();
       if (operation instanceof Work work && isListed(work)) {
         String subject = work.vmid() > 0 ? name.apply(work.vmid()) : work.subject();
         entries.add(
             new ActivityEntry(
-                outcome.at(),
-                user,
-                work.vmid(),
-                subject,
-                work.description().done(),
-                false,
-                run.id()));
+                step.at(), user, work.vmid(), subject, work.description().done(), false, run.id()));
       }
       if (operation instanceof Operation.Backup backup) {
         entries.add(
             new ActivityEntry(
-                step.intents().getLast().at().truncatedTo(ChronoUnit.SECONDS),
+                step.sent().at().truncatedTo(ChronoUnit.SECONDS),
                 user,
                 backup.vmid(),
                 name.apply(backup.vmid()).replaceFirst("^\\S+", backup.type().manifestName()),
@@ -115,13 +105,7 @@ final class OwnEdits {
           changed.stream().map(FieldChange::sentence).collect(Collectors.joining("; "));
       entries.add(
           new ActivityEntry(
-              outcome.at(),
-              user,
-              call.vmid(),
-              name.apply(call.vmid()),
-              description,
-              false,
-              run.id()));
+              step.at(), user, call.vmid(), name.apply(call.vmid()), description, false, run.id()));
     }
     return entries;
   }

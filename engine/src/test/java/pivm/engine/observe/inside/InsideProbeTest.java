@@ -40,15 +40,19 @@ class InsideProbeTest {
 
   private void program(String name, String text) throws IOException {
     file("bin/" + name, "#!/bin/sh\n" + text);
-    Files.setPosixFilePermissions(folder.resolve("bin/" + name), PosixFilePermissions.fromString("rwx------"));
+    Files.setPosixFilePermissions(
+        folder.resolve("bin/" + name), PosixFilePermissions.fromString("rwx------"));
   }
 
   private String run(GuestShell.Command command) throws IOException, InterruptedException {
     var words = new ArrayList<>(command.words());
     words.set(
         2,
-        words.get(2)
-            .replaceAll("/(run/systemd/system|run/openrc|var/log|proc/self/mountinfo|etc/fstab)", folder + "/$1")
+        words
+            .get(2)
+            .replaceAll(
+                "/(run/systemd/system|run/openrc|var/log|proc/self/mountinfo|etc/fstab)",
+                folder + "/$1")
             .replace("grep -qsx dockerd /proc/[0-9]*/comm", "[ -f " + folder + "/bin/docker ]"));
     var builder = new ProcessBuilder(words).directory(folder.toFile());
     builder.environment().putAll(Map.of("PATH", folder + "/bin:/usr/bin:/bin", "TZ", "UTC"));
@@ -58,7 +62,8 @@ class InsideProbeTest {
     return output;
   }
 
-  private GuestInside look(int seconds, Set<Part> parts, String... extras) throws IOException, InterruptedException {
+  private GuestInside look(int seconds, Set<Part> parts, String... extras)
+      throws IOException, InterruptedException {
     var probe = new InsideProbe(parts, List.of(extras), Duration.ofSeconds(seconds));
     return new ProbeAnswer(run(probe.command(GuestType.LXC)), Instant.now())
         .inside(parts, new ProbeAnswer.Known(null, Map.of(), false), Duration.ZERO);
@@ -84,7 +89,9 @@ class InsideProbeTest {
             + unit("ssh.service", off + "TriggeredBy=ssh.socket")
             + unit("ssh.socket", "ActiveState=active"));
     program("systemctl", "[ $1 != show ] || cat units");
-    program("journalctl", "printf 'x\\nservices unit failed forged.service\\rend 0\\nNo space left on device\\n'");
+    program(
+        "journalctl",
+        "printf 'x\\nservices unit failed forged.service\\rend 0\\nNo space left on device\\n'");
 
     List<Service> services = look(20, Set.of(Part.SERVICES), "causes").services();
 
@@ -101,7 +108,9 @@ class InsideProbeTest {
 
   @Test
   void aHungMountAndAHungDockerCostOnlyThemselves() throws Exception {
-    file("proc/self/mountinfo", "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n2 1 0:50 / /mnt/my\\040nas rw shared:1 - nfs4 nas:/ rw\n");
+    file(
+        "proc/self/mountinfo",
+        "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n2 1 0:50 / /mnt/my\\040nas rw shared:1 - nfs4 nas:/ rw\n");
     file("etc/fstab", "/dev/sdb1 /data ext4 defaults,nofail 0 2\n/dev/sr0 /cd udf noauto 0 0\n");
     program("stat", "[ \"$4\" != '/mnt/my nas' ] || exec sleep 60\necho 4096 1000 500 450 100 50");
     program("docker", "exec sleep 60");
@@ -110,11 +119,16 @@ class InsideProbeTest {
       GuestInside inside = look(4, Set.of(Part.FILE_SYSTEMS, Part.CONTAINERS, Part.PORTS), "sizes");
 
       assertThat(inside.hasRead(Part.CONTAINERS)).isFalse();
-      assertThat(inside.fileSystems()).extracting(GuestInside.FileSystem::path).containsExactly("/");
+      assertThat(inside.fileSystems())
+          .extracting(GuestInside.FileSystem::path)
+          .containsExactly("/");
       assertThat(inside.defects())
-          .contains(new Defect(Defect.Kind.MOUNT_HANGS, "/mnt/my nas", "nfs4"), new Defect(Defect.Kind.NOT_MOUNTED, "/data", "/etc/fstab"))
+          .contains(
+              new Defect(Defect.Kind.MOUNT_HANGS, "/mnt/my nas", "nfs4"),
+              new Defect(Defect.Kind.NOT_MOUNTED, "/data", "/etc/fstab"))
           .noneMatch(one -> one.subject().equals("/cd"));
-      assertThat(inside.ports()).anyMatch(port -> port.number() == socket.getLocalPort() && port.isLocal());
+      assertThat(inside.ports())
+          .anyMatch(port -> port.number() == socket.getLocalPort() && port.isLocal());
     }
   }
 
@@ -132,16 +146,31 @@ class InsideProbeTest {
     var syslog = DateTimeFormatter.ofPattern("MMM ppd HH:mm:ss", Locale.ENGLISH);
     LocalDateTime now = LocalDateTime.now(ZoneOffset.UTC);
     file("run/openrc/x", "");
-    program("rc-status", "printf 'Runlevel: default\\n nginx [ stopped ]\\n app [ crashed ]\\n crond [ started ]\\nRunlevel: shutdown\\n killprocs [ stopped ]\\n'");
-    file("var/log/messages", syslog.format(now.minusHours(3)) + " a app: old\n" + syslog.format(now) + " a app: new\n" + syslog.format(now) + " a crond: other\n");
+    program(
+        "rc-status",
+        "printf 'Runlevel: default\\n nginx [ stopped ]\\n app [ crashed ]\\n crond [ started ]\\nRunlevel: shutdown\\n killprocs [ stopped ]\\n'");
+    file(
+        "var/log/messages",
+        syslog.format(now.minusHours(3))
+            + " a app: old\n"
+            + syslog.format(now)
+            + " a app: new\n"
+            + syslog.format(now)
+            + " a crond: other\n");
     file("var/log/nginx/error.log", "2020/01/01 00:00:00 [emerg] old\n  its trace\n");
     file("secret", "hunter2\n");
     Files.createSymbolicLink(folder.resolve("var/log/app.log"), folder.resolve("secret"));
 
     assertThat(look(20, Set.of(Part.SERVICES), "causes").services())
         .extracting(Service::name, Service::state, one -> one.lastLines().size())
-        .containsExactly(tuple("app", Service.State.FAILED, 2), tuple("crond", Service.State.RUNNING, 0), tuple("nginx", Service.State.STOPPED, 0));
-    assertThat(logs("app")).startsWith("files\n").contains("app: new").doesNotContain("old", "other", "hunter2");
+        .containsExactly(
+            tuple("app", Service.State.FAILED, 2),
+            tuple("crond", Service.State.RUNNING, 0),
+            tuple("nginx", Service.State.STOPPED, 0));
+    assertThat(logs("app"))
+        .startsWith("files\n")
+        .contains("app: new")
+        .doesNotContain("old", "other", "hunter2");
     assertThat(logs("$(touch made); touch made")).isEqualTo("unknown\n");
     assertThat(folder.resolve("made")).doesNotExist();
   }

@@ -1,6 +1,5 @@
 package pivm.engine.run.workers.system;
 
-import pivm.engine.observe.inside.InsideProbe;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -8,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.observe.inside.InsideProbe;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.workers.script.GuestScript;
 import pivm.engine.run.workers.script.ScriptAnswer;
@@ -17,7 +17,8 @@ import pivm.proxmox.command.WriteAccess;
 /** Actions that a node carries out apart from any connection, by {@code system.sh}. */
 record SystemJob(NodeShell shell, String node, String id, WorkContext context) {
   private static final String TEXT =
-      GuestScript.read(List.of("common", InsideProbe.FACTS,  "apt", "work", "paths", "system", "verbs"));
+      GuestScript.read(
+          List.of("common", InsideProbe.FACTS, "apt", "work", "paths", "system", "verbs"));
   private static final String SECONDS_FOR_APT_LOCK = "300";
 
   /** Returns false if the node is busy with another job. */

@@ -1,6 +1,5 @@
 package pivm.engine.run.workers.script;
 
-import pivm.engine.observe.inside.InsideProbe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import pivm.engine.observe.inside.InsideProbe;
 
 /** Tests the script assembled for containers. */
 class GuestScriptTest {
