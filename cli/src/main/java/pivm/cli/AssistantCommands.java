@@ -67,6 +67,8 @@ final class AssistantCommands {
           "uninstall",
           "kit renew",
           "guest console",
+          "guest enter",
+          "guest cp",
           "guest forget",
           "guest identify",
           "network confirm",

@@ -67,7 +67,7 @@ class GuessedCommandsTest {
       textBlock =
           """
           backup web-1 | pivm guest backup web-1
-          guest exec web-1 ls | pivm guest console GUEST
+          guest exec web-1 ls | put -- between the guests and the command
           guest update web-1 | pivm update containers
           cordon pve-1 | pivm node maintenance NODE
           masquerade | on your router

@@ -1,25 +1,29 @@
 package pivm.cli.guests;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
+import pivm.cli.terminal.GuestExit;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.ConnectionQuery;
 import pivm.engine.answers.GuestQuery;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.connect.ConfiguredEndpoints;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.orders.Manager;
+import pivm.engine.orders.inside.GuestTerminal;
+import pivm.engine.orders.inside.GuestTerminal.End;
 import pivm.proxmox.GuestType;
 
 /**
- * {@code pivm guest console}: opens the guest's console when run on the guest's node, and otherwise
- * shows how to reach the console.
+ * {@code pivm guest enter} and {@code pivm guest console}: a container's root shell, or a VM's
+ * serial console.
+ *
+ * @param orLink true if the address of the console in Proxmox's web interface is enough
  */
-public final class ConsoleCommand implements Command {
+public record ConsoleCommand(boolean orLink) implements Command {
 
   @Override
   public void declare(CommandOptions options) {
@@ -27,32 +31,48 @@ public final class ConsoleCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    int vmid;
-    ObservedGuest guest;
-    String node;
+  public ExitCode run(CommandCall call) throws InterruptedException {
     try (Manager manager = call.manager()) {
-      vmid = manager.guest(call.parsed().parameters().getFirst());
-      guest = manager.ask(new GuestQuery(vmid, manager.ask(InventoryQuery.OUTLINE))).guest();
-      node = manager.ask(new ConnectionQuery()).node();
+      int vmid = manager.guest(call.parsed().parameters().getFirst());
+      Inventory seen = manager.ask(InventoryQuery.of(List.of(vmid)));
+      ObservedGuest guest = manager.ask(new GuestQuery(vmid, seen)).guest();
+      End end =
+          call.shell().terminal().in()
+              ? manager.ask(new GuestTerminal(guest, seen))
+              : new End.Closed(
+                  "there is no terminal",
+                  "For a script: pivm guest exec " + vmid + " --yes -- sh <FILE");
+      return switch (end) {
+        case End.Left(int code) when orLink -> code == 0 ? ExitCode.DONE : ExitCode.FAILED;
+        case End.Left(int code) -> throw new GuestExit(code);
+        case End.Closed closed -> otherWays(call, guest, closed);
+      };
     }
-    if (guest.node().equals(node) && call.shell().terminal().in()) {
-      List<String> command =
-          guest.type() == GuestType.QEMU
-              ? List.of("qm", "terminal", Integer.toString(vmid))
-              : List.of("pct", "enter", Integer.toString(vmid));
-      return new ProcessBuilder(command).inheritIO().start().waitFor() == 0
-          ? ExitCode.DONE
-          : ExitCode.FAILED;
-    }
+  }
+
+  private ExitCode otherWays(CommandCall call, ObservedGuest guest, End.Closed closed) {
+    Optional<String> link = link(call, guest);
     boolean vm = guest.type() == GuestType.QEMU;
-    link(call, guest).ifPresent(call.output()::line);
+    if (!orLink || call.shell().terminal().in()) {
+      call.printReason(
+          "pivm: " + guest.subject() + " can't be entered from here: " + closed.reason() + ".");
+      if (!closed.remedy().isEmpty()) {
+        call.printProgress(closed.remedy());
+      }
+    }
+    if (!orLink) {
+      if (guest.running()) {
+        link.ifPresent(address -> call.printProgress("Its screen is in Proxmox: " + address));
+      }
+      return ExitCode.FAILED;
+    }
+    link.ifPresent(call.output()::line);
     call.printProgress(
         "Open that address, or run this on "
             + guest.node()
             + ": "
             + (vm ? "qm terminal " : "pct enter ")
-            + vmid);
+            + guest.vmid());
     return ExitCode.DONE;
   }
 

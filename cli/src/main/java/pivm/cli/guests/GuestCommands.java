@@ -171,11 +171,26 @@ public final class GuestCommands {
             "pivm guest exec tag:web --script rotate-key.sh --one-by-one",
             "stop at the first guest where it fails or breaks something"),
         CommandEntry.of(
+            "guest enter",
+            "open a root shell in a container, or a VM's serial console",
+            "Works as root on any node, or over ssh, even if the guest has no network. PIVM takes no snapshot, and records nothing.",
+            () -> new ConsoleCommand(false),
+            "pivm guest enter wiki",
+            "exit leaves a container, and Ctrl-O a VM"),
+        CommandEntry.of(
+            "guest cp",
+            "copy a file out of guests, or into them",
+            "Checks the checksum, and replaces the file in one step; it keeps its owner and mode. Writing shows the difference, and takes a snapshot first.",
+            GuestCopyCommand::new,
+            "pivm guest cp wiki:/etc/nginx/nginx.conf .",
+            "to this folder",
+            "pivm guest cp ./motd tag:web:/etc/motd",
+            "to each guest with that tag"),
+        CommandEntry.of(
             "guest console",
-            "open a guest's console",
-            "Opens the console when run on the guest's node. Elsewhere, it prints the address of the console in"
-                + " Proxmox's web interface.",
-            ConsoleCommand::new,
+            "open a guest's console, or print its address",
+            "Does what pivm guest enter does. Where that is impossible, it prints the address of the console in Proxmox's web interface.",
+            () -> new ConsoleCommand(true),
             "pivm guest console 210",
             "log in even if the guest has no network"),
         CommandEntry.of(

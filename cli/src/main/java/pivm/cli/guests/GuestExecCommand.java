@@ -56,7 +56,7 @@ public final class GuestExecCommand implements Command {
   }
 
   /** A tag has the output of several guests even on a day when only one has it. */
-  private static boolean namesOne(List<String> words) {
+  static boolean namesOne(List<String> words) {
     return words.size() == 1
         && switch (GuestSelector.of(words.getFirst())) {
           case GuestSelector.Vmid _ -> true;

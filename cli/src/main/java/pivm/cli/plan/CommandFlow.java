@@ -68,6 +68,7 @@ public final class CommandFlow implements ApplyClient, CommandClient {
 
   private boolean hasStreams() {
     return attached
+        && !CommandPrinter.writesFile(request)
         && !call.output().json()
         && !(manager.caller().actor() instanceof Actor.Assistant);
   }

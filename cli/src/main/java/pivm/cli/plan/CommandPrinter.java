@@ -32,6 +32,7 @@ final class CommandPrinter {
   private final CommandCall call;
   private final ApplyOutcome outcome;
   private final CommandOutcome commands;
+  private final boolean writesFile;
 
   CommandPrinter(
       CommandCall call,
@@ -40,7 +41,14 @@ final class CommandPrinter {
       Map<Integer, CommandResult> received) {
     this.call = call;
     this.outcome = outcome;
+    this.writesFile = writesFile(request);
     this.commands = CommandOutcome.of(request.vmids(), outcome, received);
+  }
+
+  /** True if the command is PIVM's own, whose exit code only says whether it has worked. */
+  static boolean writesFile(Request request) {
+    var action = request.commanding();
+    return action != null && action.command().file() != null;
   }
 
   /** Adds what the command's own output doesn't tell, and returns the exit code. */
@@ -116,7 +124,14 @@ final class CommandPrinter {
     String names = alike.stream().map(this::name).collect(Collectors.joining(", "));
     String guests =
         alike.size() == 1 ? names : CountedNouns.of(alike.size(), "guest") + " (" + names + ")";
-    call.output().line(guests + ": " + PrintableText.line(first.sentence()));
+    String sentence =
+        writesFile
+            ? first
+                .sentence()
+                .replaceFirst("^exit code 0", "written")
+                .replaceFirst("^exit code \\d+", "not written")
+            : first.sentence();
+    call.output().line(guests + ": " + PrintableText.line(sentence));
     quote(first.output());
     if (!first.errors().isEmpty()) {
       call.output().line("  errors:");

@@ -183,6 +183,11 @@ public final class SshNodes implements NodeShell {
     return shell().runAnew(node, task);
   }
 
+  @Override
+  public int interact(String node, List<String> command) throws IOException, InterruptedException {
+    return shell().interact(node, command);
+  }
+
   /** See {@link SshShell#route}. */
   public String route(String node) throws IOException, InterruptedException {
     return shell().route(node);

@@ -46,7 +46,7 @@ final class RootFiles {
     prepared.planned().plan().steps().forEach(files::read);
     Optional.ofNullable(prepared.request().commanding())
         .map(GuestActionPlanner.Commanding::command)
-        .ifPresent(command -> files.contents.put(command.digest(), command.bytes()));
+        .ifPresent(command -> files.contents.put(command.digest(), command.forApproval()));
     return files.contents.isEmpty()
         ? prepared
         : prepared.with(prepared.planned().withTexts(files.contents));

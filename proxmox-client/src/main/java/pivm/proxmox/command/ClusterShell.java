@@ -34,6 +34,15 @@ record ClusterShell(String local, Path pmxcfs, @Nullable Path folder) implements
             here(sshCommand(node, task.command())), task.needing(null), in, out, err);
   }
 
+  @Override
+  public int interact(String node, List<String> command) throws IOException, InterruptedException {
+    if (folder != null) {
+      return NodeShell.super.interact(node, command);
+    }
+    return RunningCommand.onTerminal(
+        node.equals(local) ? command : sshCommand(node, command, "-t", "-o", "LogLevel=ERROR"));
+  }
+
   private List<String> here(List<String> command) {
     List<String> line = new ArrayList<>(command);
     Path own = folder == null ? null : folder.resolve(command.getFirst());
@@ -43,7 +52,8 @@ record ClusterShell(String local, Path pmxcfs, @Nullable Path folder) implements
     return line;
   }
 
-  private List<String> sshCommand(String node, List<String> command) throws IOException {
+  private List<String> sshCommand(String node, List<String> command, String... options)
+      throws IOException {
     String address = address(node);
     if (address == null) {
       throw new Missing("no shell on " + node + ": its address is unknown");
@@ -55,6 +65,7 @@ record ClusterShell(String local, Path pmxcfs, @Nullable Path folder) implements
     if (Files.isRegularFile(known)) {
       line.addAll(List.of("-o", "UserKnownHostsFile=" + known, "-o", "GlobalKnownHostsFile=none"));
     }
+    line.addAll(List.of(options));
     line.add("root@" + address);
     line.add("--");
     // Quote the arguments, because the remote shell splits the command line into words again.

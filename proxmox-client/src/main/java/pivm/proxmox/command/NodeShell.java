@@ -46,6 +46,15 @@ public interface NodeShell {
         lines, CommandText.USUAL, (out, err) -> stream(node, task, null, out, err));
   }
 
+  /**
+   * Runs a command as root with this process's terminal, and returns its exit code.
+   *
+   * @throws IOException if it can't be run; the message is a sentence fragment
+   */
+  default int interact(String node, List<String> command) throws IOException, InterruptedException {
+    throw new Missing(node + " has no terminal for PIVM");
+  }
+
   /** True if ssh's last words say that it never logged in, so that no command has begun. */
   static boolean isFailedLogin(String lastLine) {
     return lastLine.matches(

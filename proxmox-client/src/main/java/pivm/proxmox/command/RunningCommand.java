@@ -90,6 +90,16 @@ final class RunningCommand {
         .finish(task, null, new Flow(output, out), new Flow(errors, err));
   }
 
+  /** Runs a command in this process's session, with its streams. */
+  static int onTerminal(List<String> command) throws IOException, InterruptedException {
+    Process process = new ProcessBuilder(command).inheritIO().start();
+    try {
+      return process.waitFor();
+    } finally {
+      process.destroy();
+    }
+  }
+
   private static @Nullable CommandUnit unit(Task task) {
     WriteAccess access = task.access();
     return access != null && ServiceSandbox.confinesThisProcess() ? new CommandUnit(access) : null;

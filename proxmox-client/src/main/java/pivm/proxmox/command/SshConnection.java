@@ -241,6 +241,23 @@ final class SshConnection implements AutoCloseable {
         "sshd on " + identity.node() + " refuses a second session; raise its MaxSessions");
   }
 
+  /** The command's words must have no line ends. */
+  int interact(List<String> command) throws IOException, InterruptedException {
+    sessions.acquire();
+    try {
+      return RunningCommand.onTerminal(
+          client(
+              "-t",
+              "-o",
+              "LogLevel=ERROR",
+              "node",
+              settings.asRoot(
+                  Stream.concat(Stream.of("env", "LC_ALL=C.UTF-8"), command.stream()).toList())));
+    } finally {
+      endSession(false);
+    }
+  }
+
   private static String onOneLine(String word) {
     return word.replace("\\", "\\\\").replace("\n", "\\n");
   }

@@ -74,6 +74,11 @@ public final class SshShell implements NodeShell, AutoCloseable {
     return to(node).run(task.needing(null), in, out, err);
   }
 
+  @Override
+  public int interact(String node, List<String> command) throws IOException, InterruptedException {
+    return to(node).interact(command);
+  }
+
   /** A shared login outlives a lock-out, so this logs in anew, on the same route. */
   @Override
   public Result runAnew(String node, Task task) throws IOException, InterruptedException {

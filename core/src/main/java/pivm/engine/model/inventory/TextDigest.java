@@ -43,7 +43,8 @@ public final class TextDigest {
     return HexFormat.of().formatHex(sha256().digest(content), 0, bytes);
   }
 
-  private static MessageDigest sha256() {
+  /** For content that is too large to hold. */
+  public static MessageDigest sha256() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException absent) {

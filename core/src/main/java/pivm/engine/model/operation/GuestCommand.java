@@ -107,6 +107,11 @@ public record GuestCommand(
     return text().getBytes(StandardCharsets.UTF_8);
   }
 
+  /** Returns what an approver reads. A title says more than the script of PIVM's that it names. */
+  public byte[] forApproval() {
+    return title == null ? bytes() : title.getBytes(StandardCharsets.UTF_8);
+  }
+
   /** Identifies the {@link #text}. */
   public String digest() {
     return TextDigest.of(bytes(), 16);

@@ -32,10 +32,18 @@ public final class GuestShell {
 
   static final String SH = "/bin/sh";
 
+  /** Starts root's own shell, as a login would. */
+  private static final String ROOTS_SHELL =
+      "; SHELL=$(sed -n 's/^root:.*://p' /etc/passwd 2>/dev/null);"
+          + " case $SHELL in */*sh) [ -x \"$SHELL\" ] ;; *) false ;; esac || SHELL=/bin/sh;"
+          + " export SHELL; exec \"$SHELL\" -l";
+
+  private final NodeShell nodes;
   private final ContainerAttach containers;
   private final AgentExec vms;
 
   public GuestShell(Proxmox proxmox, NodeShell nodes, TimeSource time) {
+    this.nodes = nodes;
     this.containers = new ContainerAttach(nodes);
     this.vms = new AgentExec(proxmox, nodes, time);
   }
@@ -212,6 +220,33 @@ public final class GuestShell {
       case LXC -> containers.run(guest, command, input, out, err);
       case QEMU -> vms.run(guest, command, input, out, err);
     };
+  }
+
+  /**
+   * Gives this process's terminal to root's shell in a container, or to a VM's serial console, and
+   * returns the exit code. The container gets a terminal of its own, which lxc-attach relays.
+   *
+   * @param terminal the kind of terminal, as in TERM
+   */
+  public int enter(GuestLocation guest, String terminal) throws IOException, InterruptedException {
+    String vmid = Integer.toString(guest.vmid());
+    return nodes.interact(
+        guest.node(),
+        switch (guest.type()) {
+          case LXC ->
+              List.of(
+                  "lxc-attach",
+                  "-n",
+                  vmid,
+                  "--clear-env",
+                  "-v",
+                  "TERM=" + terminal.replaceAll("[^\\w.+-]", ""),
+                  "--",
+                  SH,
+                  "-c",
+                  LOGIN + ROOTS_SHELL);
+          case QEMU -> List.of("/usr/sbin/qm", "terminal", vmid);
+        });
   }
 
   /**

@@ -187,6 +187,10 @@ public record FileDiffs(ClusterSession manager, PlanningResult planned, Actor re
 
   /** A build server sets {@code CI}, and others read its logs, as in a pull request. */
   private boolean isForPerson() {
+    return isForPerson(reader, manager);
+  }
+
+  public static boolean isForPerson(Actor reader, ClusterSession manager) {
     return reader instanceof Actor.Human
         && List.of("", "false", "0")
             .contains(manager.workspace().environment().getOrDefault("CI", ""));

@@ -10,12 +10,12 @@ import java.util.stream.Stream;
  * Compares two texts line by line. A moved line is shown at both its old and its new position, so
  * that an approval covers every change.
  */
-final class LineDiff {
+public final class LineDiff {
   private static final int MOST_CHANGES = 5_000;
   private static final int MOST_STEPS = 500_000_000;
 
   /** Returns {@code - …} for each removed line and {@code + …} for each added one. */
-  static List<String> of(List<String> old, List<String> fresh) {
+  public static List<String> of(List<String> old, List<String> fresh) {
     int shorter = Math.min(old.size(), fresh.size());
     int head = 0;
     while (head < shorter && old.get(head).equals(fresh.get(head))) {

@@ -13,6 +13,7 @@ import pivm.simulator.json.Doc;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.FileSystem;
 import pivm.simulator.state.Guest;
+import pivm.simulator.state.GuestFile;
 
 /** {@code …/agent}: the functions of the QEMU guest agent. */
 final class AgentApi {
@@ -47,6 +48,10 @@ final class AgentApi {
 
   private static Doc readFile(Call call) {
     reachable(call);
+    GuestFile file = QemuApi.guest(call).system().files().get(call.need("file"));
+    if (file != null) {
+      return new Doc().put("content", file.content()).put("bytes-read", file.content().length());
+    }
     throw ApiError.die(
         "Agent error: failed to open file '"
             + call.need("file")
