@@ -41,7 +41,6 @@ import pivm.engine.report.GuestAspect;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.LoadJson;
 import pivm.engine.report.LoadText;
-import pivm.engine.report.TroubleText;
 import pivm.engine.report.plan.DiskGrowth;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.run.display.CompletedWork;
@@ -68,8 +67,8 @@ record GuestTools(ToolContext context, Visibility reader) {
     var parts = EnumSet.of(Part.AGAIN, Part.LOAD);
     if (part.equals("config")) {
       parts.add(Part.RAW_LINES);
-    } else if (!part.matches("preflight|history")) {
-      parts.addAll(List.of(Part.TROUBLES, Part.ADDRESSES, Part.SNAPSHOTS, Part.BACKUPS));
+    } else if (!part.matches("preflight|history|inside")) {
+      parts.addAll(List.of(Part.ADDRESSES, Part.SNAPSHOTS, Part.BACKUPS));
     }
     GuestDetails details =
         context.manager().ask(new GuestQuery(vmid, context.seen(), parts), reader);
@@ -103,10 +102,9 @@ record GuestTools(ToolContext context, Visibility reader) {
       }
       case "preflight" -> lines.addAll(preflight(vmid));
       case "history" -> lines.addAll(history(vmid));
+      case "inside" -> lines.addAll(new InsideText(context, reader).look(vmid, true));
       default -> {
-        new TroubleText(context.dates())
-            .of(guest, details.troubles(), StatusTool::next)
-            .forEach(line -> lines.add(UntrustedText.sentence(line, context.seen())));
+        lines.addAll(new InsideText(context, reader).look(vmid, false));
         lines.addAll(load(guest, load, text));
         lines.addAll(summary(details, report));
       }

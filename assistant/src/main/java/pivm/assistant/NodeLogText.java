@@ -15,29 +15,24 @@ import pivm.engine.orders.assistant.UserRights;
 /** Reads a node's log for {@code read_untrusted}, whose id is {@code NODE FILTER=VALUE…}. */
 record NodeLogText(ToolContext context, UserRights user) {
   private static final int MOST_LINES = 200;
+  private static final String NEXT_FILTER = "[\\s,]+(?=[a-z_]+=)";
   private static final List<String> FILTERS = List.of("unit", "find", "since", "until", "boot");
   private static final String USAGE =
       "After the node, id takes unit=SERVICE (or kernel), find=WORD|WORD, since= and until= (2h,"
           + " 2026-12-17 03:15), and boot=previous.";
 
   UntrustedTool.Found read(String id) throws InterruptedException {
-    String[] words = id.strip().split("[\\s,]+(?=[a-z_]+=)", -1);
-    if (words[0].matches("|.*[\\s=].*")) {
+    String node = id.strip().split(NEXT_FILTER, 2)[0];
+    if (node.matches("|.*[\\s=].*")) {
       throw new PivmException(ExitCode.WRONG_USAGE, "id begins with a node. " + USAGE);
     }
-    Map<String, String> filters = new HashMap<>();
-    for (String word : List.of(words).subList(1, words.length)) {
-      String[] sides = word.split("=", 2);
-      String value = sides[1].strip().replaceAll("^([\"'])(.*)\\1$", "$2");
-      if (!FILTERS.contains(sides[0])
-          || filters.put(sides[0], value) != null
-          || (sides[0].equals("boot") && !value.matches("previous|-1"))) {
-        throw new PivmException(ExitCode.WRONG_USAGE, USAGE);
-      }
+    Map<String, String> filters = filters(id.strip().substring(node.length()), FILTERS, USAGE);
+    if (!filters.getOrDefault("boot", "previous").matches("previous|-1")) {
+      throw new PivmException(ExitCode.WRONG_USAGE, USAGE);
     }
     var filter =
         new NodeLog.Query(
-            words[0],
+            node,
             filters.getOrDefault("unit", ""),
             filters.getOrDefault("find", ""),
             filters.getOrDefault("since", ""),
@@ -58,6 +53,22 @@ record NodeLogText(ToolContext context, UserRights user) {
       notes.add("For the cause, add find=reboot|power|watchdog|panic|out of memory|error");
     }
     return new UntrustedTool.Found(String.join("\n", folded(log.lines().reversed())), notes);
+  }
+
+  /** Reads the {@code FILTER=VALUE} pairs in the rest of an id. */
+  static Map<String, String> filters(String rest, List<String> known, String usage) {
+    Map<String, String> filters = new HashMap<>();
+    for (String word : rest.split(NEXT_FILTER, -1)) {
+      String[] sides = word.split("=", 2);
+      if (!word.isEmpty()
+          && (sides.length < 2
+              || !known.contains(sides[0])
+              || filters.put(sides[0], sides[1].strip().replaceAll("^([\"'])(.*)\\1$", "$2"))
+                  != null)) {
+        throw new PivmException(ExitCode.WRONG_USAGE, usage);
+      }
+    }
+    return filters;
   }
 
   /** Keeps the first and last of the lines in a row that only differ in their times. */
@@ -83,6 +94,6 @@ record NodeLogText(ToolContext context, UserRights user) {
   }
 
   private static String message(String line) {
-    return line.replaceFirst("^\\w{3} +\\d+ [\\d:]{8} ", "");
+    return line.replaceFirst("^(\\w{3} +\\d+ [\\d:]{8}|\\d{4}-\\S+) ", "");
   }
 }

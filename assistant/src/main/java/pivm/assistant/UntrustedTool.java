@@ -13,6 +13,7 @@ import pivm.engine.answers.FollowsGit;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.cluster.TaskReport;
 import pivm.engine.answers.records.RunQueries;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.DeclaredContent;
@@ -60,9 +61,11 @@ record UntrustedTool(ToolContext context, ManagerCaller caller, UserRights user)
     }
     Found found =
         switch (source) {
-          // These two refuse in PIVM's own words, so nothing has been read then.
+          // These three refuse in PIVM's own words, so nothing has been read then.
           case "file" -> recorded(files.read(id));
           case "node_log" -> recorded(new NodeLogText(context, user).read(id));
+          case "guest_log" ->
+              recorded(new InsideText(context, new Visibility(user.rights())).log(id));
           case "description" -> recordedFirst(() -> description(id));
           case "task_log" -> recordedFirst(() -> log(id));
           case "output" -> recordedFirst(() -> output(id));

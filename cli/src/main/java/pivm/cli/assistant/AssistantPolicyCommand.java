@@ -55,7 +55,9 @@ public record AssistantPolicyCommand(Verb verb) implements Command {
               "--per-hour",
               "N",
               "how many plans assistants may apply per hour without approval (default 20)")
-          .flag("--everywhere", "remove all these limits");
+          .flag("--everywhere", "remove all these limits")
+          .flag("--guest-logs", "let assistants read the logs in guests, with secrets masked")
+          .flag("--no-guest-logs", "take that back (default)");
     }
     options.dryRun().connection();
   }
@@ -108,14 +110,20 @@ public record AssistantPolicyCommand(Verb verb) implements Command {
   private static void allow(CommandCall call, List<String> words) {
     Mode mode = words.isEmpty() ? null : mode(call, words.getFirst());
     boolean limits = LIMITS.stream().anyMatch(call.parsed()::has);
-    if (mode == null && !limits) {
+    boolean logs = call.parsed().has("--guest-logs");
+    boolean noLogs = call.parsed().has("--no-guest-logs");
+    if (logs && noLogs) {
+      throw call.parsed().usage("use either --guest-logs or --no-guest-logs");
+    }
+    if (mode == null && !limits && !logs && !noLogs) {
       return;
     }
     Actors.needPerson(call, "change what assistants may do");
     ClusterRecords records = ReadOnlyStore.of(call).records();
     AssistantLimits changed =
         limits ? limits(call, records.ask(AssistantPolicy.STORED).limits()) : null;
-    records.carryOut(new PolicyChange(mode, changed, mode == null ? null : false));
+    records.carryOut(
+        new PolicyChange(mode, changed, mode == null ? null : false, (logs || noLogs) ? logs : null));
   }
 
   /**
@@ -168,6 +176,9 @@ public record AssistantPolicyCommand(Verb verb) implements Command {
     if (policy.mode() == Mode.OPERATE) {
       call.output()
           .line("At most " + limits.perHour() + " plans an hour are applied without approval.");
+    }
+    if (policy.guestLogs()) {
+      call.output().line("They may read the logs in guests, with secrets masked.");
     }
     if (policy.hasRead()) {
       call.output()

@@ -66,11 +66,6 @@ public record GuestDetails(
   /** Leaves out what Proxmox would refuse to somebody who may see the guest. */
   public GuestDetails seenBy(Visibility viewer) {
     AccessRights rights = viewer.rights();
-    String path = "/vms/" + guest.vmid();
-    boolean files =
-        guest.type() == GuestType.LXC
-            || rights.has(path, "VM.GuestAgent.Audit")
-            || rights.has(path, "VM.GuestAgent.Unrestricted");
     return new GuestDetails(
         guest,
         stored,
@@ -79,7 +74,7 @@ public record GuestDetails(
         new GuestLoad(
             load.series(),
             load.maxMemory(),
-            files ? load.fileSystems() : List.of(),
+            viewer.seesFileSystems(guest) ? load.fileSystems() : List.of(),
             rights.has("/nodes/" + guest.node(), "Sys.Audit") ? load.node() : null,
             load.unread()),
         week,

@@ -56,7 +56,7 @@ class AssistantDocumentsTest {
                 + "\"nodes\":[\"pve-1\"],\"kinds\":[\"guest\",\"image\"],\"perHour\":5},"
                 + "\"stopped\":true}");
     assertThat(AssistantPolicy.of(store))
-        .isEqualTo(new AssistantPolicy(AssistantPolicy.Mode.OPERATE, true, false, limits));
+        .isEqualTo(new AssistantPolicy(AssistantPolicy.Mode.OPERATE, true, false, limits, false));
   }
 
   @Test
@@ -64,7 +64,7 @@ class AssistantDocumentsTest {
     assertThat(AssistantPolicy.of(store))
         .isEqualTo(
             new AssistantPolicy(
-                AssistantPolicy.Mode.PROPOSE, false, false, AssistantLimits.none()));
+                AssistantPolicy.Mode.PROPOSE, false, false, AssistantLimits.none(), false));
     put("assistant", "{\"mode\":\"reign\",\"limits\":{\"nodes\":[\"pve-1\"]}}");
     AssistantPolicy policy = AssistantPolicy.of(store);
     assertThat(policy.mode()).isEqualTo(AssistantPolicy.Mode.OBSERVE);

@@ -34,7 +34,7 @@ final class GuestScripts {
       case "pivm-setup" -> () -> polls(words) ? GuestProcess.WAITS : setup().run(words);
       case "pivm-seal" -> () -> print(setup().seal() + "\n");
       case "pivm-inside" -> () -> print(inside(words) + "\n");
-      case "pivm-services" -> () -> print(system.listing());
+
       case LookScript.NAME -> () -> print(new LookScript(process.cluster(), guest).run(words));
       case "pivm-health" -> () -> system.isHealthy() && !guest.isUnhealthy() ? 0 : 1;
       case "pivm-partitions" -> () -> print(partitions());
@@ -71,11 +71,8 @@ final class GuestScripts {
             Duration.ofSeconds(Long.parseLong(words.get(3))));
   }
 
-  /** {@code check TCP WEB PATH COMMAND} and {@code explain}. */
+  /** {@code check TCP WEB PATH COMMAND}. */
   private String inside(List<String> words) {
-    if (words.getFirst().equals("explain")) {
-      return system.isHealthy() ? "" : "app.service has failed:\nnot well";
-    }
     if (!words.get(4).isEmpty() && !system.isHealthy()) {
       return "fails its health command exits with 1";
     }

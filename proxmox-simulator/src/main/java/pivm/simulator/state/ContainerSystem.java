@@ -230,13 +230,6 @@ public final class ContainerSystem {
     return services;
   }
 
-  /** Returns the output of PIVM's script that lists services and ports. */
-  public String listing() {
-    var text = new StringBuilder("== systemd\n");
-    services.forEach(one -> text.append(one).append(".service loaded active\n"));
-    return text + "== tcp\n== udp\n== end\n";
-  }
-
   /** Installs a package and starts the service that has the same name. */
   public void install(String one) {
     if (packages.putIfAbsent(one, "1") == null) {

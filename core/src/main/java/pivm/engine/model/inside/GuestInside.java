@@ -279,6 +279,8 @@ public record GuestInside(
       SILENT_GATEWAY,
       /** The subject is the name that was looked up. */
       NO_DNS,
+      /** The same, but the name server has answered, as in a closed network. */
+      UNKNOWN_NAME,
       /** The subject is a port that the guest's own firewall doesn't let in. */
       FIREWALL,
       /** The detail is the seconds by which it is ahead. */

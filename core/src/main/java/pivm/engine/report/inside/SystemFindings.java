@@ -157,7 +157,8 @@ record SystemFindings(GuestLook look, GuestInside inside) {
           case NO_ROUTE -> "It has no default route, so it only reaches its own networks";
           case SILENT_GATEWAY -> "Its gateway " + subject + " doesn't answer";
           case NO_DNS -> "DNS fails: it can't look up " + subject + nameServers();
-          case CLOCK -> clock(Duration.ofSeconds(Long.parseLong(defect.detail())));
+          case UNKNOWN_NAME -> "Its name server answers, but doesn't know " + subject;
+ case CLOCK -> clock(Duration.ofSeconds(Long.parseLong(defect.detail())));
           case EXPIRED_CERTIFICATE -> "The certificate " + subject + " has expired";
           case FROZEN -> "A signal has stopped the process " + subject + ", so it does nothing";
           case SILENT_DOCKER -> "Docker runs, but doesn't answer";
@@ -166,7 +167,7 @@ record SystemFindings(GuestLook look, GuestInside inside) {
         };
     Level level =
         switch (defect.kind()) {
-          case NO_ROUTE, FROZEN -> Level.NOTE;
+          case NO_ROUTE, UNKNOWN_NAME, FROZEN -> Level.NOTE;
           case CLOCK, INTERRUPTED_UPGRADE -> Level.AT_RISK;
           default -> Level.BROKEN;
         };
@@ -194,14 +195,16 @@ record SystemFindings(GuestLook look, GuestInside inside) {
   /** A service that doesn't run has its own finding. */
   private List<Finding> complaints() {
     Map<String, Finding> newest = new LinkedHashMap<>();
-    List<LogCause.Kind> explained =
+    List<String> down =
         inside.services().stream()
-            .flatMap(service -> Stream.ofNullable(service.cause()))
-            .map(LogCause::kind)
+            .filter(service -> service.state() != GuestInside.Service.State.RUNNING)
+            .map(service -> service.name().replaceFirst("(@.*)?\\.service$", ""))
             .toList();
+    List<LogCause.Kind> explained =
+        inside.services().stream().flatMap(service -> Stream.ofNullable(service.cause())).map(LogCause::kind).toList();
     for (Defect line : defects(Defect.Kind.COMPLAINT).toList().reversed()) {
       LogCause cause = LogCause.in(line.detail());
-      if (cause != null && !explained.contains(cause.kind()) && newest.size() < MOST_COMPLAINTS) {
+      if (cause != null && !down.contains(line.subject()) && !explained.contains(cause.kind()) && newest.size() < MOST_COMPLAINTS) {
         newest.putIfAbsent(
             line.subject() + " " + cause.kind(),
             new Finding(

@@ -13,8 +13,10 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.rails.Question;
+import pivm.proxmox.GuestType;
 
 /**
  * Decides what a reader may see of the things that PIVM read with its own account. Whatever has no
@@ -64,6 +66,23 @@ public record Visibility(AccessRights rights) {
    */
   public boolean seesGuest(int vmid) {
     return vmid == 0 ? seesEverything() : rights.has("/vms/" + vmid, GUEST);
+  }
+
+  /** True if Proxmox would tell the reader a guest's addresses and how full its disks are. */
+  public boolean seesFileSystems(ObservedGuest guest) {
+    String path = "/vms/" + guest.vmid();
+    return guest.type() == GuestType.LXC
+        || rights.has(path, "VM.GuestAgent.Audit")
+        || rights.has(path, "VM.GuestAgent.Unrestricted");
+  }
+
+  /** Says what the reader lacks to see a guest's services, processes and logs; null if nothing. */
+  public @Nullable String lacksToEnter(ObservedGuest guest) {
+    String path = "/vms/" + guest.vmid();
+    return rights.has(path, "VM.Console")
+            || (guest.type() == GuestType.QEMU && rights.has(path, "VM.GuestAgent.Unrestricted"))
+        ? null
+        : "you lack VM.Console on " + path;
   }
 
   /** True if the reader may ask for a change to a guest's entry. */

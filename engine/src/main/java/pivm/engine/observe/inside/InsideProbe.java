@@ -5,9 +5,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import pivm.engine.model.inside.GuestInside;
 import pivm.engine.model.inside.GuestInside.Part;
 import pivm.engine.model.inside.ProbeAnswer;
 import pivm.engine.observe.GuestLocation;
@@ -76,9 +78,17 @@ public record InsideProbe(Set<Part> parts, List<String> extras, Duration limit) 
   }
 
   /**
+   * Reads parts that need nothing from the guest's configuration.
+   *
    * @throws IOException if the script hasn't run; the message is a fragment
    */
-  public ProbeAnswer run(GuestShell shell, GuestLocation guest, Instant now)
+  public GuestInside read(GuestShell shell, GuestLocation guest, Instant now)
+      throws IOException, InterruptedException {
+    return run(shell, guest, now)
+        .inside(parts, new ProbeAnswer.Known(null, Map.of(), false), Duration.ZERO);
+  }
+
+  ProbeAnswer run(GuestShell shell, GuestLocation guest, Instant now)
       throws IOException, InterruptedException {
     GuestShell.Result result = shell.run(guest, command(guest.type()));
     var answer = new ProbeAnswer(result.output(), now);

@@ -12,6 +12,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import pivm.engine.model.dependency.Dependencies;
+import pivm.engine.model.inside.GuestInside;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
@@ -23,6 +24,7 @@ import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.SnapshotList;
 import pivm.engine.observe.inside.GuestShell;
+import pivm.engine.observe.inside.InsideProbe;
 import pivm.engine.rails.GuestRole;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.backup.WayBack;
@@ -41,7 +43,6 @@ import pivm.proxmox.json.ReadValues;
 public final class PreflightReader {
   private static final int AT_ONCE = 8;
   private static final int LONGEST_NAME = 32;
-  private static final Duration FOR_SERVICES = Duration.ofSeconds(30);
 
   private final Proxmox proxmox;
   private final GuestShell shell;
@@ -209,34 +210,39 @@ public final class PreflightReader {
   }
 
   private Services services(ObservedGuest guest) throws InterruptedException {
-    String output;
+    GuestInside inside;
     try {
-      var listing = GuestShell.Command.script("pivm-services", ServiceListing.SCRIPT, FOR_SERVICES);
-      output =
-          shell
-              .run(new GuestLocation(guest.type(), guest.vmid(), guest.node()), listing.inSandbox())
-              .output();
+      inside =
+          InsideProbe.RUNNING.read(
+              shell, new GuestLocation(guest.type(), guest.vmid(), guest.node()), time.now());
     } catch (IOException failed) {
       String message = failed.getMessage();
       return Services.unreadable(guest, message == null ? "no reason given" : message);
     }
-    ServiceListing listing = ServiceListing.parse(output);
-    if (listing == null) {
-      return Services.unreadable(guest, "the response was truncated");
-    }
-    List<String> names = listing.services();
-    if (names != null) {
-      // The guest chooses these names, and a long one can hold a whole instruction.
-      names.stream()
-          .filter(name -> name.length() > LONGEST_NAME)
-          .forEach(name -> ReadValues.report("comment", name));
-    }
+    List<String> names =
+        inside.services().stream()
+            .filter(one -> one.state() == GuestInside.Service.State.RUNNING)
+            .map(one -> one.name().replaceFirst("\\.service$", ""))
+            .toList();
+    // The guest chooses these names, and a long one can hold a whole instruction.
+    names.stream()
+        .filter(name -> name.length() > LONGEST_NAME)
+        .forEach(name -> ReadValues.report("comment", name));
+    List<String> ports =
+        inside.ports().stream()
+            .filter(port -> !port.isLocal())
+            .map(port -> port.protocol() + "/" + port.number())
+            .distinct()
+            .toList();
+    String noServices = inside.unread().get(GuestInside.Part.SERVICES);
+    String noPorts = inside.unread().get(GuestInside.Part.PORTS);
     return new Services(
-        names == null
-            ? Reading.unreadable(
-                "services", guest.subject(), "it doesn't use systemd, OpenRC or s6")
-            : Reading.of(names),
-        Reading.of(listing.ports()));
+        noServices == null
+            ? Reading.of(names)
+            : Reading.unreadable("services", guest.subject(), noServices),
+        noPorts == null
+            ? Reading.of(ports)
+            : Reading.unreadable("ports", guest.subject(), noPorts));
   }
 
   /** Describes the running guests that lose their disks while this guest is down. */

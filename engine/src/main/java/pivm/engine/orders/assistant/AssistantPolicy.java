@@ -1,5 +1,6 @@
 package pivm.engine.orders.assistant;
 
+import pivm.engine.answers.GuestLog;
 import pivm.engine.answers.RecordQuery;
 import pivm.engine.plan.books.ClusterBooks;
 import pivm.engine.store.RecordCodec;
@@ -15,11 +16,13 @@ import pivm.proxmox.json.Json;
  * @param stopped true if no plan of an assistant may start, as of the last reading of the cluster's
  *     books
  * @param hasRead true if an assistant has read untrusted text, which may contain instructions
+ * @param guestLogs true if assistants may read the logs in guests
  */
-public record AssistantPolicy(Mode mode, boolean stopped, boolean hasRead, AssistantLimits limits) {
-  private static final String DOCUMENT = "assistant";
+public record AssistantPolicy(
+    Mode mode, boolean stopped, boolean hasRead, AssistantLimits limits, boolean guestLogs) {
+  private static final String DOCUMENT = GuestLog.RULES;
   private static final AssistantPolicy USUAL =
-      new AssistantPolicy(Mode.PROPOSE, false, false, AssistantLimits.none());
+      new AssistantPolicy(Mode.PROPOSE, false, false, AssistantLimits.none(), false);
   private static final RecordCodec CODEC =
       RecordCodec.COMMON.with(
           new Adapter<>(Mode.class, mode -> Json.of(mode.word()), AssistantPolicy::mode),
@@ -49,7 +52,8 @@ public record AssistantPolicy(Mode mode, boolean stopped, boolean hasRead, Assis
   public static AssistantPolicy shared(Store store, ClusterBooks books) {
     boolean stopped = books.shareEmergencyStop();
     AssistantPolicy stored = of(store);
-    return new AssistantPolicy(stored.mode, stopped, stored.hasRead, stored.limits);
+    return new AssistantPolicy(
+        stored.mode, stopped, stored.hasRead, stored.limits, stored.guestLogs);
   }
 
   /** An unknown mode, written by a later version, is treated as the most restrictive mode. */
@@ -70,6 +74,10 @@ public record AssistantPolicy(Mode mode, boolean stopped, boolean hasRead, Assis
   /** Sets the mode and keeps the other settings. */
   public static void allow(Store store, Mode mode) {
     change(store, "mode", Json.of(mode.word()));
+  }
+
+  public static void allowGuestLogs(Store store, boolean allowed) {
+    change(store, GuestLog.CONSENT, Json.of(allowed));
   }
 
   /** Records that an assistant has read untrusted text, or that a person has cleared that flag. */

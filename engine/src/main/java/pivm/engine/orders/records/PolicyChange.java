@@ -14,10 +14,11 @@ import pivm.engine.store.Store;
 public record PolicyChange(
     AssistantPolicy.@Nullable Mode mode,
     @Nullable AssistantLimits limits,
-    @Nullable Boolean hasRead)
+    @Nullable Boolean hasRead,
+    @Nullable Boolean guestLogs)
     implements RecordChange<AssistantPolicy> {
   /** From then on, each plan needs approval. */
-  public static final PolicyChange READ_UNTRUSTED = new PolicyChange(null, null, true);
+  public static final PolicyChange READ_UNTRUSTED = new PolicyChange(null, null, true, null);
 
   @Override
   public AssistantPolicy write(Store store, ClusterBooks books) {
@@ -29,6 +30,9 @@ public record PolicyChange(
     }
     if (hasRead != null) {
       AssistantPolicy.read(store, hasRead);
+    }
+    if (guestLogs != null) {
+      AssistantPolicy.allowGuestLogs(store, guestLogs);
     }
     return AssistantPolicy.of(store);
   }

@@ -6,10 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inside.LogCause;
 import pivm.engine.model.inventory.GuestAgent;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.inside.GuestShell;
+import pivm.engine.observe.inside.InsideProbe;
 import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.workers.health.HealthDiagnosis;
@@ -31,6 +33,7 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
   private static final Duration LONGEST = Duration.ofSeconds(60);
   private static final Duration VM_BOOT = Duration.ofMinutes(2);
   private static final int WEB = 80;
+  private static final int MOST_TOLD = 3;
 
   /**
    * The result of checking a copy.
@@ -131,7 +134,17 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
   private Result explained(Result result) throws InterruptedException {
     var output = new ArrayList<>(result.output());
     try {
-      output.addAll(run("explain"));
+      InsideProbe.FAILURES
+          .read(
+              new GuestShell(context.proxmox(), shell, context.time()), copy, context.time().now())
+          .services()
+          .stream()
+          .filter(one -> !one.isUsualInContainers() && !one.result().isEmpty())
+          .limit(MOST_TOLD)
+          .forEach(one -> {
+            output.add(one.name() + " has failed:");
+            output.addAll(LogCause.telling(one.lastLines(), MOST_TOLD));
+          });
     } catch (IOException silent) {
       output.add(String.valueOf(silent.getMessage()));
     }

@@ -95,8 +95,10 @@ logs() {
     journal "$1" "$2" -o short-iso _TRANSPORT=kernel
   elif [ $init = systemd ] && limited 10 systemctl cat -- "$name" >/dev/null; then
     echo journal
-    own_files "$1" "$2" "$name" | tail -n "$(($2 / 2))"
-    journal "$1" "$2" -o short-iso -u "$name"
+    # Its own files get up to half of the lines.
+    found=$(own_files "$1" "$2" "$name" | tail -n "$(($2 / 2))")
+    [ -z "$found" ] || printf '%s\n' "$found"
+    journal "$1" "$(($2 - $(printf %s "$found" | grep -c '')))" -o short-iso -u "$name"
   elif has_docker && limited 10 docker container inspect -- "${name#docker:}" >/dev/null; then
     echo docker
     limited 20 docker logs --timestamps --since "${1}s" --tail "$2" -- "${name#docker:}" 2>&1

@@ -55,6 +55,11 @@ lookup() {
     sed -nE 's|^[^#]*https?://([a-z][a-z0-9.-]*\.[a-z]+)[:/].*|\1|p' | head -n 1)
   { [ -n "$host" ] && has getent; } || return 0
   limited 6 getent hosts "$host." >/dev/null && return
+  # A closed network's server answers, but knows no names from outside.
+  if has nslookup && limited 3 nslookup "$host." | grep -qE 'NXDOMAIN|REFUSED'; then
+    echo "fails $host unknown"
+    return
+  fi
   echo "fails $host"
   awk '$3 == "0x0" {print "silent", $1}' /proc/net/arp
 }
@@ -130,8 +135,7 @@ systemd_units() {
     echo '*.service *.socket'
     printf '%s\n' "$failed" | awk '$1 !~ /[.](service|socket|scope)$/ && NR <= 50 {print $1}'
   } | tr ' ' '\n' | grep . | tr '\n' '\0' | (
-    export TZ=UTC
-    limited "$seconds" xargs -0 systemctl show -p Id,ActiveState,SubState,Result,Type,UnitFileState,WantedBy,TriggeredBy,Restart,RemainAfterExit,NRestarts,ConditionResult,ConditionTimestampMonotonic,ExecMainCode,ExecMainStatus,ExecMainStartTimestampMonotonic,ExecMainExitTimestampMonotonic,StateChangeTimestamp -- &&
+    limited "$seconds" env TZ=UTC xargs -0 systemctl show --all -p Id,ActiveState,SubState,Result,Type,UnitFileState,WantedBy,TriggeredBy,Restart,RemainAfterExit,NRestarts,ConditionResult,ConditionTimestampMonotonic,ExecMainCode,ExecMainStatus,ExecMainStartTimestampMonotonic,ExecMainExitTimestampMonotonic,StateChangeTimestamp -- &&
       printf '\nwhole\n'
   ) | awk -v lately="$(export TZ=UTC && ago 60)" '
     /=/ {at = index($0, "="); is[substr($0, 1, at - 1)] = substr($0, at + 1); next}
@@ -234,7 +238,7 @@ containers_and_logs() {
 ports() {
   [ -r /proc/net/tcp ] || return
   {
-    limited $((seconds / 3)) ls -lq /proc/[0-9]*/fd
+    limited $((seconds / 3)) env QUOTING_STYLE=escape ls -ln /proc/[0-9]*/fd
     echo
     grep -sHE ' (0A|07) [0-9A-F]{8}:' /proc/net/tcp /proc/net/tcp6 /proc/net/udp /proc/net/udp6
   } | awk '
@@ -282,7 +286,7 @@ killed() {
   fi
 }
 
-# Prints "process PID TICKS PAGES STATE PROGRAM" for the busiest and the largest, but not for this script's own.
+# Prints "process PID TICKS PAGES STATE PROGRAM" for the busiest and the largest, of those that are older than this script.
 processes() {
   echo "page $(getconf PAGESIZE || echo 4096)"
   rows=$(
@@ -295,8 +299,8 @@ processes() {
       match($0, /[(].*[)] /) {
         program = substr($0, RSTART + 1, RLENGTH - 3)
         split(substr($0, RSTART + RLENGTH), is, " ")
-        if (!round) {session = is[4]; began = is[20]}
-        else if (is[4] == session && is[20] >= began) next
+        if (!round) began = is[20]
+        else if (is[20] >= began) next
         else if (round == 1) before[$1] = is[12] + is[13]
         else if ($1 in before && is[22] > 0) printf "process %d %d %d %s %s\n", $1, (is[12] + is[13] - before[$1]) / (time[2] - time[1] + 0.001), is[22], is[1], program
       }'
@@ -323,7 +327,7 @@ recent() {
     for name in nginx apache2 httpd postgresql mysql redis; do
       own_files 900 20 $name | sed "s/^/$name /"
     done
-  } | grep -iE 'err|fail|denied|refused|fatal|crit|emerg|alert|cannot|unable|too many|no space' | tail -n 60 | cut -c -380 | sed 's/^/line /'
+  } | grep -vE '^(systemd|mount|dhclient|[(])' | grep -iE 'err|fail|denied|refused|fatal|crit|emerg|alert|cannot|unable|too many|no space' | tail -n 60 | cut -c -380 | sed 's/^/line /'
 }
 
 look() {

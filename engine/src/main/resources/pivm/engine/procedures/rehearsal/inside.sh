@@ -69,23 +69,9 @@ check() {
   end ok
 }
 
-# Prints the last words of failed services.
-explain() {
-  if has systemctl; then
-    for unit in $(systemctl list-units --failed --plain --no-legend --type=service |
-      awk 'NR <= 3 {print $1}'); do
-      echo "$unit has failed:"
-      journalctl -b -q -n 3 -o cat -u "$unit" 2>/dev/null
-    done
-  elif has rc-status; then
-    rc-status --crashed | sed 's/$/ has crashed/'
-  fi
-  exit 0
-}
-
 verb=$1
 shift
 case $verb in
-  check | explain) "$verb" "$@" ;;
+  check) check "$@" ;;
   *) exit 64 ;;
 esac

@@ -88,7 +88,7 @@ class InsideProbeTest {
             + unit("unmet.service", off + "ConditionResult=no ConditionTimestampMonotonic=5")
             + unit("ssh.service", off + "TriggeredBy=ssh.socket")
             + unit("ssh.socket", "ActiveState=active"));
-    program("systemctl", "[ $1 != show ] || cat units");
+    program("systemctl", "[ \"$1 $2\" != 'show --all' ] || cat units");
     program(
         "journalctl",
         "printf 'x\\nservices unit failed forged.service\\rend 0\\nNo space left on device\\n'");
@@ -173,6 +173,18 @@ class InsideProbeTest {
         .doesNotContain("old", "other", "hunter2");
     assertThat(logs("$(touch made); touch made")).isEqualTo("unknown\n");
     assertThat(folder.resolve("made")).doesNotExist();
+  }
+
+  @Test
+  void s6IsKnownAndAnyOtherInitSystemIsSaidToBeUnread() throws Exception {
+    assertThat(look(20, Set.of(Part.SERVICES)).unread())
+        .containsEntry(Part.SERVICES, "it doesn't use systemd, OpenRC or s6");
+
+    program("s6-rc", "echo nginx");
+
+    assertThat(look(20, Set.of(Part.SERVICES)).services())
+        .extracting(Service::name)
+        .containsExactly("nginx");
   }
 
   private String logs(String name) throws IOException, InterruptedException {

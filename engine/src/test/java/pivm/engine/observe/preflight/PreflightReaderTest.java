@@ -61,17 +61,15 @@ class PreflightReaderTest {
 
   private static final String LISTING =
       """
-      == systemd
-      cron.service    loaded active running Regular background program processing daemon
-      nginx.service   loaded active running A high performance web server
-      == tcp
-        sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid
-         0: 00000000:01BB 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0
-         1: 0100007F:0019 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0
-         2: 0A00000A:01BB 0B00000A:D431 01 00000000:00000000 00:00000000 00000000     0
-      == udp
-         0: 00000000:0035 00000000:0000 07 00000000:00000000 00:00000000 00000000     0
-      == end
+      clock 0
+      services unit running cron.service
+      services unit running nginx.service
+      services unit failed old.service
+      services end 0
+      ports port tcp 00000000:01BB nginx
+      ports port tcp 0100007F:0019 master
+      ports port udp 00000000:0035 named
+      ports end 0
       """;
 
   private static ObservedGuest guest(GuestType type) {
@@ -337,25 +335,6 @@ class PreflightReaderTest {
     Preflight check = read(proxmox, NodeShell.none(), GuestType.LXC);
     assertThat(check.complete()).isTrue();
     assertThat(PreflightText.lines(check, NOW)).contains("  uptime      does not run");
-  }
-
-  @Test
-  void otherInitSystemsAreKnownToo() {
-    ServiceListing openrc =
-        ServiceListing.parse(
-            """
-            == openrc
-            Runlevel: default
-             sshd   [  started  ]
-             chronyd [  stopped  ]
-            == end
-            """);
-    assertThat(openrc).isEqualTo(new ServiceListing(List.of("sshd"), List.of()));
-    assertThat(ServiceListing.parse("== s6\nnginx\n== end\n"))
-        .isEqualTo(new ServiceListing(List.of("nginx"), List.of()));
-    assertThat(ServiceListing.parse("== none\n== end\n"))
-        .isEqualTo(new ServiceListing(null, List.of()));
-    assertThat(ServiceListing.parse("== systemd\nnginx.service")).isNull();
   }
 
   @Test

@@ -1,0 +1,118 @@
+package pivm.engine.answers;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.viewer.Visibility;
+import pivm.engine.model.inside.GuestLook.Check;
+import pivm.engine.model.inside.ProbeLines;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.observe.ParallelReads;
+import pivm.engine.plan.ClusterSession;
+import pivm.engine.rails.Actor;
+import pivm.engine.run.workers.health.GuestHealthChecks;
+import pivm.engine.run.workers.health.HealthDiagnosis;
+
+/** Runs the checks of a look once: the declared ones, and the ports that were asked for. */
+record LookChecks(
+    ClusterSession cluster, Inventory seen, DesiredState declared, Visibility viewer) {
+  private static final int AT_ONCE = 8;
+
+  Map<Integer, List<Check>> run(List<ObservedGuest> guests, List<Integer> ports)
+      throws InterruptedException {
+    try (var threads = Executors.newFixedThreadPool(AT_ONCE, Thread.ofVirtual().factory())) {
+      Map<Integer, Future<List<Check>>> running = new HashMap<>();
+      guests.forEach(guest -> running.put(guest.vmid(), threads.submit(() -> of(guest, ports))));
+      Map<Integer, List<Check>> all = new HashMap<>();
+      for (var one : running.entrySet()) {
+        all.put(one.getKey(), ParallelReads.result(one.getValue()));
+      }
+      return all;
+    }
+  }
+
+  private List<Check> of(ObservedGuest guest, List<Integer> ports) throws InterruptedException {
+    List<Check> checks = new ArrayList<>();
+    DesiredGuest entry = declared.guest(guest.vmid());
+    GuestHealth health =
+        entry == null || entry.power() == DesiredGuest.Power.STOPPED ? null : entry.health();
+    if (health != null) {
+      String refusal = health.command() == null ? null : refusal(guest);
+      Check check =
+          check(
+              guest,
+              true,
+              new GuestHealth(
+                  health.tcp(),
+                  health.http(),
+                  health.agent(),
+                  refusal == null ? health.command() : null,
+                  Duration.ZERO));
+      checks.add(
+          refusal == null || Boolean.FALSE.equals(check.passes())
+              ? check
+              : new Check(true, health.ports(), null, refusal));
+    }
+    for (int port : ports) {
+      checks.add(check(guest, false, new GuestHealth(port, null, false, null, Duration.ZERO)));
+    }
+    return checks;
+  }
+
+  /** An assistant could have written the command itself, and a look needs no approval. */
+  private @Nullable String refusal(ObservedGuest guest) {
+    return cluster.caller().actor() instanceof Actor.Assistant
+        ? "its command isn't run for an assistant"
+        : viewer.lacksToEnter(guest);
+  }
+
+  private Check check(ObservedGuest guest, boolean isDeclared, GuestHealth health)
+      throws InterruptedException {
+    if (!guest.running()) {
+      return new Check(isDeclared, health.ports(), false, "it doesn't run");
+    }
+    // Behind a tunnel, a guest's address would lead to another machine.
+    if (!health.ports().isEmpty()
+        && !cluster.connection().shell().reaches(guest.node())
+        && !cluster.connection().sharesNetwork(cluster.workspace())) {
+      return new Check(isDeclared, health.ports(), null, "this machine isn't on its network");
+    }
+    var context = cluster.context();
+    HealthDiagnosis result =
+        Objects.requireNonNull(
+            GuestHealthChecks.allowedBy(
+                    seen.rights(),
+                    context.settings().fromGit(),
+                    context.proxmox(),
+                    context.observer(),
+                    context.shell(),
+                    context.time())
+                .after(new TreeMap<>(Map.of(guest.vmid(), health)), context.time().now())
+                .get(guest.vmid()));
+    return switch (result.state()) {
+      case WORKS ->
+          new Check(
+              isDeclared,
+              health.ports(),
+              true,
+              health.ports().isEmpty() ? "its health check passes" : health.words());
+      case FAILS ->
+          result.reason().equals("it reports no address") && !isDeclared
+              ? new Check(false, health.ports(), null, result.reason())
+              : new Check(isDeclared, health.ports(), false, result.failure(health));
+      case UNKNOWN ->
+          new Check(isDeclared, health.ports(), null, ProbeLines.printable(result.reason()));
+    };
+  }
+}
