@@ -120,13 +120,14 @@ final class RunningCommand {
   private int finish(Task task, @Nullable InputStream in, Flow output, Flow errors)
       throws IOException, InterruptedException {
     try {
+      // A virtual thread keeps its carrier while it waits for a pipe, which would stall all others.
       List<Thread> readers =
           List.of(
-              Thread.ofVirtual().start(() -> pass(output)),
-              Thread.ofVirtual().start(() -> pass(errors)));
+              Thread.ofPlatform().daemon().start(() -> pass(output)),
+              Thread.ofPlatform().daemon().start(() -> pass(errors)));
       if (in != null || task.input() != null) {
         InputStream input = in != null ? in : task.open();
-        Thread.ofVirtual().start(() -> feed(input));
+        Thread.ofPlatform().daemon().start(() -> feed(input));
       }
       Duration limit = task.limit();
       boolean ended = true;
