@@ -16,8 +16,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -31,13 +35,31 @@ import pivm.cli.fixture.AssistantScene;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.manifests.GuestManifests;
+import pivm.engine.manifests.Workspace;
+import pivm.engine.model.action.Action;
+import pivm.engine.model.action.Parameter;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.orders.Manager;
+import pivm.engine.orders.apply.ApplyClient;
+import pivm.engine.orders.apply.PlanDecision;
+import pivm.engine.orders.assistant.UserRights;
+import pivm.engine.plan.ActionRequests;
+import pivm.engine.plan.ManagerCaller;
+import pivm.engine.plan.result.PreparedPlan;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.request.Request;
+import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.history.History;
+import pivm.engine.run.workers.network.NetworkConfirmation;
 import pivm.engine.testing.ShortWaits;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
+import pivm.simulator.state.Access;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.GuestFile;
+import pivm.simulator.state.User;
 
 /** {@code pivm guest exec}, for people, scripts and assistants. */
 class GuestExecTest extends AssistantScene {
@@ -71,6 +93,18 @@ class GuestExecTest extends AssistantScene {
 
   private Result script(String options, String line) {
     return as("human").run(exec(options + " --yes", line));
+  }
+
+  private static final class Agreeing implements ApplyClient {
+    @Override
+    public PlanDecision decide(PreparedPlan prepared) {
+      return new PlanDecision.Run();
+    }
+
+    @Override
+    public ProgressListener follow(StopSignal stop) {
+      return new ProgressListener(_ -> {}, () -> {});
+    }
   }
 
   private record Ended(int code, ByteArrayOutputStream out, String err) {}
@@ -248,6 +282,118 @@ class GuestExecTest extends AssistantScene {
         .doesNotContain("hunter2", "in-the-script", "private-words\\n");
     assertThat(person("history").out()).contains("run: sh -c 'cat /file");
     assertThat(person("changes ct104").out()).contains("cat /file");
+  }
+
+  @Test
+  void aLookReadsEachOfItsGuestsOnceAndWritesNothing() {
+    List<String> calls = new CopyOnWriteArrayList<>();
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          calls.add(request.method() + " " + request.path());
+          return answer.apply(request);
+        });
+
+    assertThat(script("100 104 --no-snapshot", "true").exit()).isEqualTo(ExitCode.DONE);
+
+    assertThat(calls)
+        .allMatch(call -> call.startsWith("GET "))
+        .doesNotHaveDuplicates()
+        .noneMatch(call -> call.contains("/102/"));
+  }
+
+  private static AccessRights holding(String... privileges) {
+    return new AccessRights(false, new TreeMap<>(Map.of("/", new TreeSet<>(List.of(privileges)))));
+  }
+
+  private Manager manager(Actor actor) {
+    var workspace =
+        new Workspace(folder, folder, folder, as("human").environment(), Map.of(), _ -> {});
+    return Manager.open(workspace, new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY));
+  }
+
+  @Test
+  void aLimitedTokenGainsNothingFromTheNodesShell() {
+    String secret = "11111111-2222-3333-4444-555555555555";
+    simulation
+        .cluster()
+        .change(all -> {
+          all.access().addUser("ops@pve").tokens().put("t", new User.Token(secret, false, 0, null));
+          all.access().grant(new Access.Entry("/", "user", "ops@pve", "PVEAuditor", true));
+          all.access().grant(new Access.Entry("/vms/104", "user", "ops@pve", "PVEVMUser", true));
+        });
+    var variables = new HashMap<>(as("human").environment());
+    variables.put("PIVM_TOKEN", "ops@pve!t=" + secret);
+
+    Result run =
+        as("human").with(variables).run(exec("100 104 --no-snapshot --yes", "echo x >/ran"));
+
+    assertThat(run.out()).containsPattern("ct100: not run: .*VM.Console");
+    assertThat(List.of(file(100, "/ran"), file(104, "/ran"))).containsExactly("", "x\n");
+  }
+
+  @Test
+  void aUnitIsRestartedForWhoeverHasTheConsoleButOnlyByRootInAPrivilegedContainer()
+      throws InterruptedException {
+    Request restart =
+        ActionRequests.of(
+            Action.RESTART_UNIT,
+            ActionRequests.Details.of(new TreeSet<>(List.of(100)), Map.of(Parameter.UNIT, "ssh")));
+    var console = new UserRights("ops@pve", holding("VM.Console"));
+    guest(
+        100,
+        one -> {
+          one.config().put("unprivileged", "1");
+          return one.system().services().remove("ssh");
+        });
+    try (Manager manager = manager(new Actor.Human("ops@pve"))) {
+      PreparedPlan plan = manager.plan(restart);
+      assertThat(console.against(plan)).isEmpty();
+      assertThat(new UserRights("ops@pve", holding("VM.PowerMgmt")).against(plan))
+          .contains("VM.Console");
+    }
+    try (Manager manager = manager(new Actor.Commit("9c41e7a"))) {
+      assertThat(manager.plan(restart).planned().reviewed().runnable()).isEmpty();
+    }
+
+    try (Manager manager = manager(new Actor.Human("ops@pve"))) {
+      manager.apply(restart, List.of(), new Agreeing());
+    }
+    assertThat(this.<Boolean>guest(100, one -> one.system().services().contains("ssh"))).isTrue();
+
+    guest(
+        100,
+        one -> {
+          one.config().put("unprivileged", "0");
+          return true;
+        });
+    try (Manager manager = manager(new Actor.Human("ops@pve"))) {
+      assertThat(console.against(manager.plan(restart))).contains("privileged container");
+    }
+  }
+
+  @Test
+  @ShortWaits
+  void aVmRunsItThroughItsAgentAndAFailingHealthCheckIsNamed() throws IOException {
+    simulation
+        .cluster()
+        .change(all -> {
+          Guest vm = Objects.requireNonNull(all.findGuest(101));
+          vm.config().put("agent", "1");
+          vm.started(all.time().millis() - 60_000, 4101);
+        });
+    Files.writeString(
+        folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE),
+        """
+        [{"type": "vm", "vmid": 101, "template": "local:iso/EXISTING", "health": {"tcp": 22, "within": "1s"}}]
+        """);
+
+    Result run = as("human").run(exec("101 103 --yes", "echo hello; systemctl stop ssh"));
+
+    assertThat(run.out())
+        .containsPattern(
+            "vm101: exit code 0; ssh no longer runs; its health check fails: port 22.*\n    \\| hello")
+        .contains("vm103: not run: commands need its guest agent");
   }
 
   /** The command waits for its input, as {@code tail -f} waits for lines. */

@@ -66,6 +66,7 @@ public final class ValueText {
               default ->
                   isShown(change, field)
                       && field.effect() != ChangeEffect.REPORTED
+                      && !field.isCommand()
                       && inFull(field).length() > LONGEST;
             })
         .toList();
@@ -127,7 +128,8 @@ public final class ValueText {
     if (change.kind().equals(HostOperation.KIND) && to != null) {
       return to;
     }
-    if (field.path().equals("snapshot")
+    if (field.isCommand()
+        || field.path().equals("snapshot")
         || (field.path().equals("backup") && to != null && to.startsWith("to "))) {
       return PrintableText.line(field.text());
     }

@@ -213,6 +213,19 @@ public final class SshNodes implements NodeShell {
     }
   }
 
+  /** Begins to log in, for a caller that reads the cluster first and is in a hurry. */
+  public void logInAhead() {
+    Thread.ofPlatform()
+        .daemon()
+        .start(() -> {
+          try {
+            shell().anyNode();
+          } catch (IOException | InterruptedException failed) {
+            // The command that needs the login reports that.
+          }
+        });
+  }
+
   /** Returns the output of a command that any node can run. */
   public String output(List<String> command) throws IOException, InterruptedException {
     return output(command, null);

@@ -107,6 +107,9 @@ public final class ClusterManager extends ClusterSession implements Manager {
   public ApplyOutcome apply(
       @Nullable EditRun edit, Request request, List<String> ids, ApplyClient client)
       throws InterruptedException {
+    if (request.commanding() != null && connection().ssh() != null) {
+      connection().ssh().logInAhead();
+    }
     checkApplicable(request);
     RequestApplier applier = applier();
     try (Turn turn = applier.turn(request, client)) {
