@@ -47,7 +47,10 @@ record InsideText(ToolContext context, Visibility reader) {
     if (look.inside() == null && !facts) {
       return lines;
     }
-    lines.add("Inside: " + text.verdict() + (facts || text.isWhole() ? "." : "; part inside says what is missing."));
+    lines.add(
+        "Inside: "
+            + text.verdict()
+            + (facts || text.isWhole() ? "." : "; part inside says what is missing."));
     text.findings().stream()
         .limit(facts ? 5L * MOST_FINDINGS : MOST_FINDINGS)
         .forEach(one ->

@@ -77,7 +77,7 @@ class GuessedCommandsTest {
           vm stop vlan:20 | pivm guest stop vlan:20
           vm stop 100-110 | pivm guest stop 100-110
           apply -auto-approve | --yes applies
-          logs web-1 | pivm guest console web-1
+          logs web-1 | pivm guest logs web-1
           backup restore 100 --vmid 200 | --as VMID
           guest restore 100 --nonsense | Options: --
           pvenode migrateall pve-2 | the node that is to be emptied

@@ -123,7 +123,8 @@ public record AssistantPolicyCommand(Verb verb) implements Command {
     AssistantLimits changed =
         limits ? limits(call, records.ask(AssistantPolicy.STORED).limits()) : null;
     records.carryOut(
-        new PolicyChange(mode, changed, mode == null ? null : false, (logs || noLogs) ? logs : null));
+        new PolicyChange(
+            mode, changed, mode == null ? null : false, (logs || noLogs) ? logs : null));
   }
 
   /**

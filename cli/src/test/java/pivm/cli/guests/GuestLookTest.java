@@ -30,8 +30,14 @@ final class GuestLookTest extends CollectionsFixture {
             Kind.LXC,
             110,
             "pve-1",
-            "hostname: wiki\nmemory: 512\nunprivileged: 1\nnet0: name=eth0,bridge=vmbr0,ip=dhcp\nrootfs: local-lvm:vm-110-disk-0,size=4G\n"
-                + "mp0: local-lvm:vm-110-disk-1,mp=/data,size=8G\n",
+            """
+            hostname: wiki
+            memory: 512
+            unprivileged: 1
+            net0: name=eth0,bridge=vmbr0,ip=dhcp
+            rootfs: local-lvm:vm-110-disk-0,size=4G
+            mp0: local-lvm:vm-110-disk-1,mp=/data,size=8G
+            """,
             true);
     simulation
         .cluster()

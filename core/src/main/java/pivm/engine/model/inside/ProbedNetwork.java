@@ -106,7 +106,12 @@ record ProbedNetwork(ProbeLines lines) {
         .forEach(route -> found.add(new Defect(Defect.Kind.SILENT_GATEWAY, route.text(), "")));
     lines
         .rows("lookup", "fails")
-        .forEach(row -> found.add(new Defect(row.word(1).equals("unknown") ? Defect.Kind.UNKNOWN_NAME : Defect.Kind.NO_DNS, row.word(0), "")));
+        .forEach(row ->
+            found.add(
+                new Defect(
+                    row.word(1).equals("unknown") ? Defect.Kind.UNKNOWN_NAME : Defect.Kind.NO_DNS,
+                    row.word(0),
+                    "")));
     ports().stream()
         .filter(port ->
             port.protocol().equals("tcp")

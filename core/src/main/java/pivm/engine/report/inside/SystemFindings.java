@@ -158,7 +158,7 @@ record SystemFindings(GuestLook look, GuestInside inside) {
           case SILENT_GATEWAY -> "Its gateway " + subject + " doesn't answer";
           case NO_DNS -> "DNS fails: it can't look up " + subject + nameServers();
           case UNKNOWN_NAME -> "Its name server answers, but doesn't know " + subject;
- case CLOCK -> clock(Duration.ofSeconds(Long.parseLong(defect.detail())));
+          case CLOCK -> clock(Duration.ofSeconds(Long.parseLong(defect.detail())));
           case EXPIRED_CERTIFICATE -> "The certificate " + subject + " has expired";
           case FROZEN -> "A signal has stopped the process " + subject + ", so it does nothing";
           case SILENT_DOCKER -> "Docker runs, but doesn't answer";
@@ -201,10 +201,16 @@ record SystemFindings(GuestLook look, GuestInside inside) {
             .map(service -> service.name().replaceFirst("(@.*)?\\.service$", ""))
             .toList();
     List<LogCause.Kind> explained =
-        inside.services().stream().flatMap(service -> Stream.ofNullable(service.cause())).map(LogCause::kind).toList();
+        inside.services().stream()
+            .flatMap(service -> Stream.ofNullable(service.cause()))
+            .map(LogCause::kind)
+            .toList();
     for (Defect line : defects(Defect.Kind.COMPLAINT).toList().reversed()) {
       LogCause cause = LogCause.in(line.detail());
-      if (cause != null && !down.contains(line.subject()) && !explained.contains(cause.kind()) && newest.size() < MOST_COMPLAINTS) {
+      if (cause != null
+          && !down.contains(line.subject())
+          && !explained.contains(cause.kind())
+          && newest.size() < MOST_COMPLAINTS) {
         newest.putIfAbsent(
             line.subject() + " " + cause.kind(),
             new Finding(
