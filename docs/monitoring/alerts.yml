@@ -20,6 +20,15 @@ groups:
         for: 15m
         annotations:
           summary: "{{ $value }} things are broken: run pivm status"
+      - alert: PivmGuestDiskFull
+        expr: pivm_inside_disk_full > 0
+        for: 1h
+        annotations:
+          summary: "{{ $value }} guests are running out of disk space: run pivm status"
+      - alert: PivmInsideStale
+        expr: time() - pivm_inside_oldest_timestamp_seconds > 259200
+        annotations:
+          summary: "PIVM has not looked inside some guests for three days: run pivm health"
       - alert: PivmUnseen
         expr: pivm_unseen > 0
         for: 15m

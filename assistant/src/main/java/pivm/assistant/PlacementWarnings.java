@@ -45,7 +45,6 @@ record PlacementWarnings(ToolContext context) {
       }
       health.risks().stream()
           .filter(risk -> node.name().equals(risk.node()))
-          .filter(risk -> risk.cause() != ClusterHealth.Cause.DISK_FULL)
           .forEach(risk -> problems.add(risk.sentence()));
       if (!problems.isEmpty()) {
         lines.add(

@@ -132,6 +132,10 @@ record StatusTool(ToolContext context) {
                 UntrustedText.sentence(
                     "Promise " + one.status().word() + ": " + one.promise(), seen)));
     lines.addAll(UntrustedText.unread(health.unknown(), seen));
+    if (health.inside().running() > 0) {
+      lines.add(
+          "Inside guests: " + new TroubleText(context.dates()).coverage(health.inside()) + ".");
+    }
     seen.cluster()
         .outOfService()
         .forEach(name ->
@@ -151,11 +155,8 @@ record StatusTool(ToolContext context) {
   }
 
   private String risk(ClusterHealth.Risk risk, Inventory seen) {
-    return risk.cause() == ClusterHealth.Cause.DISK_FULL
-        ? UntrustedText.sentence(risk.subject() + ", " + risk.message(), seen)
-            + ". To enlarge it: show_guest"
-        : UntrustedText.sentence(risk.sentence(), seen)
-            + UntrustedText.withNames(new TroubleText(context.dates()).before(risk), seen);
+    return UntrustedText.sentence(risk.sentence(), seen)
+        + UntrustedText.withNames(new TroubleText(context.dates()).before(risk), seen);
   }
 
   /** A node's row also has the risks of its guests, storages and tasks. */
@@ -452,6 +453,9 @@ record StatusTool(ToolContext context) {
 
   /** Returns the call that helps next; empty if there is none. */
   static String next(ClusterHealth.Risk risk) {
+    if (!risk.inside().isEmpty()) {
+      return "show_guest " + risk.guests().getFirst();
+    }
     NodeTask task = risk.task();
     return task != null
         ? "read_untrusted task_log " + task.id() + ", if you need more"

@@ -17,9 +17,9 @@ import pivm.engine.answers.PromiseReport;
 import pivm.engine.answers.cluster.HealthReport;
 import pivm.engine.answers.cluster.OutageQuery;
 import pivm.engine.model.backup.BackupStatus;
+import pivm.engine.model.inside.InsideCoverage;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.settings.StandingAdvice;
@@ -112,14 +112,9 @@ public final class HealthCommand implements Command {
             .filter(one -> !one.isEmpty())
             .findFirst()
             .orElse(null);
-    ObservedGuest full =
-        seen.guests().values().stream().filter(ObservedGuest::diskFull).findFirst().orElse(null);
     String details = outages == null || call.output().json() ? null : outages.next();
     if (next != null) {
       call.printProgress("\nNext: " + next);
-    } else if (full != null) {
-      call.printProgress(
-          "\nNext: pivm guest show " + full.vmid() + "     shows how to grow its disk");
     } else if (details != null) {
       call.printProgress("\nNext: " + details + "     shows which guests are affected, and why");
     }
@@ -218,6 +213,7 @@ public final class HealthCommand implements Command {
         .put("nodes", health.nodesTotal())
         .put("online", health.nodesOnline())
         .put("risks", TroubleText.json(health.risks()))
+        .put("inside", TroubleText.json(health.inside()))
         .put("unknown", form(health.unknown()));
   }
 
@@ -227,6 +223,11 @@ public final class HealthCommand implements Command {
    */
   private static void footnotes(CommandCall call, HealthReport report) {
     DateText dates = call.output().dates();
+    InsideCoverage inside = report.health().inside();
+    if (inside.running() > 0) {
+      call.printProgress("Inside: " + new TroubleText(dates).coverage(inside) + ".");
+      SameReasons.unread("Not seen inside ", inside.missed()).forEach(call::printProgress);
+    }
     for (String node : report.disks().keySet()) {
       SmartReadings.Disks disks = Objects.requireNonNull(report.disks().get(node));
       if (!disks.all().isEmpty() && disks.at().plus(Duration.ofMinutes(5)).isBefore(dates.now())) {

@@ -18,11 +18,10 @@ import pivm.engine.ExitCode;
 import pivm.engine.answers.Troubles;
 import pivm.engine.connect.NodeAccess;
 import pivm.engine.memory.Run;
+import pivm.engine.model.inside.InsideCoverage;
 import pivm.engine.model.inventory.ClusterHealth;
-import pivm.engine.model.inventory.FileSystemUse;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Change;
 import pivm.engine.orders.Manager;
@@ -36,7 +35,6 @@ import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.SameReasons;
 import pivm.engine.report.TroubleText;
-import pivm.engine.report.plan.DiskGrowth;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.run.notice.NoticeSender;
 import pivm.gitops.status.StatusReport;
@@ -107,6 +105,11 @@ public final class StatusCommand implements Command {
     List<String> unread = troubles.unread().stream().map(UnreadPart::subject).toList();
     if (!unread.isEmpty()) {
       rows.add("Not checked", NameList.some(unread, 3) + "; pivm health says why");
+    }
+    InsideCoverage inside = troubles.health().inside();
+    if (inside.running() > 0) {
+      boolean tried = inside.oldest() != null || !inside.missed().isEmpty();
+      rows.add("Inside", text.coverage(inside) + (tried ? "" : "; pivm health does that"));
     }
     for (OutOfService one : work.outOfService()) {
       String command = "pivm node maintenance " + one.node();
@@ -186,7 +189,7 @@ public final class StatusCommand implements Command {
       }
     }
     for (ClusterHealth.Risk risk : risks) {
-      if (!risk.next().isEmpty()) {
+      if (risk.cause().isBroken() && !risk.next().isEmpty()) {
         return risk.next();
       }
     }
@@ -202,27 +205,11 @@ public final class StatusCommand implements Command {
       return "pivm apply     offers to keep what has changed in Proxmox";
     }
     if (!risks.isEmpty()) {
-      String growth = growth(planned);
-      boolean others = risks.stream().anyMatch(one -> one.cause() != ClusterHealth.Cause.DISK_FULL);
-      return others || growth.isEmpty() ? "pivm health" : growth;
+      return risks.getFirst().next().isEmpty() ? "pivm health" : risks.getFirst().next();
     }
     return planned.desired().guests().isEmpty() && !report.foreign().isEmpty()
         ? "pivm import     adds guests to a manifest; doesn't change the cluster"
         : "";
-  }
-
-  /** Returns the command that grows the first full disk; empty if no such command is known. */
-  private static String growth(PlanningResult planned) {
-    for (ObservedGuest guest : planned.inventory().guests().values()) {
-      FileSystemUse root = guest.root();
-      if (guest.diskFull() && root != null) {
-        String field = DiskGrowth.of(guest, root).field();
-        return field.isEmpty() || planned.desired().guest(guest.vmid()) == null
-            ? "pivm guest show " + guest.vmid()
-            : "pivm guest set " + guest.vmid() + " " + field + "     enlarges its full disk";
-      }
-    }
-    return "";
   }
 
   private static Json.Obj form(CommandCall call, StatusReport status) throws IOException {
@@ -259,6 +246,7 @@ public final class StatusCommand implements Command {
         .put("plan", report.id())
         .put("risks", health.risks().size())
         .put("broken", TroubleText.json(health.broken()))
+        .put("inside", TroubleText.json(health.inside()))
         .put("notChecked", HealthCommand.form(health.unknown()))
         .put("lastRun", work.last() == null ? null : work.last().id())
         .put("backups", BackupJson.gaps(Objects.requireNonNull(status.troubles().backups())))

@@ -61,10 +61,12 @@ class LoadCommandsTest {
     InProcess.Result health = pivm.run("health");
     assertThat(health.exit()).isEqualTo(ExitCode.DIFFERENCES);
     assertThat(health.out() + health.err())
-        .contains("lxc 100 ct100", "its disk is 100 % full", "Next: pivm guest show 100");
+        .contains(
+            "lxc 100 ct100", "its disk is 100 % full", "Next: pivm guest resize ct100 rootfs 10G");
     assertThat(pivm.run("status").out())
-        .contains("At risk", "Next: pivm guest set 100 storage=10 ");
-    pivm.run("guest", "set", "100", "storage=10");
+        .contains("At risk", "Next: pivm guest resize ct100 rootfs 10G");
+    pivm.run("guest", "resize", "ct100", "rootfs", "10G");
+    assertThat(pivm.run("status").out()).contains("Next: pivm plan");
     assertThat(pivm.run("plan").out()).contains("rootfs 8 → 10 GiB");
     assertThat(pivm.run("apply", "--yes").exit()).isEqualTo(ExitCode.DONE);
     assertThat(pivm.run("guest", "show", "100").out()).contains("size=10G");

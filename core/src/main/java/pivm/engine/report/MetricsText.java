@@ -7,10 +7,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
+import pivm.engine.model.inside.InsideTrouble;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.rails.rebuild.GuestForecast;
@@ -103,6 +105,29 @@ public final class MetricsText {
         "Things that are near a limit",
         health.risks().stream().filter(one -> !one.cause().isBroken()).count());
     gauge("pivm_health_unknown", "Things whose health could not be read", health.unknown().size());
+    gauge(
+        "pivm_inside_broken",
+        "Guests whose health check, services or Docker containers fail",
+        with(health, InsideTrouble::isBroken));
+    gauge(
+        "pivm_inside_disk_full",
+        "Guests with a file system that is nearly full, or will be full within a week",
+        with(health, one -> one.space() != null));
+    gauge(
+        "pivm_inside_unread",
+        "Running guests whose services haven't been read",
+        health.inside().unwatched());
+    Instant oldest = health.inside().oldest();
+    if (oldest != null) {
+      gauge(
+          "pivm_inside_oldest_timestamp_seconds",
+          "When the oldest reading inside a guest was taken",
+          oldest.getEpochSecond());
+    }
+  }
+
+  private static long with(ClusterHealth health, Predicate<InsideTrouble> wanted) {
+    return health.risks().stream().filter(risk -> risk.inside().stream().anyMatch(wanted)).count();
   }
 
   /** Reports the gaps in the backups. */

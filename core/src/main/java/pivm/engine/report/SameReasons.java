@@ -109,15 +109,16 @@ public final class SameReasons {
 
   /** Returns one sentence for each reason why something is unknown. */
   public static List<String> unread(List<UnreadPart> unread) {
+    return unread("Not known: ", unread);
+  }
+
+  public static List<String> unread(String start, List<UnreadPart> unread) {
     Map<String, List<String>> byReason = new LinkedHashMap<>();
     unread.forEach(part ->
         byReason.computeIfAbsent(part.reason(), _ -> new ArrayList<>()).add(part.subject()));
     return byReason.entrySet().stream()
         .map(one ->
-            "Not known: "
-                + NameList.some(one.getValue(), 5)
-                + ": "
-                + PrintableText.ended(one.getKey()))
+            start + NameList.some(one.getValue(), 5) + ": " + PrintableText.ended(one.getKey()))
         .toList();
   }
 

@@ -1,15 +1,20 @@
 package pivm.engine.report;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.observed.ObservedChange;
+import pivm.engine.model.inside.InsideCoverage;
+import pivm.engine.model.inside.InsideTrouble;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeTask;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.proxmox.json.Json;
 
 /** Words what is broken, alike for the terminal, the web page and assistants. */
@@ -74,6 +79,27 @@ public record TroubleText(DateText dates) {
     return cause.predicate().isEmpty() ? null : name + " " + cause.predicate();
   }
 
+  /** Says how much is known of the guests' insides; empty if none runs. */
+  public String coverage(InsideCoverage inside) {
+    Instant oldest = inside.oldest();
+    if (oldest == null) {
+      return inside.running() == 0 ? "" : "not looked at";
+    }
+    String all = CountedNouns.of(inside.running(), "running guest");
+    return (inside.unwatched() == 0
+            ? all
+            : inside.whole() == 0
+                ? "only the disks of "
+                    + (inside.disks() == inside.running() ? "" : inside.disks() + " of ")
+                    + all
+                : inside.whole()
+                    + " of "
+                    + all
+                    + (inside.disks() == 0 ? "" : ", and the disks of " + inside.disks() + " more"))
+        + ", read "
+        + dates.moment(oldest);
+  }
+
   public String line(ClusterHealth.Risk risk) {
     return risk.subject() + ": " + message(risk);
   }
@@ -99,6 +125,15 @@ public record TroubleText(DateText dates) {
     return lines;
   }
 
+  public static Json json(InsideCoverage inside) {
+    return Json.object()
+        .put("running", inside.running())
+        .put("read", inside.whole())
+        .put("only_disks", inside.disks())
+        .put("oldest", Objects.toString(inside.oldest(), null))
+        .build();
+  }
+
   public static Json json(List<ClusterHealth.Risk> risks) {
     return Json.array(risks, TroubleText::json);
   }
@@ -118,6 +153,7 @@ public record TroubleText(DateText dates) {
         .put("message", risk.message())
         .put("broken", risk.cause().isBroken())
         .put("guests", Json.array(risk.guests(), vmid -> Json.of(vmid.longValue())))
+        .put("inside", Json.texts(risk.inside().stream().map(InsideTrouble::name).toList()))
         .putIfPresent("task", task == null ? null : task.upid().text())
         .putIfPresent("change", before == null ? null : before.id())
         .putIfPresent(

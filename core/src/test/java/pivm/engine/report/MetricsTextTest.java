@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.BackupStatus;
+import pivm.engine.model.inside.InsideCoverage;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.rails.rebuild.RebuildForecast;
 import pivm.engine.rails.rebuild.RebuildTime;
@@ -35,7 +36,17 @@ class MetricsTextTest {
         NOW);
     metrics.lag(Duration.ofMinutes(2));
     metrics.calls(7);
-    metrics.health(new ClusterHealth(null, null, 1, 1, 0, 0, List.of(), List.of()));
+    metrics.health(
+        new ClusterHealth(
+            null,
+            null,
+            1,
+            1,
+            0,
+            0,
+            List.of(),
+            List.of(),
+            new InsideCoverage(1, 1, 0, NOW, List.of())));
     metrics.rebuild(
         new RebuildForecast(
             null,

@@ -78,7 +78,10 @@ public record GuestDetails(
             rights.has("/nodes/" + guest.node(), "Sys.Audit") ? load.node() : null,
             load.unread()),
         week,
-        troubles.stream().filter(one -> one.guests().stream().allMatch(viewer::seesGuest)).toList(),
+        troubles.stream()
+            .filter(one -> one.guests().stream().allMatch(viewer::seesGuest))
+            .map(one -> viewer.shown(one, guest))
+            .toList(),
         backups.seenBy(viewer));
   }
 }

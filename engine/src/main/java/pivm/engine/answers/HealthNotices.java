@@ -5,9 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.settings.StandingAdvice;
 import pivm.engine.observe.backupserver.BackupServers;
 import pivm.engine.observe.trouble.TroubleReader;
@@ -38,7 +41,7 @@ public final class HealthNotices {
       ClusterHealth health = HealthQuery.reader(manager).health(seen, TroubleReader.Depth.QUICK);
       var text = new TroubleText(new DateText(ZoneId.systemDefault(), manager.time().now(), false));
       health.risks().stream()
-          .filter(one -> !title(one.cause()).isEmpty())
+          .filter(one -> !title(one.cause()).isEmpty() && one.inside().isEmpty())
           .collect(
               Collectors.groupingBy(
                   ClusterHealth.Risk::cause,
@@ -50,6 +53,11 @@ public final class HealthNotices {
       if (health.unknown().stream().allMatch(BackupServers::concerns)) {
         forgetMended(manager.context().store(), notices, sender);
       }
+      for (Notice notice : inside(manager.context().store(), health, seen, text)) {
+        // A trouble that has returned may have the very same words.
+        sender.forget(notice);
+        notices.add(notice);
+      }
     }
     if (sender.sends(Notice.Event.BACKUP)) {
       BackupNotices.of(
@@ -60,6 +68,29 @@ public final class HealthNotices {
     for (Notice notice : notices) {
       sender.sendOnce(notice, manager.time().now());
     }
+  }
+
+  /** Returns a notification for each cause of the new troubles inside guests. */
+  private static List<Notice> inside(
+      Store store, ClusterHealth health, Inventory seen, TroubleText text) {
+    IntPredicate unknown =
+        vmid -> {
+          ObservedGuest guest = seen.guest(vmid);
+          return guest != null && guest.power() == PowerState.UNKNOWN;
+        };
+    return new InsideAlerts(store)
+        .takeNew(health.risks(), unknown).stream()
+            .collect(
+                Collectors.groupingBy(ClusterHealth.Risk::cause, TreeMap::new, Collectors.toList()))
+            .values()
+            .stream()
+            .map(risks ->
+                new Notice(
+                    Notice.Event.FAILED,
+                    title(risks.getFirst().cause()),
+                    risks.stream().map(text::line).toList(),
+                    risks.size() == 1 ? risks.getFirst().next() : "pivm status"))
+            .toList();
   }
 
   record Current(List<Notice> notices) {}
@@ -106,6 +137,9 @@ public final class HealthNotices {
       case ACCOUNT_EXPIRING -> "A user or token expires.";
       case STORAGE_FULL -> "A storage is nearly full.";
       case DISK_FULL -> "A guest's disk is nearly full.";
+      case DISK_FILLING -> "A guest's disk will soon be full.";
+      case GUEST_UNHEALTHY -> "A guest fails its health check.";
+      case GUEST_SERVICE_FAILED -> "A service in a guest has failed.";
       case THIN_METADATA_FULL -> "A thin pool's metadata is nearly full.";
       case STORAGE_INACTIVE -> "A storage is inactive.";
       case SERVICE_FAILED -> "A node's service has failed.";
@@ -129,10 +163,14 @@ public final class HealthNotices {
     };
   }
 
-  /** Brings the record of changes up to date first. The answer is false if that has failed. */
+  /**
+   * Looks inside guests, and brings the record of changes up to date first. The answer is false if
+   * the latter has failed.
+   */
   public static Query<Boolean> sent(Inventory seen, NoticeSender sender, String pages) {
     return (cluster, viewer) -> {
       boolean current = CatchUp.ifDue(seen).answer(cluster, viewer);
+      new InsideWatch.Round(seen).answer(cluster, viewer);
       send(cluster, seen, sender, pages);
       return current;
     };

@@ -7,10 +7,12 @@ import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.datacenter.system.SystemRows;
+import pivm.engine.model.inside.InsideFindings;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeConditions;
 import pivm.engine.model.manifest.read.ManifestContext;
+import pivm.engine.observe.trouble.InsideRecords;
 import pivm.engine.observe.trouble.TroubleReader;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.observed.Readings;
@@ -35,6 +37,10 @@ public record HealthQuery(Inventory seen, TroubleReader.Depth depth)
       return reader(cluster).conditions(seen, TroubleReader.Depth.QUICK);
     }
   }
+
+  /** The last looks inside guests, which a page reads more often than the conditions. */
+  public static final RecordQuery<InsideFindings> INSIDE =
+      (store, _) -> new InsideRecords(store).findings();
 
   /** Adds the recorded changes that came before some risks. */
   public record Explained(List<ClusterHealth.Risk> risks, Inventory seen)

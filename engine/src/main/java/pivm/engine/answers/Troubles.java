@@ -14,6 +14,7 @@ import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
+import pivm.engine.model.inside.InsideCoverage;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.ClusterHealth.Cause;
 import pivm.engine.model.inventory.ClusterHealth.Risk;
@@ -44,7 +45,8 @@ public record Troubles(
     SlowGuestReader.@Nullable Result load) {
 
   public static Troubles unread(Inventory seen) {
-    var health = new ClusterHealth(null, null, 0, 0, 0, 0, List.of(), List.of());
+    var health =
+        new ClusterHealth(null, null, 0, 0, 0, 0, List.of(), List.of(), InsideCoverage.NONE);
     return new Troubles(seen, health, List.of(), false, null, null, null);
   }
 
@@ -87,9 +89,9 @@ public record Troubles(
     return new Troubles(
         seen,
         health.with(
-            health.risks().stream().filter(visible).toList(),
+            health.risks().stream().filter(visible).map(one -> viewer.shown(one, seen)).toList(),
             viewer.seesEverything() ? health.unknown() : List.of()),
-        risks.stream().filter(visible).toList(),
+        risks.stream().filter(visible).map(one -> viewer.shown(one, seen)).toList(),
         nodesRead,
         backups == null ? null : backups.seenBy(viewer.rights()),
         promises == null ? null : promises.seenBy(viewer),

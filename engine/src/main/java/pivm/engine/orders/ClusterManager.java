@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.InsideWatch;
 import pivm.engine.answers.Query;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.ClusterConnection;
@@ -111,6 +112,21 @@ public final class ClusterManager extends ClusterSession implements Manager {
       connection().ssh().logInAhead();
     }
     checkApplicable(request);
+    ApplyOutcome outcome = inTurn(edit, request, ids, client);
+    if (outcome.run() != null && !outcome.run().interrupted() && !request.urgent()) {
+      new InsideWatch(this)
+          .after(
+              outcome.prepared().planned().reviewed().runnable().stream()
+                  .filter(Step::onGuest)
+                  .map(Step::vmid)
+                  .toList());
+    }
+    return outcome;
+  }
+
+  private ApplyOutcome inTurn(
+      @Nullable EditRun edit, Request request, List<String> ids, ApplyClient client)
+      throws InterruptedException {
     RequestApplier applier = applier();
     try (Turn turn = applier.turn(request, client)) {
       EditRun.Run run = () -> run(applier, request, ids, client, turn);

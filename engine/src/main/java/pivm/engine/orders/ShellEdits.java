@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.connect.DeclaredResources;
@@ -49,6 +50,7 @@ public record ShellEdits(Workspace workspace, ManagerCaller caller, List<Store> 
     var declared = new DeclaredResources(workspace);
     checkOtherKinds(declared, edited);
     DesiredState after = edited.guests();
+    checkHealthCommands(before, after);
     DesiredFirewall firewalls = declared.ifValid(ResourceKinds.FIREWALL).with(before);
     List<AssistantEdits> records = stores.stream().map(AssistantEdits::new).toList();
     var doubtful = new TreeMap<Integer, Set<String>>();
@@ -71,6 +73,20 @@ public record ShellEdits(Workspace workspace, ManagerCaller caller, List<Store> 
       checkManualChanges(doubtful);
     }
     records.forEach(own -> own.note(caller.actor(), before, after));
+  }
+
+  /** Timers run these commands as root in the guests, without any apply. */
+  private static void checkHealthCommands(DesiredState before, DesiredState after) {
+    for (DesiredGuest entry : after.guests()) {
+      String command = healthCommand(entry);
+      if (command != null && !command.equals(healthCommand(before.guest(entry.vmid())))) {
+        throw refused("give guest " + entry.vmid() + " a health check with a command");
+      }
+    }
+  }
+
+  private static @Nullable String healthCommand(@Nullable DesiredGuest entry) {
+    return entry == null || entry.health() == null ? null : entry.health().command();
   }
 
   /** The files are still unedited, so their plan shows the manual changes. */

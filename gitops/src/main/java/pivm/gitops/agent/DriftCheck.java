@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import pivm.engine.answers.CatchUp;
 import pivm.engine.answers.DriftAuthors;
 import pivm.engine.answers.HealthNotices;
+import pivm.engine.answers.InsideWatch;
 import pivm.engine.answers.PromiseReport;
 import pivm.engine.answers.Query;
 import pivm.engine.answers.kind.Differences;
@@ -79,6 +80,7 @@ record DriftCheck(
     SortedSet<Integer> corrected = corrected(manager, planned);
     manager.books().share(planned.request(), Set.of());
     new CatchUp(CatchUp.Occasion.AGENT, planned.inventory()).answer(manager, viewer);
+    new InsideWatch.Round(planned.inventory()).answer(manager, viewer);
     HealthNotices.send(manager, planned.inventory(), ClusterName.notices(settings), "");
     PromiseReport promises = PromiseReport.read(manager, planned.inventory());
     SortedSet<Field> differ = DriftLog.fields(planned.plan());

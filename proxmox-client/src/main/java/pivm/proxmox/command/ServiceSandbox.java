@@ -37,6 +37,22 @@ public final class ServiceSandbox {
         && !Files.isWritable(Path.of("/etc/systemd/system"));
   }
 
+  /**
+   * Returns what a command needs to look inside a container; null if this process may enter one
+   * itself. The drift timer may not, since it has no capabilities.
+   */
+  public static @Nullable WriteAccess toLookInside() {
+    try {
+      return confinesThisProcess()
+              && Files.readAllLines(Path.of("/proc/self/status")).stream()
+                  .anyMatch(line -> line.matches("CapEff:\\s+0+"))
+          ? WriteAccess.CONTAINERS
+          : null;
+    } catch (IOException unknown) {
+      return WriteAccess.CONTAINERS;
+    }
+  }
+
   /** A temporary unit for one command, which keeps its standard streams and its exit code. */
   public record CommandUnit(String name, WriteAccess access) {
     public CommandUnit(WriteAccess access) {

@@ -18,6 +18,16 @@ public record WriteAccess(List<String> restrictions) {
       new WriteAccess(
           List.of("ProtectSystem=full", "ReadWritePaths=-/etc/pve", "NoNewPrivileges=yes"));
 
+  /** For a look inside a container. There are many, so systemd doesn't log each one's unit. */
+  static final WriteAccess CONTAINERS =
+      new WriteAccess(
+          List.of(
+              "ProtectSystem=strict",
+              "ProtectHome=read-only",
+              "ReadWritePaths=-/run/lock -/run/lxc",
+              "NoNewPrivileges=yes",
+              "LogLevelMax=notice"));
+
   public WriteAccess {
     restrictions = List.copyOf(restrictions);
   }

@@ -6,9 +6,13 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.CatchUp;
+import pivm.engine.answers.InsideWatch;
 import pivm.server.manager.cache.ClusterCache;
 
-/** Keeps the record of observed changes current, whether or not a page is open. */
+/**
+ * Keeps the record of observed changes and the looks inside guests current, whether or not a page
+ * is open.
+ */
 final class ChangeWatch implements AutoCloseable {
   private static final Duration FIRST = Duration.ofSeconds(10);
   private static final Duration EACH = Duration.ofMinutes(5);
@@ -48,6 +52,7 @@ final class ChangeWatch implements AutoCloseable {
     READERS.acquire();
     try {
       cache.read(manager -> manager.ask(CatchUp.ifDue(null)));
+      cache.read(manager -> manager.ask(new InsideWatch.Round(null)));
     } catch (RuntimeException away) {
       // The pages report a cluster or database that is away, and the next tick tries again.
     } finally {

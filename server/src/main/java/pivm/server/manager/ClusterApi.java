@@ -466,6 +466,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
             troubles.isUrgent(),
             troubles.marks(),
             troubles.unchecked(),
+            troubles.inside(),
             OutageApi.may(rights),
             Stream.concat(
                     OutageApi.facts(overview.view(), rights, last, index.side()).stream(),

@@ -23,6 +23,7 @@ import pivm.engine.answers.records.RunQueries;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.memory.Run;
 import pivm.engine.model.action.Action;
+import pivm.engine.model.inside.InsideRisks;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ClusterHealth.Cause;
 import pivm.engine.model.inventory.Inventory;
@@ -176,7 +177,11 @@ final class GuestApi implements GuestService {
         proposals.followed(),
         details.wasAsked() ? charts(details, entry, rights, view) : null,
         new TroubleFacts(risks, overview.view(), rights, List::of)
-            .of(risk -> risk.cause().isBroken() && risk.guests().contains(vmid)));
+            .of(risk ->
+                risk.guests().contains(vmid)
+                    && (risk.cause().isBroken()
+                        || (!risk.inside().isEmpty()
+                            && !InsideRisks.isInLoad(risk, details.guest())))));
   }
 
   /** Returns the last run that did anything to a guest, if it was to destroy it, and failed. */

@@ -203,6 +203,14 @@ record TroubleFacts(
     return marks;
   }
 
+  /** Says how much is known of the guests' insides. With a token alone, that is never all. */
+  String inside() {
+    String known = new TroubleText(view.dates()).coverage(troubles.health().inside());
+    return known.isEmpty() || !new Visibility(rights).seesEverything()
+        ? ""
+        : "Inside guests: " + known + ".";
+  }
+
   /** Says what the list of risks lacks, to those who would see it. */
   List<String> unchecked() {
     var viewer = new Visibility(rights);

@@ -58,7 +58,7 @@ public record TroubleReadings(ClusterCache cache, ClusterIndex index, ClusterCac
   /** The viewer decides which changes may explain a risk. */
   private Troubles unfiltered(Visibility viewer) {
     NodeConditions conditions = conditions(cache, seen());
-    NodeConditions known = conditions == null ? NodeConditions.none() : conditions;
+    NodeConditions known = withInside(conditions == null ? NodeConditions.none() : conditions);
     ClusterHealth health =
         shared(
             known,
@@ -76,8 +76,19 @@ public record TroubleReadings(ClusterCache cache, ClusterIndex index, ClusterCac
                 FRESH,
                 () -> view.records().ask(explained, viewer));
     return shared(
-        List.of(risks, health.unknown(), conditions != null),
+        List.of(risks, health.unknown(), health.inside(), conditions != null),
         () -> Troubles.of(seen(), health.with(risks), view.limits().rails(), conditions != null));
+  }
+
+  /** Another process may have looked inside a guest, and found its trouble mended. */
+  private NodeConditions withInside(NodeConditions conditions) {
+    return cache.databaseAway() != null
+        ? conditions
+        : conditions.with(
+            cache.keep(
+                HealthQuery.INSIDE,
+                ClusterCache.AT_ONCE,
+                () -> view.records().ask(HealthQuery.INSIDE)));
   }
 
   /** What looks at every guest is shared by a large cluster's pages. */

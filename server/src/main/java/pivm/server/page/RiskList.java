@@ -22,6 +22,7 @@ final class RiskList {
   /** Lists what is broken, at risk and not checked, each trouble with its next step. */
   static Html of(List<Overview.Fact> offline, Overview.Facts facts) {
     int more = facts.dangers().size() - facts.broken() - MOST;
+    String unread = (String.join(" ", facts.unchecked()) + " " + facts.inside()).strip();
     return Html.all(
         section(
                 "Broken",
@@ -34,10 +35,7 @@ final class RiskList {
                 rows(facts.dangers().stream().skip(facts.broken()).limit(MOST), false),
                 SHOWN),
         Html.onlyIf(more > 0, "<p class=\"unread\">{} more aren’t listed.</p>", more),
-            Html.onlyIf(
-                !facts.unchecked().isEmpty(),
-                "<p class=\"unread\">{}</p>",
-                String.join(" ", facts.unchecked())));
+            Html.onlyIf(!unread.isEmpty(), "<p class=\"unread\">{}</p>", unread));
   }
 
   private static Html section(String title, List<Html> rows, int shown) {

@@ -129,6 +129,7 @@ public record Overview(
    * @param broken how many of them, from the first, have stopped working
    * @param urgent true if the first danger is a full disk or storage, or something broken
    * @param unchecked sentences about the risks that are not known
+   * @param inside a sentence about the looks inside guests; may be empty
    * @param forecasts true if the user may see outages
    * @param outages empty until they are predicted
    * @param managed the state of images, networks and updates
@@ -140,6 +141,7 @@ public record Overview(
       boolean urgent,
       List<GuestMark> marks,
       List<String> unchecked,
+      String inside,
       boolean forecasts,
       List<Fact> outages,
       List<Fact> managed,

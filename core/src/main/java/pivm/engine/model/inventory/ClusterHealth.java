@@ -10,6 +10,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inside.InsideCoverage;
+import pivm.engine.model.inside.InsideRisks;
+import pivm.engine.model.inside.InsideTrouble;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.text.SpelledNumbers;
 import pivm.engine.text.SpelledTime;
@@ -22,6 +25,7 @@ import pivm.engine.text.Worded;
  * @param quorate null if unknown
  * @param guestsTotal the number of guests, excluding templates
  * @param risks sorted by node and cause
+ * @param inside how many guests have been looked inside
  */
 public record ClusterHealth(
     @Nullable String cluster,
@@ -31,8 +35,8 @@ public record ClusterHealth(
     int guestsRunning,
     int guestsTotal,
     List<Risk> risks,
-    List<UnreadPart> unknown) {
-
+    List<UnreadPart> unknown,
+    InsideCoverage inside) {
   /** How bad a risk is, the worst first. */
   public enum Severity {
     /** Something has stopped working. */
@@ -102,7 +106,13 @@ public record ClusterHealth(
     /**
      * A backup server's verification, sync, pruning or garbage collection has failed or is overdue.
      */
-    BACKUP_SERVER_JOB(Severity.BROKEN, Scope.BACKUP_SERVER);
+    BACKUP_SERVER_JOB(Severity.BROKEN, Scope.BACKUP_SERVER),
+    /** The health check in a guest's entry fails. */
+    GUEST_UNHEALTHY(Severity.BROKEN, Scope.GUEST, "isn’t working"),
+    /** A service or Docker container in a guest has worked before, and no longer does. */
+    GUEST_SERVICE_FAILED(Severity.BROKEN, Scope.GUEST, "has a failed service"),
+    /** A guest's file system will be full within a week, if it keeps its pace. */
+    DISK_FILLING(Severity.DOUBT, Scope.GUEST, "is filling up its disk");
 
     private final Severity severity;
     private final Scope scope;
@@ -148,6 +158,7 @@ public record ClusterHealth(
    * @param next the command that helps; empty if the message says it all
    * @param before the change to its object that came just before it; null if none is known
    * @param needed the bridge or storage that keeps its guest from starting; null if there is none
+   * @param inside the troubles inside its guest that it sums up
    */
   public record Risk(
       String subject,
@@ -159,7 +170,8 @@ public record ClusterHealth(
       @Nullable NodeTask task,
       String next,
       @Nullable Preceding before,
-      @Nullable Address needed) {
+      @Nullable Address needed,
+      List<InsideTrouble> inside) {
     public Risk(
         String subject,
         @Nullable String node,
@@ -169,7 +181,7 @@ public record ClusterHealth(
         List<Integer> guests,
         @Nullable NodeTask task,
         String next) {
-      this(subject, node, cause, share, message, guests, task, next, null, null);
+      this(subject, node, cause, share, message, guests, task, next, null, null, List.of());
     }
 
     public Risk(
@@ -188,15 +200,23 @@ public record ClusterHealth(
     }
 
     public Risk after(Preceding change) {
-      return new Risk(subject, node, cause, share, message, guests, task, next, change, needed);
+      return new Risk(
+          subject, node, cause, share, message, guests, task, next, change, needed, inside);
     }
 
     public Risk needing(@Nullable Address object) {
-      return new Risk(subject, node, cause, share, message, guests, task, next, before, object);
+      return new Risk(
+          subject, node, cause, share, message, guests, task, next, before, object, inside);
     }
 
     public Risk advising(String command) {
-      return new Risk(subject, node, cause, share, message, guests, task, command, before, needed);
+      return new Risk(
+          subject, node, cause, share, message, guests, task, command, before, needed, inside);
+    }
+
+    public Risk with(List<InsideTrouble> troubles, String words) {
+      return new Risk(
+          subject, node, cause, share, words, guests, task, next, before, needed, troubles);
     }
 
     public static Risk of(ObservedGuest guest, Cause cause, String message) {
@@ -273,7 +293,15 @@ public record ClusterHealth(
 
   public ClusterHealth with(List<Risk> others, List<UnreadPart> unread) {
     return new ClusterHealth(
-        cluster, quorate, nodesOnline, nodesTotal, guestsRunning, guestsTotal, others, unread);
+        cluster,
+        quorate,
+        nodesOnline,
+        nodesTotal,
+        guestsRunning,
+        guestsTotal,
+        others,
+        unread,
+        inside);
   }
 
   /**
@@ -339,7 +367,8 @@ public record ClusterHealth(
     for (Node node : inventory.nodes().values()) {
       node(inventory, limits, conditions, node, configured.getOrDefault(node.name(), 0L), risks);
     }
-    inventory.guests().values().forEach(guest -> disk(guest, risks));
+    var inside = new InsideRisks(inventory, conditions.inside(), limits.accepted(), now);
+    inventory.guests().values().forEach(guest -> inside.of(guest).ifPresent(risks::add));
     conditions.replication().forEach(job -> replication(job, inventory, now, risks));
     risks.addAll(InactiveStorages.risks(inventory, withConfigs));
     risks.addAll(ExclusiveDisks.risks(inventory));
@@ -354,7 +383,8 @@ public record ClusterHealth(
         (int) guests.stream().filter(ObservedGuest::running).count(),
         guests.size(),
         risks,
-        unknown(inventory, conditions));
+        unknown(inventory, conditions),
+        InsideCoverage.of(conditions.inside(), inventory, now));
   }
 
   private static List<UnreadPart> unknown(Inventory inventory, NodeConditions conditions) {
@@ -546,26 +576,6 @@ public record ClusterHealth(
                   + " of "
                   + SpelledNumbers.size(Objects.requireNonNull(place.total()))
                   + " free)"));
-    }
-  }
-
-  private static void disk(ObservedGuest guest, List<Risk> risks) {
-    FileSystemUse root = guest.root();
-    if (guest.diskFull() && root != null) {
-      risks.add(
-          new Risk(
-                  guest.subject(),
-                  null,
-                  Cause.DISK_FULL,
-                  (double) root.used() / root.total(),
-                  "its disk is "
-                      + root.percent()
-                      + " % full ("
-                      + SpelledNumbers.size(Math.max(0, root.total() - root.used()))
-                      + " of "
-                      + SpelledNumbers.size(root.total())
-                      + " free)")
-              .about(guest));
     }
   }
 

@@ -1,6 +1,7 @@
 package pivm.engine.model.inventory;
 
 import java.time.Duration;
+import pivm.engine.model.inside.AcceptedTroubles;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.proxmox.GuestType;
 
@@ -20,7 +21,8 @@ public record HealthLimits(
     double memoryPromised,
     double storage,
     Duration task,
-    RailPolicy rails) {
+    RailPolicy rails,
+    AcceptedTroubles accepted) {
 
   /** Never true for a VM: its cache counts as used, so a healthy one may look full. */
   public boolean isMemoryFull(ObservedGuest guest) {

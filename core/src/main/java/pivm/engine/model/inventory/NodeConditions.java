@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import pivm.engine.model.inside.InsideFindings;
 import pivm.proxmox.Upid;
 
 /**
@@ -16,6 +17,7 @@ import pivm.proxmox.Upid;
  * @param replication the replication jobs, with their status as far as it could be read
  * @param unknown parts that could not be read
  * @param troubles what is wrong with disks, tasks, certificates and guests
+ * @param inside the last looks inside guests
  */
 public record NodeConditions(
     SortedMap<String, List<String>> failedServices,
@@ -23,7 +25,8 @@ public record NodeConditions(
     List<RunningTask> tasks,
     List<ReplicationJob> replication,
     List<UnreadPart> unknown,
-    List<ClusterHealth.Risk> troubles) {
+    List<ClusterHealth.Risk> troubles,
+    InsideFindings inside) {
 
   public record RunningTask(String node, String type, String id, String user, Instant since) {
     public static RunningTask of(Upid task) {
@@ -47,6 +50,17 @@ public record NodeConditions(
   /** Returns an empty result, for use when the nodes' conditions weren't read. */
   public static NodeConditions none() {
     return new NodeConditions(
-        new TreeMap<>(), new TreeMap<>(), List.of(), List.of(), List.of(), List.of());
+        new TreeMap<>(),
+        new TreeMap<>(),
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(),
+        InsideFindings.NONE);
+  }
+
+  public NodeConditions with(InsideFindings newer) {
+    return new NodeConditions(
+        failedServices, waitingKernels, tasks, replication, unknown, troubles, newer);
   }
 }

@@ -214,6 +214,14 @@ public final class SettingKeys {
           "24h",
           "time between SMART readings of spinning disks, which wake them");
 
+  public static final SettingKey GUESTS_PER_CHECK =
+      key(
+          "health",
+          "guestsPerCheck",
+          new SettingType.Whole(0, 10_000),
+          "40",
+          "how many guests a timer's check looks inside; 0 for none");
+
   public static final SettingKey INSTALL_DIR =
       key(
           "setup",
@@ -378,7 +386,8 @@ public final class SettingKeys {
                   PROMISED_LIMIT,
                   STORAGE_LIMIT,
                   TASK_LIMIT,
-                  SMART_EVERY),
+                  SMART_EVERY,
+                  GUESTS_PER_CHECK),
               StandingAdvice.keys(),
               List.of(
                   RehearsalKeys.VMID,

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inside.AcceptedTroubles;
 import pivm.engine.model.inventory.HealthLimits;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Place;
@@ -198,7 +199,8 @@ public final class Settings {
             : integer(SettingKeys.PROMISED_LIMIT) / 100.0,
         integer(SettingKeys.STORAGE_LIMIT) / 100.0,
         duration(SettingKeys.TASK_LIMIT),
-        railPolicy());
+        railPolicy(),
+        AcceptedTroubles.of(text(StandingAdvice.INSIDE.key())));
   }
 
   /** Returns the configuration of the safety rails. */

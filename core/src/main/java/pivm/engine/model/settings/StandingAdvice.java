@@ -13,6 +13,7 @@ public enum StandingAdvice {
   OUTAGES("outages", "why guests may stay down after a node's failure or a power cut"),
   REBUILD("rebuild", "why a rebuild may leave guests out"),
   DISKS("disks", "the serials of disks that stay in use despite their wear or bad sectors"),
+  INSIDE("inside", "the troubles inside guests to ignore, each as GUEST:NAME"),
   OLDER_KERNEL("olderKernel", "why nodes may run an older kernel than their newest");
 
   private final String word;

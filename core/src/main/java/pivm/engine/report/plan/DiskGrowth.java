@@ -160,6 +160,6 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
   /** A size on its own leaves the disk's options as they are. */
   private static String larger(GuestDisk disk) {
     Long size = disk.size();
-    return size == null ? "GIB" : Long.toString(Math.ceilDiv(size + size / 4, 1L << 30));
+    return size == null ? "GIB" : Long.toString(GuestDisk.larger(size));
   }
 }

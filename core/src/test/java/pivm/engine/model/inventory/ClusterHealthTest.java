@@ -10,6 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import pivm.engine.model.inside.AcceptedTroubles;
+import pivm.engine.model.inside.InsideFindings;
 import pivm.engine.model.plan.Described;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.proxmox.GuestType;
@@ -61,7 +63,14 @@ final class ClusterHealthTest {
     return ClusterHealth.of(
         new Inventory(cluster, byName, byId, byStorage, AccessRights.all(), List.of()),
         read -> read,
-        new HealthLimits(0.80, 0.90, 0.80, 0.90, Duration.ofHours(12), RailPolicy.defaults()),
+        new HealthLimits(
+            0.80,
+            0.90,
+            0.80,
+            0.90,
+            Duration.ofHours(12),
+            RailPolicy.defaults(),
+            AcceptedTroubles.NONE),
         conditions,
         NOW);
   }
@@ -154,7 +163,8 @@ final class ClusterHealthTest {
             null,
             Duration.ZERO,
             false);
-    var limits = new HealthLimits(0.8, 0.9, 0.8, 0.9, Duration.ofHours(12), byUse);
+    var limits =
+        new HealthLimits(0.8, 0.9, 0.8, 0.9, Duration.ofHours(12), byUse, AcceptedTroubles.NONE);
 
     assertThat(
             ClusterHealth.of(inventory, read -> read, limits, NodeConditions.none(), NOW).risks())
@@ -190,7 +200,8 @@ final class ClusterHealthTest {
             List.of(task, young),
             List.of(),
             List.of(new UnreadPart(Described.subject("node pve-b"), "no answer")),
-            List.of());
+            List.of(),
+            InsideFindings.NONE);
 
     ClusterHealth health = health(true, List.of(node("pve-a", true, 20, 0.1)), List.of());
 

@@ -9,6 +9,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.answers.BackupCoverage;
 import pivm.engine.answers.ClusterCopies;
 import pivm.engine.answers.HealthQuery;
+import pivm.engine.answers.InsideWatch;
 import pivm.engine.answers.PromiseReport;
 import pivm.engine.answers.Query;
 import pivm.engine.answers.forecast.RebuildForecasts;
@@ -51,7 +52,11 @@ public record HealthReport(
       Inventory seen, Workspace manifests, TroubleReader.Depth depth, boolean predicts)
       implements Query<HealthReport> {
     @Override
-    public HealthReport answer(ClusterSession cluster, Visibility viewer) {
+    public HealthReport answer(ClusterSession cluster, Visibility viewer)
+        throws InterruptedException {
+      try (ClusterSession declaring = cluster.with(manifests)) {
+        new InsideWatch(declaring).all(seen);
+      }
       Observer observer = cluster.connection().observer();
       Inventory configured = predicts ? observer.withAddresses(seen) : seen;
       OutageForecast outages =

@@ -1,6 +1,7 @@
 package pivm.engine.answers.timeline;
 
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -9,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,11 +22,15 @@ import pivm.engine.memory.Run;
 import pivm.engine.memory.observed.ObjectKey;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.memory.observed.OwnWrite;
+import pivm.engine.model.inside.InsideRisks;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeTask;
+import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.plan.observed.ClusterChanges;
@@ -47,13 +53,24 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
   /**
    * @param change null for the object's creation, or a guest's end
    * @param marks the words by which a trouble may point to it
+   * @param inside true for work inside a guest, which only explains troubles there
    */
   private record Candidate(
       ObjectKey object,
       Instant after,
       Instant seen,
       ClusterHealth.@Nullable Preceding change,
-      Set<String> marks) {}
+      Set<String> marks,
+      boolean inside) {
+    Candidate(
+        ObjectKey object,
+        Instant after,
+        Instant seen,
+        ClusterHealth.@Nullable Preceding change,
+        Set<String> marks) {
+      this(object, after, seen, change, marks, false);
+    }
+  }
 
   /** Like {@link #addedTo}, but first reads the objects of what is broken again. */
   public List<ClusterHealth.Risk> explain(
@@ -105,10 +122,7 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
     var objects = new HashSet<>(objects(risk));
     List<Candidate> possible = new ArrayList<>();
     for (Candidate one : all) {
-      if (one.change() != null
-          && objects.contains(one.object())
-          && !one.after().isAfter(start(risk))
-          && one.seen().isAfter(start(risk).minus(ClusterHealth.Preceding.SHORTLY))) {
+      if (one.change() != null && objects.contains(one.object()) && mayExplain(one, risk)) {
         possible.add(one);
       } else if (one.change() == null) {
         // Whatever came before was done to another object with this name.
@@ -122,6 +136,16 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
         .findFirst()
         .map(one -> risk.after(Objects.requireNonNull(one.change())))
         .orElse(risk);
+  }
+
+  /** No setting fills a disk, but an update or a command on the same day may have. */
+  private boolean mayExplain(Candidate one, ClusterHealth.Risk risk) {
+    boolean disk = risk.share() != null;
+    Instant start = start(risk);
+    return (one.inside() ? !risk.inside().isEmpty() : !disk)
+        && !one.after().isAfter(start)
+        && one.seen()
+            .isAfter(start.minus(disk ? Duration.ofDays(1) : ClusterHealth.Preceding.SHORTLY));
   }
 
   private static Set<String> words(String text) {
@@ -143,15 +167,16 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
     return marks;
   }
 
-  /** Tasks have whole seconds. */
+  /** Tasks and troubles inside guests have whole seconds. */
   private Instant start(ClusterHealth.Risk risk) {
     NodeTask task = risk.task();
-    return task == null || task.start().isAfter(now) ? now : task.start().plusSeconds(1);
+    Instant start = task == null ? InsideRisks.start(risk.inside()) : task.start();
+    return start == null || start.isAfter(now) ? now : start.plusSeconds(1);
   }
 
   private List<ObjectKey> objects(ClusterHealth.Risk risk) {
     List<ObjectKey> objects = new ArrayList<>();
-    if (risk.share() != null) {
+    if (risk.share() != null && InsideRisks.start(risk.inside()) == null) {
       return objects;
     }
     List<String> words = List.of(risk.subject().split(" "));
@@ -215,6 +240,32 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
             : marks(change.fields().stream().map(ObservedChange.Field::asChange).toList()));
   }
 
+  /** A step that has failed may have done the most harm. */
+  private Optional<Candidate> worked(Run run, Run.StepRecord step) {
+    Operation operation = step.operation();
+    String what =
+        switch (operation) {
+          case PatchOperation.Upgrading _ -> "updated";
+          case CommandRun _ -> "a command was run in it";
+          case SetupOperation _ -> "its setup was run";
+          case null, default -> "";
+        };
+    if (operation == null || what.isEmpty()) {
+      return Optional.empty();
+    }
+    Instant began = step.intents().getLast().at();
+    Instant ended = step.outcome() == null ? began : step.outcome().at();
+    String name = seen.subject(operation.vmid(), null).text();
+    return Optional.of(
+        new Candidate(
+            ObjectKey.guest(operation.vmid()),
+            began,
+            ended,
+            new ClusterHealth.Preceding(Run.shortId(run.id()), name, what, began, began),
+            Set.of(),
+            true));
+  }
+
   private Stream<Candidate> ofRuns(Set<ObjectKey> objects, Instant since) {
     List<Candidate> found = new ArrayList<>();
     for (Run run : new History(store).activeSince(since)) {
@@ -223,6 +274,7 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
           Instant at = step.sent().at();
           found.add(new Candidate(ObjectKey.guest(call.vmid()), at, at, null, Set.of()));
         }
+        worked(run, step).filter(one -> objects.contains(one.object())).ifPresent(found::add);
       }
       for (OwnWrite write : OwnWrite.of(run, false).reversed()) {
         List<FieldChange> fields =

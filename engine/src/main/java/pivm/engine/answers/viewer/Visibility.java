@@ -9,6 +9,7 @@ import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.engine.kinds.datacenter.sdn.SdnRows;
 import pivm.engine.model.access.AccessGap;
 import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.inside.InsideRisks;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.ClusterHealth;
@@ -138,6 +139,29 @@ public record Visibility(AccessRights rights) {
       case TASK, BACKUP_SERVER -> seesEverything();
       case ACCOUNT -> rights.has("/access/groups", NODE);
     };
+  }
+
+  /** Leaves out the names of what has failed inside a guest, unless the reader may look there. */
+  public ClusterHealth.Risk shown(ClusterHealth.Risk risk, Inventory seen) {
+    ObservedGuest guest = risk.inside().isEmpty() ? null : seen.guest(risk.guests().getFirst());
+    return guest == null ? risk : shown(risk, guest);
+  }
+
+  public ClusterHealth.Risk shown(ClusterHealth.Risk risk, ObservedGuest guest) {
+    return InsideRisks.without(
+        risk, one -> one.space() == null ? !seesServices(guest) : !seesFileSystems(guest));
+  }
+
+  public boolean seesFileSystems(ObservedGuest guest) {
+    return guest.type() == GuestType.LXC
+        || rights.has("/vms/" + guest.vmid(), "VM.GuestAgent.Audit")
+        || seesServices(guest);
+  }
+
+  private boolean seesServices(ObservedGuest guest) {
+    return rights.has(
+        "/vms/" + guest.vmid(),
+        guest.type() == GuestType.LXC ? "VM.Console" : "VM.GuestAgent.Unrestricted");
   }
 
   /** True if Proxmox would list a guest's backup for the reader. */

@@ -18,6 +18,7 @@ import pivm.engine.observe.inside.GuestShell.Unanswered;
 import pivm.engine.observe.inside.GuestShell.Unavailable;
 import pivm.engine.text.PackagedText;
 import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.command.ServiceSandbox;
 import pivm.proxmox.command.WriteAccess;
 
 /** Runs commands in containers, through {@code attach.pl} on their nodes. */
@@ -73,7 +74,7 @@ record ContainerAttach(NodeShell nodes) {
     words.addAll(command.words());
     // A container's package manager would inherit the sandbox, which forbids setuid files.
     return new NodeShell.Task(words, null, limit == null ? null : limit.plus(MARGIN))
-        .needing(command.confined() ? null : WriteAccess.SYSTEM);
+        .needing(command.confined() ? ServiceSandbox.toLookInside() : WriteAccess.SYSTEM);
   }
 
   /** After a lost connection or a kill, the script may have begun although nothing has arrived. */

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.NodeSystems;
+import pivm.engine.model.inside.InsideRisks;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.ClusterHealth.Risk;
 import pivm.engine.model.inventory.Inventory;
@@ -97,7 +98,8 @@ public record TroubleReader(
           List.of(
               new UnreadPart(
                   "tasks, disks and services", String.valueOf(away.getMessage()).strip())),
-          List.of());
+          List.of(),
+          new InsideRecords(store).findings());
     }
   }
 
@@ -176,7 +178,8 @@ public record TroubleReader(
         running(tasks),
         withCauses(hosted.cluster().replication().orElse(List.of()), seen),
         unread.stream().distinct().sorted(Comparator.comparing(UnreadPart::subject)).toList(),
-        troubles);
+        troubles,
+        new InsideRecords(store).findings());
   }
 
   private List<ReplicationJob> withCauses(List<ReplicationJob> jobs, Inventory seen) {
@@ -280,15 +283,15 @@ public record TroubleReader(
             List.of(),
             merged(
                 new FailedStarts(failedTasks(seen, _ -> {})).explained(hosted),
-                new GuestTroubles(proxmox, observer, hasRoot).of(List.of(guest), hosted, _ -> {})));
+                new GuestTroubles(proxmox, observer, hasRoot).of(List.of(guest), hosted, _ -> {})),
+            new InsideRecords(store).findings());
     List<Risk> risks =
         Stream.concat(
                 ClusterHealth.of(hosted, same -> same, settings.healthLimits(), conditions, now)
                     .risks()
                     .stream(),
                 new BackupServers(store, seen, now).risksOf(guest).stream())
-            .filter(one ->
-                one.cause() != ClusterHealth.Cause.DISK_FULL && one.guests().contains(guest.vmid()))
+            .filter(one -> one.guests().contains(guest.vmid()) && !InsideRisks.isInLoad(one, guest))
             .toList();
     return explanation.apply(risks, hosted);
   }

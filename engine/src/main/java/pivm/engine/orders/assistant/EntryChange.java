@@ -88,7 +88,8 @@ public record EntryChange(DesiredGuest before, DesiredGuest after) {
       values.put("replicate", FieldSelection.SET);
     }
     if (entry.health() != null) {
-      values.put("health", FieldSelection.SET);
+      // Timers run its command as root in the guest.
+      values.put("health", FieldSelection.SET + entry.health().command());
     }
     return values;
   }
