@@ -92,7 +92,9 @@ final class ReleaseReport {
             InstallLayout.USUAL_INSTALL);
       }
       String[] check = {"drift", "--detailed-exitcode", "--quiet", "--pmxcfs", files.toString()};
-      current.run(folder(current), ofTimer(current, cluster), check);
+      var first = new HashMap<>(ofTimer(current, cluster));
+      first.put("PIVM_HEALTH_GUESTS_PER_CHECK", "1000");
+      current.run(folder(current), first, check);
       FileStore store =
           FileStores.all(state).stream()
               .filter(one -> !others.contains(one))
@@ -105,6 +107,11 @@ final class ReleaseReport {
           "plan" + size,
           "1.1 ×",
           one -> one.run(folder(one), installed(one, cluster), "plan").seconds());
+      compare(
+          "status" + size + ", after a look inside them all",
+          "1.1 ×",
+          one -> one.run(folder(one), installed(one, cluster), "status").seconds());
+      // Few of these checks look inside guests, since they come close together. See WatchReport.
       compare(
           "CPU time of a timer's check on a node" + size,
           "1.1 ×",

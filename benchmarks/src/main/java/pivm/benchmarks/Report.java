@@ -81,6 +81,7 @@ public final class Report {
       case "timers" -> {
         onFiles();
         byTimer();
+        new WatchReport(processes, rounds).measure();
       }
       case "clusters" -> manyClusters();
       case "fleet" ->
