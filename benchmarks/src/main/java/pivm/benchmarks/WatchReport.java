@@ -1,8 +1,5 @@
 package pivm.benchmarks;
 
-import pivm.simulator.state.ApiError;
-import pivm.simulator.api.call.SimResponse;
-import org.jspecify.annotations.Nullable;
 import static pivm.benchmarks.Rows.median;
 import static pivm.benchmarks.Rows.milliseconds;
 import static pivm.benchmarks.Rows.row;
@@ -18,10 +15,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.connect.SimulatedNodes;
 import pivm.engine.store.FileStores;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.config.Kind;
+import pivm.simulator.state.ApiError;
 
 /** What looking inside guests costs a timer's check of 1,000 guests. */
 final class WatchReport {
@@ -34,8 +34,7 @@ final class WatchReport {
   private final int rounds;
 
   /** The VM whose agent doesn't answer; null for the next one that is asked. */
-  private final AtomicReference<@Nullable String> silent =
-      new AtomicReference<>(NOBODY);
+  private final AtomicReference<@Nullable String> silent = new AtomicReference<>(NOBODY);
 
   WatchReport(Processes processes, int rounds) {
     this.processes = processes;

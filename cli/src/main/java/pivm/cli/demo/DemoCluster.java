@@ -12,6 +12,7 @@ import pivm.simulator.config.Kind;
 import pivm.simulator.config.Sizes;
 import pivm.simulator.shape.Site;
 import pivm.simulator.state.Access;
+import pivm.simulator.state.Applications;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.ExtraLoad;
 import pivm.simulator.state.Guest;
@@ -31,8 +32,9 @@ final class DemoCluster {
   static final int WIKI = 107;
   static final int PAPERLESS = 123;
   static final int JELLYFIN = 112;
+  static final int GRAFANA = 115;
   static final List<Integer> WEB = List.of(104, 114, 124);
-  static final List<Integer> MONITORING = List.of(113, 115);
+  static final List<Integer> MONITORING = List.of(113, GRAFANA);
 
   private static final String REGISTRY_IMAGE = "docker.io/library/registry";
 
@@ -64,7 +66,7 @@ final class DemoCluster {
           new Service(JELLYFIN, "jellyfin", Kind.LXC, 2, 4, "media", StartMode.ON_BOOT),
           new Service(113, "prometheus", Kind.LXC, 2, 4, "monitoring", StartMode.ON_BOOT),
           new Service(114, "web-2", Kind.LXC, 2, 2, "web", StartMode.ON_BOOT),
-          new Service(115, "grafana", Kind.LXC, 2, 1, "monitoring", StartMode.ON_BOOT),
+          new Service(GRAFANA, "grafana", Kind.LXC, 2, 1, "monitoring", StartMode.ON_BOOT),
           new Service(116, "windows-test", Kind.QEMU, 2, 8, "dev", StartMode.STOPPED),
           new Service(120, "immich", Kind.QEMU, 3, 8, "media", StartMode.ON_BOOT),
           new Service(121, "mail", Kind.QEMU, 3, 8, "office", StartMode.HA),
@@ -256,13 +258,25 @@ final class DemoCluster {
     cluster.statistics().update();
   }
 
-  /** Slows down one guest's disk and fills up another guest's disk. */
+  /** Slows down one guest's disk, and fills up another's until its service fails. */
   static void trouble(Cluster cluster) {
     long since = cluster.time().millis() - Duration.ofMinutes(25).toMillis();
     cluster
         .guest(Kind.QEMU, "pve-1", POSTGRES)
         .extraLoad(new ExtraLoad(ExtraLoad.Resource.DISK, since));
     cluster.guest(Kind.LXC, "pve-3", PAPERLESS).full(true);
+    applications(cluster, PAPERLESS)
+        .fail("paperless", "OSError: [Errno 28] No space left on device");
+  }
+
+  /** Lets grafana fail on a setting that its new version no longer knows. */
+  static void breakGrafana(Cluster cluster) {
+    applications(cluster, GRAFANA)
+        .fail("grafana", "Error: unknown option \"legacy_alerts\" in /etc/grafana/grafana.ini:84");
+  }
+
+  static Applications applications(Cluster cluster, int vmid) {
+    return guest(cluster, vmid).system().applications().at(cluster.time().millis());
   }
 
   /** Returns a guest's config file, without its cores and memory. */

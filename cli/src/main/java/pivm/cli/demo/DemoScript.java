@@ -45,6 +45,7 @@ final class DemoScript {
             this::rehearse,
             this::tryOnCopy,
             this::update,
+            this::whyDown,
             this::network,
             this::outage)) {
       scene.play();
@@ -113,6 +114,14 @@ final class DemoScript {
   private void update() {
     stage.printHeading("Updates begin with a snapshot, to roll back to if they break something");
     stage.type(ExitCode.DONE, "update", "containers", "tag:monitoring", "--yes");
+  }
+
+  private void whyDown() {
+    stage.printHeading("Later, grafana is down. Why? PIVM watches the inside of guests too");
+    stage.simulation().cluster().change(DemoCluster::breakGrafana);
+    stage.silently(ExitCode.DIFFERENCES, "health", "--no-outages");
+    stage.type(ExitCode.DONE, "status");
+    stage.type(ExitCode.DIFFERENCES, "guest", "look", "grafana");
   }
 
   private void network() throws IOException {

@@ -131,9 +131,10 @@ final class ServedDemo {
     stage.show("  He also proposes a firewall rule that would open postgres to the internet.\n");
     manifests.setRules(DemoCluster.POSTGRES, DemoFirewall.MISTAKE);
     propose("pivm/reports", "Let the reports reach postgres");
-    stage.show("  postgres is slow, paperless is full, and a new kernel is out.\n");
+    stage.show("  postgres is slow, paperless is full and down, and a new kernel is out.\n");
     stage.simulation().cluster().change(DemoCluster::trouble);
     stage.simulation().cluster().change(DemoCluster::publishUpdates);
+    stage.silently(ExitCode.DIFFERENCES, "health", "--no-outages");
   }
 
   private void commit(String author, String subject) throws IOException, InterruptedException {

@@ -122,6 +122,19 @@ class InsideWatchTest {
   }
 
   @Test
+  void aLookRenewsItsGuestsReading() {
+    look();
+    inside(100, all -> all.fail("jellyfin"));
+    pivm.run("guest", "look", "100");
+    assertThat(done("status")).contains("jellyfin.service");
+
+    inside(100, all -> all.mend("jellyfin"));
+    pivm.run("guest", "look", "100");
+
+    assertThat(done("status")).doesNotContain("Broken");
+  }
+
+  @Test
   void aTroubleFromBeforeARestartIsNotShown() {
     look();
     inside(100, all -> all.fail("jellyfin"));

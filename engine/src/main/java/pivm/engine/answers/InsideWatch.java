@@ -3,6 +3,7 @@ package pivm.engine.answers;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -10,22 +11,29 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.viewer.Visibility;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.model.inside.CheckResult;
 import pivm.engine.model.inside.GuestInside;
+import pivm.engine.model.inside.GuestLook;
+import pivm.engine.model.inside.GuestLook.Check;
 import pivm.engine.model.inside.InsideCoverage;
 import pivm.engine.model.inside.InsideFindings;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.observe.ParallelReads;
 import pivm.engine.observe.inside.InsideReader;
 import pivm.engine.observe.trouble.InsideRecords;
 import pivm.engine.observe.trouble.InsideRecords.Looked;
 import pivm.engine.plan.ClusterSession;
-import pivm.engine.run.workers.health.HealthDiagnosis;
 import pivm.proxmox.ProxmoxException;
 
 /**
@@ -96,12 +104,30 @@ public final class InsideWatch {
     }
   }
 
+  /**
+   * Stores the looks that somebody has just taken.
+   *
+   * @param began about when the guests' uptimes were read
+   */
+  void renew(List<GuestLook> looks, Inventory seen, Instant began) {
+    List<Looked> found = new ArrayList<>();
+    for (GuestLook look : looks) {
+      if (look.inside() != null && isOpen(look.guest(), seen)) {
+        found.add(looked(look.guest(), began, look.inside(), look.checks()));
+      }
+    }
+    if (!found.isEmpty()) {
+      store(found, seen, false);
+    }
+  }
+
   /** A backup, a snapshot or a migration may freeze a guest. */
+  private static boolean isOpen(ObservedGuest guest, Inventory seen) {
+    return InsideCoverage.isWatched(guest) && guest.lock() == null && seen.online(guest.node());
+  }
+
   private static List<ObservedGuest> open(Inventory seen) {
-    return seen.guests().values().stream()
-        .filter(
-            one -> InsideCoverage.isWatched(one) && one.lock() == null && seen.online(one.node()))
-        .toList();
+    return seen.guests().values().stream().filter(one -> isOpen(one, seen)).toList();
   }
 
   private void look(List<ObservedGuest> guests, Inventory seen, boolean round)
@@ -110,7 +136,7 @@ public final class InsideWatch {
       return;
     }
     Instant began = cluster.time().now();
-    var checks = new WatchedChecks(cluster, seen, records);
+    var checks = new LookChecks(cluster, seen, declared(), new Visibility(AccessRights.all()));
     var reader =
         new InsideReader(
             cluster.connection().proxmox(),
@@ -119,21 +145,17 @@ public final class InsideWatch {
     List<Looked> found = new ArrayList<>();
     for (List<ObservedGuest> part : guests.stream().gather(Gatherers.windowFixed(ROUND)).toList()) {
       List<ObservedGuest> some = configured(part, seen);
-      var checking = new FutureTask<>(() -> checks.run(some));
+      var checking = new FutureTask<>(() -> checks.run(some, List.of()));
       Thread.ofVirtual().name("health checks").start(checking);
       try {
         SortedMap<Integer, GuestInside> inside = reader.read(some, InsideReader.Depth.WATCH);
-        Map<Integer, HealthDiagnosis> results = checking.get();
+        Map<Integer, List<Check>> results = ParallelReads.result(checking);
         for (ObservedGuest guest : some) {
           GuestInside one = inside.get(guest.vmid());
           if (one != null) {
-            found.add(checks.looked(guest, began, one, results.get(guest.vmid())));
+            found.add(looked(guest, began, one, results.getOrDefault(guest.vmid(), List.of())));
           }
         }
-      } catch (ExecutionException failed) {
-        throw failed.getCause() instanceof RuntimeException own
-            ? own
-            : new IllegalStateException(failed);
       } finally {
         checking.cancel(true);
       }
@@ -149,9 +171,50 @@ public final class InsideWatch {
         cluster.connection().observer().withAddresses(seen.withGuests(byVmid)).guests().values());
   }
 
+  private Looked looked(ObservedGuest guest, Instant at, GuestInside inside, List<Check> checks) {
+    return new Looked(
+        guest,
+        at.minusSeconds(guest.uptime()).truncatedTo(ChronoUnit.SECONDS),
+        inside,
+        checks.stream()
+            .filter(Check::declared)
+            .findFirst()
+            .map(check -> judged(guest, check))
+            // A command outside the manifests' folder knows of no check, and so mends none.
+            .orElse(declared().guests().isEmpty() ? CheckResult.unknown("") : CheckResult.NONE));
+  }
+
+  private CheckResult judged(ObservedGuest guest, Check check) {
+    if (Boolean.TRUE.equals(check.passes())) {
+      return CheckResult.PASSES;
+    }
+    String doubt = check.passes() == null ? check.words() : doubt(guest, check);
+    return doubt == null
+        ? CheckResult.fails("its health check fails: " + check.words())
+        : CheckResult.unknown("its health check has no result: " + doubt);
+  }
+
+  /** Returns why a failure may not be the guest's; null if it is. */
+  private @Nullable String doubt(ObservedGuest guest, Check check) {
+    DesiredGuest entry = declared().guest(guest.vmid());
+    GuestHealth health = entry == null ? null : entry.health();
+    if (health != null && guest.uptime() < health.within().toSeconds()) {
+      return "it has only just started";
+    }
+    // A firewall or another VLAN may lie between.
+    if (check.words().matches("(it|port \\d+) doesn't answer") && !records.hasPassed(guest)) {
+      return "it has never answered from here, so it may be out of reach";
+    }
+    return cluster.changing() == null ? null : "a run is in progress";
+  }
+
+  private DesiredState declared() {
+    return cluster.declared().ifValid(ResourceKinds.GUESTS);
+  }
+
   private void store(List<Looked> found, Inventory seen, boolean round) {
     // Another account may see more guests than this one.
-    boolean whole = new Visibility(seen.rights()).seesAllGuests();
+    boolean whole = round && new Visibility(seen.rights()).seesAllGuests();
     try {
       records.add(found, vmid -> !whole || seen.guest(vmid) != null, cluster.time().now(), round);
     } catch (UncheckedIOException unwritable) {

@@ -53,6 +53,7 @@ public record LookQuery(Inventory seen, Collection<Integer> vmids, List<Integer>
                     vmid,
                     cluster.connection().place()))
             .toList();
+    Instant began = cluster.time().now();
     boolean assistant = cluster.caller().actor() instanceof Actor.Assistant;
     DesiredState declared = cluster.declared().ifValid(ResourceKinds.GUESTS);
     var checking =
@@ -89,6 +90,11 @@ public record LookQuery(Inventory seen, Collection<Integer> vmids, List<Integer>
                 assistant);
         looks.add(explained(look, cluster, viewer, declared));
       }
+      new InsideWatch(cluster)
+          .renew(
+              looks.stream().filter(one -> viewer.lacksToEnter(one.guest()) == null).toList(),
+              seen,
+              began);
       return looks;
     } finally {
       checking.cancel(true);
@@ -108,8 +114,7 @@ public record LookQuery(Inventory seen, Collection<Integer> vmids, List<Integer>
     }
     List<ClusterHealth.Risk> outside =
         HealthQuery.reader(cluster).of(guest, seen, declared).stream()
-            .filter(
-                risk -> risk.cause() != ClusterHealth.Cause.DISK_FULL && viewer.sees(risk, seen))
+            .filter(risk -> risk.inside().isEmpty() && viewer.sees(risk, seen))
             .toList();
     if (wrong.isEmpty()) {
       return look.with(outside, null);
@@ -125,7 +130,7 @@ public record LookQuery(Inventory seen, Collection<Integer> vmids, List<Integer>
     var trouble =
         ClusterHealth.Risk.of(
             guest,
-            ClusterHealth.Cause.SERVICE_FAILED,
+            ClusterHealth.Cause.GUEST_SERVICE_FAILED,
             wrong.stream().map(Finding::text).collect(Collectors.joining(" ")));
     return look.with(
         outside,

@@ -141,8 +141,10 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
   /** No setting fills a disk, but an update or a command on the same day may have. */
   private boolean mayExplain(Candidate one, ClusterHealth.Risk risk) {
     boolean disk = risk.share() != null;
+    boolean inside =
+        !risk.inside().isEmpty() || risk.cause() == ClusterHealth.Cause.GUEST_SERVICE_FAILED;
     Instant start = start(risk);
-    return (one.inside() ? !risk.inside().isEmpty() : !disk)
+    return (one.inside() ? inside : !disk)
         && !one.after().isAfter(start)
         && one.seen()
             .isAfter(start.minus(disk ? Duration.ofDays(1) : ClusterHealth.Preceding.SHORTLY));

@@ -149,19 +149,7 @@ public record Visibility(AccessRights rights) {
 
   public ClusterHealth.Risk shown(ClusterHealth.Risk risk, ObservedGuest guest) {
     return InsideRisks.without(
-        risk, one -> one.space() == null ? !seesServices(guest) : !seesFileSystems(guest));
-  }
-
-  public boolean seesFileSystems(ObservedGuest guest) {
-    return guest.type() == GuestType.LXC
-        || rights.has("/vms/" + guest.vmid(), "VM.GuestAgent.Audit")
-        || seesServices(guest);
-  }
-
-  private boolean seesServices(ObservedGuest guest) {
-    return rights.has(
-        "/vms/" + guest.vmid(),
-        guest.type() == GuestType.LXC ? "VM.Console" : "VM.GuestAgent.Unrestricted");
+        risk, one -> one.space() == null ? lacksToEnter(guest) != null : !seesFileSystems(guest));
   }
 
   /** True if Proxmox would list a guest's backup for the reader. */
