@@ -140,8 +140,12 @@ public record ReviewRequest(
    * written the permission itself, so a user has to approve it first.
    */
   public boolean counts(Question permission) {
-    return !(actor instanceof Actor.Assistant)
-        || approvals.stream().anyMatch(one -> one.isStanding() && one.answers(permission));
+    return !(actor instanceof Actor.Assistant) || isApproved(permission);
+  }
+
+  /** True if a person has approved a permanent permission. */
+  boolean isApproved(Question permission) {
+    return approvals.stream().anyMatch(one -> one.isStanding() && one.answers(permission));
   }
 
   public ReviewRequest withRefusedValues(List<Verdict> found) {

@@ -108,6 +108,7 @@ final class SampleGuests {
         backedUp,
         null,
         null,
+        null,
         NeededGuests.NONE,
         NamedBackupJob.NONE,
         GuestReplication.UNDECLARED,

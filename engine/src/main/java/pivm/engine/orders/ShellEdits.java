@@ -51,6 +51,7 @@ public record ShellEdits(Workspace workspace, ManagerCaller caller, List<Store> 
     checkOtherKinds(declared, edited);
     DesiredState after = edited.guests();
     checkHealthCommands(before, after);
+    checkUpdateCommands(before, after);
     DesiredFirewall firewalls = declared.ifValid(ResourceKinds.FIREWALL).with(before);
     List<AssistantEdits> records = stores.stream().map(AssistantEdits::new).toList();
     var doubtful = new TreeMap<Integer, Set<String>>();
@@ -81,6 +82,19 @@ public record ShellEdits(Workspace workspace, ManagerCaller caller, List<Store> 
       String command = healthCommand(entry);
       if (command != null && !command.equals(healthCommand(before.guest(entry.vmid())))) {
         throw refused("give guest " + entry.vmid() + " a health check with a command");
+      }
+    }
+  }
+
+  /** A new entry may inherit the update command that others have. */
+  private static void checkUpdateCommands(DesiredState before, DesiredState after) {
+    for (DesiredGuest now : after.guests()) {
+      DesiredGuest was = before.guest(now.vmid());
+      String command = now.update();
+      if (command != null
+          && (was == null ? before.guests() : List.of(was))
+              .stream().map(DesiredGuest::update).noneMatch(command::equals)) {
+        throw refused("set the update command of guest " + now.vmid());
       }
     }
   }

@@ -61,8 +61,17 @@ final class UpdateWords {
     nodes.stream()
         .filter(one -> one.text("reboot") != null)
         .forEach(one -> pending.add(one.text("node", "")));
+    long commands =
+        guests.stream()
+            .filter(one -> one.flag("good") && one.get("result").asObject().has("command"))
+            .count();
     return List.of(
-        "Packages changed: " + String.join(", ", changed) + ".",
+        "Packages changed: "
+            + String.join(", ", changed)
+            + "."
+            + (commands == 0
+                ? ""
+                : " Update commands ran in " + CountedNouns.of(commands, "guest") + "."),
         pending.isEmpty()
             ? "None of them reports a pending restart."
             : "These still need a restart: " + NameList.some(pending, MOST_NAMED) + ".");

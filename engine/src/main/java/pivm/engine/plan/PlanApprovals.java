@@ -33,6 +33,7 @@ import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
+import pivm.engine.rails.AppUpdateApproval;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.review.PersonalSteps;
 import pivm.engine.rails.review.Rails;
@@ -140,6 +141,28 @@ public final class PlanApprovals {
                         : one.question().isWithin(asked.changes())));
     share();
     approvePermissions(shown.planned(), person);
+  }
+
+  /**
+   * Lets timers repeat the update commands that a person is about to run.
+   *
+   * @param script true if nobody reads the plan. A commit's command has needed an answer even then
+   */
+  public void approveCommands(PlanningResult running, boolean script) {
+    Instant now = context.time().now();
+    List<Answer> standing = new ArrayList<>();
+    for (Step step : running.reviewed().runnable()) {
+      AppUpdateApproval app = AppUpdateApproval.of(step, running.request());
+      if (context.actor() instanceof Actor.Human
+          && app != null
+          && !app.approved()
+          && (!script || app.command().ofCommit())) {
+        standing.add(Answer.standing(app.permission(), context.actor(), now));
+      }
+    }
+    if (!standing.isEmpty()) {
+      store.answer(standing, now);
+    }
   }
 
   private void approvePermissions(PlanningResult planned, Actor person) {

@@ -146,7 +146,10 @@ record UpdateRequests(
         (inventory, entries) -> {
           Plan plan =
               guests.plan(
-                  inventory, EntryIdentities.withoutReplaced(parts.context(), entries, inventory));
+                  inventory,
+                  EntryIdentities.withoutReplaced(parts.context(), entries, inventory),
+                  parts.context().settings().fromGit()
+                      || workspace.option(Workspace.APPLIED_COMMIT) != null);
           if (declared.of(ResourceKinds.CONTAINER_UPDATES).tryFirst()) {
             plan =
                 RehearsalPlanning.of(parts, declared, workspace, null).triedFirst(plan, inventory);

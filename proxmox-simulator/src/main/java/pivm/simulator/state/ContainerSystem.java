@@ -81,6 +81,13 @@ public final class ContainerSystem {
    */
   public record Setup(String name, long beganMillis, List<String> packages, String script) {}
 
+  private final List<String> updateCommands = new ArrayList<>();
+
+  /** The command that followed the packages in each upgrade; empty for none. */
+  public List<String> updateCommands() {
+    return updateCommands;
+  }
+
   private final List<Setup> setups = new ArrayList<>();
 
   private final Map<Long, Spawned> processes = new HashMap<>();

@@ -31,7 +31,7 @@ public record UpgradeScript(Cluster cluster, ContainerSystem system, long starte
                   + recentUpgradeLine()
                   + (system.restart() == null ? "" : "restart " + system.restart() + "\n")
                   + (words.contains("pending") ? "pending " + system.newer().size() + "\n" : ""));
-      case "begin" -> begin(words.get(1), out);
+      case "begin" -> begin(words.get(1), words.size() > 8 ? words.get(8) : "", out);
       case "poll" -> poll(words.get(1), out);
       case "restart" -> out.accept(system.restart() == null ? "" : system.restart() + "\n");
       case "services" -> system.services().forEach(name -> out.accept(name + "\n"));
@@ -57,7 +57,7 @@ public record UpgradeScript(Cluster cluster, ContainerSystem system, long starte
     return recent && upgrade != null ? "lately " + upgrade.name() + "\n" : "";
   }
 
-  private void begin(String id, Consumer<String> out) {
+  private void begin(String id, String command, Consumer<String> out) {
     var upgrade = system.upgrade();
     if (upgrade != null && !upgrade.name().equals(id) && running()) {
       out.accept("busy " + upgrade.name() + "\n");
@@ -66,6 +66,7 @@ public record UpgradeScript(Cluster cluster, ContainerSystem system, long starte
     if (upgrade == null || !upgrade.name().equals(id)) {
       Duration takes = cluster.tasks().paced(Duration.ofSeconds(system.seconds()));
       system.begin(id, cluster.time().millis(), takes);
+      system.updateCommands().add(command);
       cluster.time().after(takes, () -> {});
     }
     out.accept("begun " + id + "\n");
@@ -150,13 +151,24 @@ public record UpgradeScript(Cluster cluster, ContainerSystem system, long starte
       text.append("= down docker:wiki:manual\n= service docker:wiki:manual\n");
     }
     text.append("= service cron\n= service dbus\n= service ssh\n");
+    if (!command().isEmpty()) {
+      text.append("= command ").append(command()).append('\n');
+    }
+    if (command().equals("false")) {
+      return text + "= outcome failed\n= message its update command ended with 1\n";
+    }
     return text.append(any ? "= outcome upgraded\n" : "= outcome current\n")
         .append("= message done\n")
         .toString();
   }
 
+  /** Every update command succeeds, except {@code false}. */
+  private String command() {
+    return system.updateCommands().isEmpty() ? "" : system.updateCommands().getLast();
+  }
+
   private @Nullable String failure() {
-    if (system.manager().equals("none")) {
+    if (system.manager().equals("none") && command().isEmpty()) {
       return "= outcome unsupported\n= message its system is not supported\n";
     }
     if (!system.isHealthy()) {

@@ -47,6 +47,7 @@ import pivm.proxmox.GuestType;
  * @param backedUp the changes that need a backup first if no snapshot is possible
  * @param setup packages and script for the first start, never compared; null for none
  * @param health the health check, never compared; null if not declared
+ * @param update the command that updates its applications, never compared; null for none
  * @param needs the guests that start before this one, and shut down after it
  * @param named the name that the entry gives as its template, even once {@code origin} is what that
  *     means; null if it gives none
@@ -77,6 +78,7 @@ public record DesiredGuest(
     BackedUp backedUp,
     @Nullable GuestSetup setup,
     @Nullable GuestHealth health,
+    @RecordText.OmittedIfNull @Nullable String update,
     NeededGuests needs,
     NamedBackupJob backupJob,
     GuestReplication replication,
@@ -331,6 +333,7 @@ public record DesiredGuest(
         backedUp,
         draft.setup,
         health,
+        update,
         needs,
         backupJob,
         replication,

@@ -1,9 +1,12 @@
 package pivm.engine.model.operation;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.operation.WorkDescription.Trait;
@@ -12,6 +15,7 @@ import pivm.engine.model.plan.ManifestPermission;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.command.NodeCommand;
 
 /** An operation that updates the packages of a container or VM. */
 public sealed interface PatchOperation extends Work {
@@ -38,14 +42,34 @@ public sealed interface PatchOperation extends Work {
    * @param rollback true to roll back to this run's snapshot after a failure
    * @param unprotected true to allow updates without a snapshot or backup
    * @param lockWait seconds to wait for a locked package manager
-   * @param timeout the time limit for the upgrade, in minutes
+   * @param timeout the time limit in minutes, for the packages and again for the command
+   * @param app the command that follows the packages; null for none
    */
   record Terms(
       @Nullable String healthCheck,
       boolean rollback,
       boolean unprotected,
       int lockWait,
-      int timeout) {}
+      int timeout,
+      @Nullable AppUpdate app) {
+    /** For ending a command at its time limit, and for the checks after that. */
+    private static final Duration TIDYING = Duration.ofMinutes(3);
+
+    public Terms(
+        @Nullable String healthCheck,
+        boolean rollback,
+        boolean unprotected,
+        int lockWait,
+        int timeout) {
+      this(healthCheck, rollback, unprotected, lockWait, timeout, null);
+    }
+
+    /** How long PIVM waits for the result. */
+    public Duration longest() {
+      Duration packages = Duration.ofMinutes(timeout);
+      return app == null ? packages : packages.multipliedBy(2).plus(TIDYING);
+    }
+  }
 
   Terms terms();
 
@@ -90,12 +114,14 @@ public sealed interface PatchOperation extends Work {
         }
         addRollback(destroys);
         yield new WorkDescription(
-            "upgrading packages",
+            terms().app() == null ? "upgrading packages" : "updating packages and applications",
             "updated",
             destroys,
             new UndoRemainder(
                 subject(),
-                "its packages stay updated",
+                terms().app() == null
+                    ? "its packages stay updated"
+                    : "its packages and applications stay updated",
                 "pivm rollback " + vmid() + " restores the snapshot taken before the update"),
             traits);
       }
@@ -134,7 +160,9 @@ public sealed interface PatchOperation extends Work {
     }
     switch (this) {
       case Upgrading upgrade -> {
-        if (byCommit && needsShell()) {
+        if (terms().app() != null && needsShell()) {
+          needed.addAll(SetupOperation.toRunCommands(vmid(), byCommit));
+        } else if (byCommit && needsShell()) {
           needed.add(RequiredPrivileges.on(guest, "run commands in it", "VM.Console"));
         }
         if (upgrade.starts()) {
@@ -182,7 +210,11 @@ public sealed interface PatchOperation extends Work {
             default -> "apt-get update && apt-get -y upgrade";
           };
       String way = type() == GuestType.LXC ? "pct exec " : "qm guest exec ";
-      return List.of(way + vmid() + " -- sh -c '" + line + "'");
+      AppUpdate app = terms().app();
+      return Stream.of(manager().equals("none") ? null : line, app == null ? null : app.text())
+          .filter(Objects::nonNull)
+          .map(one -> way + vmid() + " -- sh -c " + NodeCommand.inQuotes(one))
+          .toList();
     }
   }
 

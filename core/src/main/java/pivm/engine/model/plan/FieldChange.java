@@ -31,6 +31,7 @@ public record FieldChange(
     @Fingerprint.Omitted String why) {
 
   private static final int LONGEST = 60;
+  private static final String COMMAND = "update command";
   private static final String PACKAGES = "packages";
   private static final String UPGRADED = "upgraded";
   private static final String RUN = "run";
@@ -74,6 +75,14 @@ public record FieldChange(
 
   public boolean isCommand() {
     return path.equals(RUN);
+  }
+
+  /** Runs an entry's update command. */
+  public static FieldChange ofAppUpdate(ChangeEffect effect, String command) {
+    return new FieldChange(COMMAND, null, command, effect, "");
+  }
+
+  public boolean isAppUpdate() { return path.equals(COMMAND);
   }
 
   public boolean isUpgrade() {

@@ -23,6 +23,10 @@ public final class ManifestPermission {
     return ENTRY + "health.command: " + command;
   }
 
+  public static String updateCommand(String command) {
+    return ENTRY + "update: " + command;
+  }
+
   public static String setupScript(String script) {
     return ENTRY + "setup.script: " + script;
   }

@@ -20,6 +20,7 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.ManifestPermission;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.AppUpdateApproval;
 import pivm.engine.rails.CopyPurpose;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.OwnSnapshot;
@@ -68,6 +69,12 @@ public final class GuestProtection {
     var protection = new GuestProtection(vmid, request);
     protection.decide();
     protection.checkHealthCommand();
+    for (Step step : protection.steps) {
+      AppUpdateApproval app = AppUpdateApproval.of(step, request);
+      if (app != null) {
+        protection.safeguards.useCommand(step, app, request);
+      }
+    }
     return protection.safeguards;
   }
 

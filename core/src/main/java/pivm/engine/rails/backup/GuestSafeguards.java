@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.AppUpdateApproval;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.ReviewRequest;
@@ -127,6 +128,21 @@ public final class GuestSafeguards {
     boolean counts = request.counts(permission);
     permissionUses.add(new PermissionUse(step.id(), permission, action, counts));
     return counts;
+  }
+
+  /** Records that a step runs an entry's update command, and asks if that isn't approved. */
+  void useCommand(Step step, AppUpdateApproval app, ReviewRequest request) {
+    String action = "run '" + app.command().text() + "' in";
+    boolean counts = app.mayRun(request.actor());
+    permissionUses.add(new PermissionUse(step.id(), app.permission(), action, counts));
+    if (!counts) {
+      String remark =
+          "a person has to approve its update command once; that lasts until the text changes";
+      verdicts.add(
+          Rail.DESTRUCTIVE
+              .asks(step, action + " " + request.subject(vmid) + ": " + remark)
+              .remarking(List.of(remark)));
+    }
   }
 
   /**

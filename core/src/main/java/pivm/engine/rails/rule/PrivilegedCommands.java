@@ -1,12 +1,14 @@
 package pivm.engine.rails.rule;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.CommandRun;
+import pivm.engine.model.operation.AppUpdate;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.Operation;
@@ -14,6 +16,7 @@ import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.AppUpdateApproval;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.ReviewRequest;
 import pivm.proxmox.GuestType;
@@ -43,11 +46,11 @@ public final class PrivilegedCommands {
   /** True if a step runs a manifest's commands in a privileged container, whoever wrote them. */
   public static boolean areRun(Step step, ProjectedCluster before) {
     return switch (step.operation()) {
-      // The updates of a timer only run commands that its machine's own manifests have. So do those
-      // of a page's user, whose rights are checked like those of a commit without an id.
+      // Other updates only run commands that the machine's own manifests have, or that a person has
+      // approved. A page's user is checked like a commit without an id.
       case PatchOperation.Upgrade _ ->
-          before.request().actor() instanceof Actor.Commit commit
-              && !commit.id().isEmpty()
+          ((before.request().actor() instanceof Actor.Commit commit && !commit.id().isEmpty())
+                  || isUnapproved(AppUpdateApproval.of(step, before.request())))
               && isPrivileged(before.predicted(step.vmid()));
       case SetupOperation _, CommandRun _ -> isPrivileged(before.predicted(step.vmid()));
       case Operation.Configure configure ->
@@ -64,17 +67,25 @@ public final class PrivilegedCommands {
     };
   }
 
+  private static boolean isUnapproved(@Nullable AppUpdateApproval app) {
+    return app != null && !app.approved();
+  }
+
   /** True for the keys that decide what a container's first process runs. */
   public static boolean isCommand(String key) {
     return key.equals(ImageMark.ENTRYPOINT) || key.equals(ImageMark.ENV);
   }
 
-  /** Returns the commands of the health checks that an operation runs. */
+  /** Returns the health checks' and update commands that an operation runs. */
   public static List<String> checks(Operation operation) {
     return switch (operation) {
       case HealthOperation check -> of(check.health());
       case ContainerImageOperation.ReplaceRoot replace -> of(replace.health());
-      case PatchOperation patch -> of(patch.terms().healthCheck());
+      case PatchOperation patch ->
+          Stream.concat(
+                  of(patch.terms().healthCheck()).stream(),
+                  Stream.ofNullable(patch.terms().app()).map(AppUpdate::text))
+              .toList();
       default -> List.of();
     };
   }

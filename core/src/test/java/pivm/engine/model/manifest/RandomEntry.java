@@ -82,6 +82,7 @@ public final class RandomEntry {
         DesiredGuest.BackedUp.ALL,
         null,
         null,
+        null,
         NeededGuests.NONE,
         NamedBackupJob.NONE,
         GuestReplication.UNDECLARED,

@@ -9,12 +9,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.operation.AppUpdate;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
 import pivm.engine.rails.PivmRole;
+import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.World;
 import pivm.engine.rails.review.Rails;
 import pivm.proxmox.GuestType;
@@ -104,5 +107,47 @@ class PrivilegedCommandsTest {
     World world = world().step("upgrade", new PatchOperation.Upgrade(210, "apt", false, terms));
     assertThat(ofRoot(world, COMMIT, true)).containsExactly("210/upgrade");
     assertThat(ofRoot(world, TIMER, true)).isEmpty();
+  }
+
+  private static World updating(int vmid, String text, boolean ofCommit) {
+    var terms = new PatchOperation.Terms(null, false, true, 60, 30, new AppUpdate(text, ofCommit));
+    return world().step("upgrade", new PatchOperation.Upgrade(vmid, "apt", false, terms));
+  }
+
+  private static ReviewRequest request(World world, Actor actor, List<Answer> approvals) {
+    world.actor = actor;
+    return world
+        .request()
+        .with(draft -> draft.shells = World.set("pve-01"))
+        .withApprovals(approvals);
+  }
+
+  @Test
+  void onlyAPersonsOwnUpdateCommandRunsWithoutAnApprovalOfItsText() {
+    ReviewRequest own = request(updating(211, "update", false), PERSON, List.of());
+    assertThat(Rails.review(own).openConfirmations()).isEmpty();
+    List<Answer> approved =
+        Rails.permissions(own).stream()
+            .map(one -> Answer.standing(one, PERSON, own.now()))
+            .toList();
+    for (Actor actor : List.of(PERSON, TIMER, new Actor.Assistant("a"))) {
+      World world = updating(211, "update", true);
+      assertThat(Rails.review(request(world, actor, List.of())).openConfirmations()).hasSize(1);
+      assertThat(Rails.review(request(world, actor, approved)).openConfirmations()).isEmpty();
+      assertThat(
+              Rails.review(request(updating(211, "update; id", true), actor, approved))
+                  .openConfirmations())
+          .hasSize(1);
+    }
+  }
+
+  /** The page checks its users like a commit without an id. */
+  @Test
+  void onlyRootApprovesAnUpdateCommandForAPrivilegedContainer() {
+    for (Actor actor : List.of(new Actor.Commit(""), new Actor.Assistant("a"))) {
+      assertThat(ofRoot(updating(210, "update", false), actor, false))
+          .containsExactly("210/upgrade");
+      assertThat(ofRoot(updating(211, "update", false), actor, false)).isEmpty();
+    }
   }
 }

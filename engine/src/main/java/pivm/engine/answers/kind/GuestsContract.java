@@ -62,6 +62,10 @@ final class GuestsContract implements KindContract {
 
   @Override
   public boolean mayDeclare(AccessRights rights, Edit edit) {
+    // It is a command for root in a guest that may be privileged, and no apply checks it.
+    if (edit.set().stream().anyMatch(word -> Edit.field(word).matches("(?is)(.*\\W)?update\\W*"))) {
+      return rights.everything();
+    }
     return edit.guests().stream().allMatch(vmid -> mayDeclare(rights, "/vms/" + vmid, edit));
   }
 

@@ -129,6 +129,7 @@ public record RequestApplier(
     if (approved.planned().plan().steps().isEmpty()) {
       return endWithoutRun(request, shown, approved, answers);
     }
+    answers.approveCommands(approved.planned(), client.isScript());
     Ran ran = runRecorded(request, approved, answers, turn);
     try {
       follow(request, shown, ran);

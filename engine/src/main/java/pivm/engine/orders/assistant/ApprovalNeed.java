@@ -58,7 +58,7 @@ public record ApprovalNeed(Needs needs, String why, Cause cause) {
   /** Fields that grant permanent permissions, run commands in guests, or give access to guests. */
   private static final Pattern PERMISSION_FIELD =
       Pattern.compile(
-          "(restart|image_updates|snapshot|setup|health|health_checks?|others|ignore|ssh_keys|password"
+          "(restart|image_updates|snapshot|setup|update|health|health_checks?|others|ignore|ssh_keys|password"
               + "|cloud_init[.](sshkeys|password|cicustom|user|[a-z]+_data)|hook|lxc"
               + "|options[.](hookscript|args|lxc|protection))([.=].*)?");
 

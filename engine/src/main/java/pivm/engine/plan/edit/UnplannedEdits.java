@@ -223,6 +223,9 @@ public record UnplannedEdits(
     CreationOnlyFields.changed(old, entry)
         .forEach(
             field -> notes.add("the new " + field + " " + EffectTable.atCreation(entry, field)));
+    if (entry.update() != null && !entry.update().equals(old.update())) {
+      notes.add("updates also run this as root, once a person has approved it: " + entry.update());
+    }
     notes.addAll(weakerSafeguards(old, entry));
     return List.copyOf(notes);
   }

@@ -115,6 +115,15 @@ public record PlanEffect(SortedMap<String, String> objects) {
       }
     }
     guests.forEach(vmid -> objects.put(vmid.toString(), identity(prepared.planned(), vmid)));
+    for (Step step : prepared.planned().plan().steps()) {
+      if (step.operation() instanceof PatchOperation.Upgrading upgrade
+          && upgrade.terms().app() != null) {
+        objects.merge(
+            Integer.toString(step.vmid()),
+            TextDigest.of(upgrade.terms().app().text(), 8),
+            String::concat);
+      }
+    }
     return new PlanEffect(objects);
   }
 

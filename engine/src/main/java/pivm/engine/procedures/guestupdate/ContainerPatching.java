@@ -203,8 +203,15 @@ public final class ContainerPatching {
     }
 
     public Plan plan(Inventory inventory, DesiredState entries) {
+      return plan(inventory, entries, false);
+    }
+
+    /**
+     * @param ofCommit true if the entries are those of a followed repository
+     */
+    public Plan plan(Inventory inventory, DesiredState entries, boolean ofCommit) {
       PatchPlan.Result result =
-          new PatchPlan(manifest, scope, inventory, entries, found, took).make(settled);
+          new PatchPlan(manifest, scope, inventory, entries, found, took, ofCommit).make(settled);
       left = result.left();
       return result.plan();
     }
@@ -298,7 +305,9 @@ public final class ContainerPatching {
           result.has("security") ? Integer.toString(result.list("security").size()) : "?",
           result.has("reboot") ? "needed" : result.has("restarted") ? "done" : "",
           String.join(" ", result.list("down").stream().map(Json::asText).toList()),
-          entry.flag("good") ? result.text("outcome", "") : entry.text("summary", ""));
+          entry.flag("good")
+              ? result.text("outcome", "") + (result.has("command") ? ", command ran" : "")
+              : entry.text("summary", ""));
     }
     return table.build();
   }

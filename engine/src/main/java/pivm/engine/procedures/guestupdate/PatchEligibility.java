@@ -24,8 +24,12 @@ record PatchEligibility(
         || (!(probeResult instanceof ProbeResult.Running) && OsType.isWindows(declared));
   }
 
-  /** Returns why the guest can't be patched; null if it can. */
-  @Nullable String obstacle(ObservedGuest guest) {
+  /**
+   * Returns why the guest can't be patched; null if it can.
+   *
+   * @param hasCommand true if its entry has an update command, which needs no package manager
+   */
+  @Nullable String obstacle(ObservedGuest guest, boolean hasCommand) {
     if (!inventory.online(guest.node())) {
       return "its node " + guest.node() + " is offline";
     }
@@ -35,7 +39,7 @@ record PatchEligibility(
           + " qemu-guest-agent in the VM";
     }
     return switch (guest.power()) {
-      case RUNNING -> unsupported(probes.get(guest.vmid()));
+      case RUNNING -> unsupported(probes.get(guest.vmid()), hasCommand);
       case STOPPED -> whileStopped(guest);
       case SUSPENDED -> "it is suspended";
       case UNKNOWN -> "its power state is unknown";
@@ -56,10 +60,12 @@ record PatchEligibility(
     return guest.ha() == null ? null : "it is stopped, and HA controls its power";
   }
 
-  private static @Nullable String unsupported(@Nullable ProbeResult result) {
+  private static @Nullable String unsupported(@Nullable ProbeResult result, boolean hasCommand) {
     return switch (result) {
       case ProbeResult.Running running ->
-          running.manager().equals("none") ? "unsupported system: " + running.name() : null;
+          running.manager().equals("none") && !hasCommand
+              ? "unsupported system: " + running.name()
+              : null;
       case ProbeResult.Windows _ -> WINDOWS;
       case ProbeResult.Unknown(String reason) -> "it can't be queried: " + reason;
       // If PIVM has no access to the guest, the permissions rail explains how to grant it.

@@ -22,9 +22,11 @@ import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.ContainerUpdates;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.GuestSelector;
 import pivm.engine.model.manifest.StartOrder;
+import pivm.engine.model.operation.AppUpdate;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
@@ -65,6 +67,8 @@ final class PatchPlan {
   private final GuestGroups similar;
 
   private final StartOrder order;
+  private final DesiredState entries;
+  private final boolean ofCommit;
   private final List<Change> changes = new ArrayList<>();
   private final List<Step> steps = new ArrayList<>();
   private final List<Obstacle> obstacles = new ArrayList<>();
@@ -85,6 +89,7 @@ final class PatchPlan {
   /**
    * @param found the results of the queries
    * @param took duration of each guest's last upgrade in seconds, if known
+   * @param ofCommit true if the entries are those of a followed repository
    */
   PatchPlan(
       ContainerUpdates manifest,
@@ -92,7 +97,10 @@ final class PatchPlan {
       Inventory inventory,
       DesiredState entries,
       SortedMap<Integer, ProbeResult> found,
-      SortedMap<Integer, Long> took) {
+      SortedMap<Integer, Long> took,
+      boolean ofCommit) {
+    this.entries = entries;
+    this.ofCommit = ofCommit;
     this.manifest = manifest;
     this.scope = scope;
     this.inventory = inventory;
@@ -203,20 +211,24 @@ final class PatchPlan {
     boolean starts = guest.power() == PowerState.STOPPED;
     ProbeResult.Running running =
         found.get(vmid) instanceof ProbeResult.Running known ? known : null;
-    PatchOperation.Terms terms = terms(manifest.rollback());
+    AppUpdate app = app(vmid);
     ChangeEffect effect = starts ? ChangeEffect.NONE : ChangeEffect.LIVE;
     add(
         new Step(
                 vmid + "/upgrade",
                 turn(guest),
                 PatchOperation.upgrade(
-                    guest.type(), vmid, running == null ? "" : running.manager(), starts, terms),
+                    guest.type(),
+                    vmid,
+                    running == null ? "" : running.manager(),
+                    starts,
+                    terms(manifest.rollback(), app)),
                 guest.node())
             .withEffect(effect)
             .withMemory(starts ? guest.maxMemory() : 0)
             .withLanes(PatchLanes.of(guest, inventory, manifest.parallelPerStorage())));
     if (!starts && manifest.reboot()) {
-      restart(guest, terms, new TreeSet<>(List.of(vmid + "/upgrade")));
+      restart(guest, terms(manifest.rollback(), null), new TreeSet<>(List.of(vmid + "/upgrade")));
     }
     List<String> notes = new ArrayList<>();
     if (!groups.others(vmid).isEmpty()) {
@@ -232,11 +244,21 @@ final class PatchPlan {
             ? "its operating system will be detected once it has started"
             : running.name() + ", by " + running.manager();
     boolean mayRestart = !starts && (manifest.reboot() || manifest.rollback());
-    change(
-        guest,
-        FieldChange.ofUpgrade(mayRestart ? ChangeEffect.RESTART : effect, system),
-        powerNotes(guest, starts),
-        notes);
+    List<FieldChange> fields = new ArrayList<>();
+    List<String> prominent = new ArrayList<>();
+    fields.add(FieldChange.ofUpgrade(mayRestart ? ChangeEffect.RESTART : effect, system));
+    if (app != null) {
+      fields.add(FieldChange.ofAppUpdate(effect, app.text()));
+      prominent.add("as root, after the packages: `" + app.text() + "`");
+    }
+    prominent.addAll(powerNotes(guest, starts));
+    change(guest, fields, prominent, notes);
+  }
+
+  private @Nullable AppUpdate app(int vmid) {
+    DesiredGuest entry = entries.guest(vmid);
+    String text = entry == null ? null : entry.update();
+    return text == null ? null : new AppUpdate(text, ofCommit);
   }
 
   /** Says how an upgrade may start or stop its guest. */
@@ -285,13 +307,14 @@ final class PatchPlan {
     ends.put(step.vmid(), step.id());
   }
 
-  private PatchOperation.Terms terms(boolean rollback) {
+  private PatchOperation.Terms terms(boolean rollback, @Nullable AppUpdate app) {
     return new PatchOperation.Terms(
         manifest.healthCheck(),
         rollback,
         manifest.unprotectedAccepted(),
         manifest.lockWait(),
-        manifest.timeout());
+        manifest.timeout(),
+        app);
   }
 
   private void restart(ObservedGuest guest, PatchOperation.Terms terms, SortedSet<String> after) {
@@ -334,11 +357,12 @@ final class PatchPlan {
         found.get(guest.vmid()) instanceof ProbeResult.Running running ? running.restart() : null;
     if (due != null && !due.isEmpty() && manifest.reboot()) {
       // This run has not taken a snapshot to roll back to.
-      restart(guest, terms(false), turn(guest));
+      restart(guest, terms(false, null), turn(guest));
       change(
           guest,
-          new FieldChange(
-              "running since", "before its upgrade", "after it", ChangeEffect.RESTART, due),
+          List.of(
+              new FieldChange(
+                  "running since", "before its upgrade", "after it", ChangeEffect.RESTART, due)),
           pendingNotes(guest),
           List.of("it is already patched, but hasn't been restarted since"));
     } else if (reason != null) {
@@ -354,7 +378,7 @@ final class PatchPlan {
   }
 
   private void change(
-      ObservedGuest guest, FieldChange field, List<String> prominent, List<String> notes) {
+      ObservedGuest guest, List<FieldChange> fields, List<String> prominent, List<String> notes) {
     basis.put(guest.vmid(), GuestBasis.of(guest.vmid(), guest));
     changes.add(
         new Change(
@@ -363,7 +387,7 @@ final class PatchPlan {
             guest.node(),
             ChangeAction.CHANGE,
             "asked",
-            List.of(field),
+            fields,
             Stream.concat(prominent.stream(), notes.stream()).toList(),
             prominent.stream()
                 .map(note -> MarkedNote.of(note, MarkedNote.Mark.PROMINENT))
@@ -389,7 +413,7 @@ final class PatchPlan {
     if (eligibility.isWindows(guest)) {
       return PatchEligibility.WINDOWS;
     }
-    String reason = eligibility.obstacle(guest);
+    String reason = eligibility.obstacle(guest, app(guest.vmid()) != null);
     if (reason != null && eligibility.isUnknown(guest)) {
       unseen.add(new UnreadPart(guest.asSubject(), reason));
     }

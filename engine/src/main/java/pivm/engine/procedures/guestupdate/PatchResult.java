@@ -26,6 +26,7 @@ import pivm.proxmox.json.Json;
  * @param services services that ran before the upgrade, and Docker's containers as {@code
  *     docker:NAME}, followed by {@code :manual} if they have no restart policy
  * @param down services that were running before the upgrade but have stopped since
+ * @param command the entry's update command, if it was started
  * @param message a sentence without the final full stop
  */
 public record PatchResult(
@@ -42,7 +43,8 @@ public record PatchResult(
     @Nullable String reboot,
     @Nullable String restarted,
     List<String> services,
-    List<String> down) {
+    List<String> down,
+    @Nullable String command) {
 
   private static final String DEAD = "deadSources";
   private static final RecordCodec CODEC =
@@ -117,9 +119,10 @@ public record PatchResult(
     return service.matches("docker:.+:manual");
   }
 
-  /** True if packages were changed or may have been. */
+  /** True if packages or applications were changed or may have been. */
   boolean touched() {
     return !packages.isEmpty()
+        || command != null
         || outcome == Outcome.UPGRADED
         || (after == null && outcome == Outcome.FAILED);
   }
@@ -148,13 +151,13 @@ public record PatchResult(
   PatchResult with(Outcome other, String words) {
     return new PatchResult(
         other, words, system, manager, before, after, packages, kept, dead, security, reboot,
-        restarted, services, down);
+        restarted, services, down, command);
   }
 
   PatchResult afterRestart(List<String> missing) {
     return new PatchResult(
         outcome, message, system, manager, before, after, packages, kept, dead, security, null,
-        reboot, services, missing);
+        reboot, services, missing, command);
   }
 
   /** Parses the lines of a result. */
@@ -177,6 +180,7 @@ public record PatchResult(
     private final List<String> security = new ArrayList<>();
     private boolean securityKnown;
     private @Nullable String reboot;
+    private @Nullable String command;
     private final List<String> services = new ArrayList<>();
     private final List<String> down = new ArrayList<>();
 
@@ -197,6 +201,7 @@ public record PatchResult(
         case "security" -> security.add(rest);
         case "security-known" -> securityKnown = true;
         case "reboot" -> reboot = rest.isEmpty() ? "a system request" : rest;
+        case "command" -> command = rest;
         case "service" -> services.add(rest);
         case "down" -> down.addAll(List.of(rest.split(" +")));
         default -> {}
@@ -232,7 +237,8 @@ public record PatchResult(
           reboot,
           null,
           services,
-          down);
+          down,
+          command);
     }
   }
 
@@ -245,7 +251,11 @@ public record PatchResult(
     if (!kept.isEmpty()) {
       return "nothing could be upgraded";
     }
-    return dead.isEmpty() ? "already up to date" : "the other package sources have no updates";
+    if (manager.equals("none")) {
+      return "PIVM can't update its packages";
+    }
+    String upToDate = command == null ? "already up to date" : "no package was due";
+    return dead.isEmpty() ? upToDate : "the other package sources have no updates";
   }
 
   /** Summarizes the result in one sentence, without the container's name. */
@@ -260,6 +270,9 @@ public record PatchResult(
         }
       }
       default -> parts.add(message);
+    }
+    if (command != null && isInstalled()) {
+      parts.add("its update command ran");
     }
     if (!kept.isEmpty()) {
       parts.add(

@@ -51,7 +51,7 @@ final class PatchSettlement {
               "it is no longer running, so any upgrade that was in progress has been interrupted"));
     }
     try {
-      Instant deadline = context.now().plus(Duration.ofMinutes(upgrade.terms().timeout()));
+      Instant deadline = context.now().plus(upgrade.terms().longest());
       return settled(guest.follow(id, deadline));
     } catch (GuestSession.NoResponseException silent) {
       return new CallSettlement.OutOfReach(String.valueOf(silent.getMessage()));
@@ -101,8 +101,7 @@ final class PatchSettlement {
 
   /** After a long time, a rollback would also discard changes unrelated to the upgrade. */
   private PatchResult afterRollback(PatchResult result) {
-    Instant latest =
-        cutOff.begun().plus(LATEST).plus(Duration.ofMinutes(upgrade.terms().timeout()));
+    Instant latest = cutOff.begun().plus(LATEST).plus(upgrade.terms().longest());
     if (context.now().isAfter(latest)) {
       return PatchUndo.withRollback(
           result,

@@ -1,6 +1,5 @@
 package pivm.engine.procedures.guestupdate;
 
-import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.PatchOperation;
@@ -51,7 +50,7 @@ final class PatchUpgrade {
     context.mark(ID + id);
     PatchResult result;
     try {
-      String busy = guest.begin(id, upgrade.terms().lockWait(), upgrade.terms().healthCheck());
+      String busy = guest.begin(id, upgrade.terms());
       if (busy != null) {
         return stopIfStarted(
             WorkEnd.skipped(
@@ -72,7 +71,7 @@ final class PatchUpgrade {
   }
 
   private Instant deadline() {
-    return since.plus(Duration.ofMinutes(upgrade.terms().timeout()));
+    return since.plus(upgrade.terms().longest());
   }
 
   private PatchResult followed(String id, Instant deadline)
@@ -83,7 +82,7 @@ final class PatchUpgrade {
       case RUNNING ->
           PatchResult.failed(
               "it did not finish within "
-                  + CountedNouns.of(upgrade.terms().timeout(), "minute")
+                  + CountedNouns.of(upgrade.terms().longest().toMinutes(), "minute")
                   + " and is still running; its log in the "
                   + upgrade.kind().noun()
                   + " is /var/lib/pivm-patch/"

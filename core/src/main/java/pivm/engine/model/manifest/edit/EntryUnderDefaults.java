@@ -44,6 +44,7 @@ public final class EntryUnderDefaults {
           "immovable",
           "setup",
           "health",
+          "update",
           "needs",
           "replicate",
           "replicate_schedule",

@@ -137,6 +137,7 @@ final class EntryReader {
         "disks-only".equals(snapshot) ? DesiredGuest.BackedUp.DISKS : DesiredGuest.BackedUp.ALL,
         setup,
         health,
+        isNull("update") ? null : reader.text(fields.get("update")),
         needs(),
         backupJob(),
         new ReplicationReader(findings, reader)

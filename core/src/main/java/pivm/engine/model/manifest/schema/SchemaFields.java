@@ -238,6 +238,11 @@ public final class SchemaFields {
             new FieldShape.Group(HEALTH),
             BOTH,
             "Health checks; a change that causes a check to fail is reverted")
+        .nullable(
+            "update",
+            new FieldShape.Pattern("(?=.*\\S)[^\\x00-\\x1f\\x7f]{1,1000}", "a line for /bin/sh"),
+            BOTH,
+            "Command that pivm update runs as root in the guest after its packages, to update its applications")
         .add(
             "needs",
             new FieldShape.Names(

@@ -93,7 +93,7 @@ public final class UpdateFields {
               "timeout",
               new FieldShape.Whole(1, 1440),
               false,
-              "Time limit in minutes; an update that takes longer counts as failed, but isn't stopped")
+              "Time limit in minutes; an update that takes longer counts as failed, but isn't stopped. An entry's update command gets as long again, and is then ended")
           .plain(
               "keep_logs_days",
               new FieldShape.Whole(1, 36_500),

@@ -49,6 +49,7 @@ class CreationOnlyFieldsTest {
           "profile",
           "image_updates",
           "health",
+          "update",
           "needs",
           "node_policy",
           "restart",

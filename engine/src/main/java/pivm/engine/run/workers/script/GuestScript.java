@@ -26,7 +26,7 @@ public final class GuestScript {
 
   /**
    * The parts of the upgrade script: common functions, one part for each package manager, the job
-   * control, and the upgrade itself.
+   * control, an entry's own command, and the upgrade itself.
    */
   static final List<String> PARTS =
       List.of(
@@ -38,6 +38,7 @@ public final class GuestScript {
           "pacman",
           "zypper",
           "work",
+          "command",
           "upgrade",
           "verbs");
 

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.operation.AppUpdate;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.observe.GuestLocation;
@@ -89,11 +91,18 @@ public final class GuestSession {
    *
    * @return another running job that prevented the start; null if the upgrade was started
    */
-  public @Nullable String begin(String id, int lockWait, @Nullable String health)
+  public @Nullable String begin(String id, PatchOperation.Terms terms)
       throws NoResponseException, InterruptedException {
-    String check = health == null ? "" : health;
-    String output =
-        ask("begin", id, Integer.toString(lockWait), check, GuestScript.upgradeText()).strip();
+    String check = Objects.toString(terms.healthCheck(), "");
+    var words =
+        new ArrayList<>(
+            List.of(
+                "begin", id, Integer.toString(terms.lockWait()), check, GuestScript.upgradeText()));
+    AppUpdate app = terms.app();
+    if (app != null) {
+      words.addAll(List.of("upgrade", "0", "", app.text(), Integer.toString(terms.timeout() * 60)));
+    }
+    String output = ask(words.toArray(String[]::new)).strip();
     return output.startsWith("busy ") ? output.substring(5) : null;
   }
 

@@ -6,9 +6,10 @@
 #   probe [pending]             what the system is, whether it was brought up to date within three
 #                               hours, why it should be restarted, and how many packages its
 #                               lists have newer
-#   begin ID WAIT HEALTH TEXT [MODE [SPACE [HELD]]]
+#   begin ID WAIT HEALTH TEXT [MODE [SPACE [HELD [COMMAND SECONDS]]]]
 #                               starts "run ID" apart from whoever asked, once; TEXT is this script;
-#                               MODE is upgrade (guests), dist-upgrade or security (nodes)
+#                               MODE is upgrade (guests), dist-upgrade or security (nodes);
+#                               COMMAND runs after the packages, for at most SECONDS
 #   run ID                      the upgrade itself
 #   poll ID LINES [SECONDS]     how far it is: its state, its log from that line on, its result;
 #                               it waits so long for the end before it answers
@@ -100,6 +101,7 @@ services() {
 # that is off. Containers that remove themselves are jobs, and a swarm's task gets a new name each time.
 # Those that Docker may not start again by itself end in :manual.
 containers() (
+  # shellcheck disable=SC2030 # only Docker needs it
   PATH=$PATH:/snap/bin
   { has docker && grep -qsx dockerd /proc/[0-9]*/comm; } || exit 0
   limit=''
@@ -195,8 +197,11 @@ launch() {
     return 0
   fi
   if [ -d /run/systemd/system ] && has systemd-run; then
-    systemd-run --quiet --collect --unit="${home##*/}-$2" /bin/sh "$1" run "$2" \
-      >/dev/null 2>&1 </dev/null && return
+    # An update command may start its application, which must outlive this unit.
+    ends=control-group
+    [ ! -s "$home/$2/command" ] || ends=process
+    systemd-run --quiet --collect --unit="${home##*/}-$2" --property=KillMode=$ends \
+      /bin/sh "$1" run "$2" >/dev/null 2>&1 </dev/null && return
   fi
   if has setsid; then
     setsid /bin/sh "$1" run "$2" >/dev/null 2>&1 </dev/null &

@@ -1,13 +1,15 @@
 
 # The upgrade itself.
 
-# WAIT HEALTH TEXT [MODE [SPACE [HELD]]]
+# WAIT HEALTH TEXT [MODE [SPACE [HELD [COMMAND SECONDS]]]]
 prepare() {
   printf '%s' "$1" >"$home/$id/wait"
   printf '%s' "$2" >"$home/$id/health"
   printf '%s' "${4:-upgrade}" >"$home/$id/mode"
   printf '%s' "${5:-0}" >"$home/$id/space"
   printf '%s' "${6:-}" >"$home/$id/held"
+  (umask 077 && printf '%s' "${7:-}" >"$home/$id/command")
+  printf '%s' "${8:-0}" >"$home/$id/seconds"
   printf '%s\n' "$3" >"$home/$id/patch.sh"
 }
 
@@ -84,6 +86,11 @@ down() {
   tries=0
   while :; do
     services >"$dir/services.after"
+    # A container that was made anew may have another restart policy.
+    awk 'function name() { one = $0; sub(/:manual$/, "", one); return one }
+      FILENAME == ARGV[1] {now[name()] = $0; next}
+      {print (name() in now) ? now[name()] : $0}' "$dir/services.after" "$dir/services.before" >"$dir/end"
+    mv "$dir/end" "$dir/services.before"
     missing=$(grep -vxF -f "$dir/services.after" "$dir/services.before" | tr '\n' ' ')
     [ -s "$dir/services.before" ] || missing=''
     tries=$((tries + 1))
@@ -113,7 +120,7 @@ run() {
   space=$(cat "$dir/space")
   told "manager $manager"
   told "name $(field PRETTY_NAME)"
-  [ "$manager" != none ] ||
+  [ "$manager" != none ] || [ -s "$dir/command" ] ||
     finish unsupported "its system ($(field PRETTY_NAME)) has none of apt, dnf, apk, pacman, zypper"
   services before >"$dir/services.before"
   if [ -n "$check" ] && ! health "$check" >"$dir/health.said"; then
@@ -131,6 +138,8 @@ run() {
   kept_back >>"$dir/result.new"
   broke=$(line "$scripts")
   own unhold
+  failure=''
+  [ -n "$broke" ] || [ ! -s "$dir/command" ] || run_command
   compare
   # What it has mended, where the package manager knows.
   if knows security; then
@@ -143,6 +152,7 @@ run() {
     down
     sed 's/^/service /' "$dir/services.before"
   } >>"$dir/result.new"
+  [ -z "$failure" ] || finish failed "$failure"
   healthy || finish unhealthy "its health check fails since, $(ailment)"
   [ -z "$broke" ] || finish failed "packages were upgraded, but the script of one failed: $broke"
   if [ -s "$dir/changes" ]; then
