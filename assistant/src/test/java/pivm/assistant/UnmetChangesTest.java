@@ -86,14 +86,14 @@ class UnmetChangesTest {
            {"type": "vm", "vmid": 103, "hostname": "vm103", "template": "EXISTING"}]
           """);
       assertThat(applied(place, "103", "'cores=3'", "restart"))
-          .contains(": done", "Verified")
-          .doesNotContain("waits for a restart");
+          .contains(": done", "Stored in Proxmox, not checked inside: cores")
+          .doesNotContain("waits for a restart", "Not in effect", "Verified");
       assertThat(applied(place, "103", "'cores=4'", "shut_down", "start"))
-          .contains(": done", "Verified")
-          .doesNotContain("waits for a restart");
+          .contains(": done", "Stored in Proxmox, not checked inside: cores")
+          .doesNotContain("waits for a restart", "Not in effect", "Verified");
       assertThat(applied(place, "103", "'cores=5'", "snapshot", "restart"))
-          .contains(": done", "Verified")
-          .doesNotContain("waits for a restart");
+          .contains(": done", "Stored in Proxmox, not checked inside: cores")
+          .doesNotContain("waits for a restart", "Not in effect", "Verified");
       assertThat(applied(place, "103", "'cores=6'", "snapshot")).contains("waits for a restart");
       assertThat(applied(place, "100", "'cores=7', 'memory=768'", "restart"))
           .contains("not all of it is in effect", "is in its entry's ignore")

@@ -307,6 +307,9 @@ public final class ApplyFlow implements ApplyClient {
       // What is blocked may have no steps, which would count as not done.
       ends.add(ExitCode.PARTLY_DONE);
     }
+    if (now == null) {
+      printer.lacking(outcome);
+    }
     printer.flush();
     return ExitCode.of(ends);
   }

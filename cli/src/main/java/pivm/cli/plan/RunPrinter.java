@@ -4,6 +4,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
+import pivm.engine.model.inside.UnconfirmedValues;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
@@ -116,21 +117,15 @@ final class RunPrinter {
         return ExitCode.PARTLY_DONE;
       }
       DelayedEffects delayed = DelayedEffects.of(outcome);
-      print(
-          !delayed.isEmpty()
-              ? delayed.text()
-              : !outcome.unverified().isEmpty()
-                  ? "The configuration is as asked. " + String.join(" ", outcome.unverified())
-                  : result.count(StepStatus.FAILED) > 0
-                      ? "The configuration is as asked, although a step failed."
-                      : (manner.keep == null ? "Verified: " : manner.keep.verified())
-                          + (manner.partial || request.isPartial()
-                              ? (dialog.isBrief()
-                                      && request instanceof Request.Reconcile
-                                      && isReversible(outcome)
-                                  ? "in effect. To go back: pivm undo"
-                                  : DelayedEffects.inEffect(outcome))
-                              : report.reported().isEmpty() ? "no differences." : report.status()));
+      if (!delayed.isEmpty()) {
+        print(delayed.text());
+      } else if (!outcome.unverified().isEmpty()) {
+        print("The configuration is as asked. " + String.join(" ", outcome.unverified()));
+      } else if (result.count(StepStatus.FAILED) > 0) {
+        print("The configuration is as asked, although a step failed.");
+      } else {
+        verified(outcome, report);
+      }
       if (!outcome.prepared().remains().isEmpty()) {
         print("What can't be undone is listed above.");
       }
@@ -180,6 +175,29 @@ final class RunPrinter {
             + result.run()
             + " shows what was done.");
     return ExitCode.PARTLY_DONE;
+  }
+
+  /** "No differences" is about the configuration, so it holds for values that are only stored. */
+  private void verified(ApplyOutcome outcome, PlanReport report) {
+    String verified = manner.keep == null ? "Verified: " : manner.keep.verified();
+    String stored = outcome.inside().stored();
+    if (!manner.partial && !request.isPartial()) {
+      print(verified + (report.reported().isEmpty() ? "no differences." : report.status()));
+      if (!stored.isEmpty()) {
+        print(stored);
+      }
+    } else if (dialog.isBrief() && request instanceof Request.Reconcile && isReversible(outcome)) {
+      print(
+          (stored.isEmpty() ? verified + "in effect." : UnconfirmedValues.STORED)
+              + " To go back: pivm undo");
+    } else {
+      print(stored.isEmpty() ? verified + DelayedEffects.inEffect(outcome) : stored);
+    }
+  }
+
+  /** Names the values that a guest lacks after an action, such as a reboot. */
+  void lacking(ApplyOutcome outcome) {
+    outcome.inside().lacking().forEach(this::print);
   }
 
   private void print(String sentence) {

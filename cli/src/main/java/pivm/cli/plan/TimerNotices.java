@@ -47,6 +47,14 @@ final class TimerNotices {
                 .on(pages),
             now);
       }
+      List<String> lacking = outcome.inside().lacking();
+      if (!lacking.isEmpty()) {
+        String title =
+            CountedNouns.of(lacking.size(), "new value isn't", "new values aren't") + " in effect.";
+        notices.sendOnce(
+            new Notice(Notice.Event.FAILED, title, lacking, "pivm history " + run.run()).on(pages),
+            now);
+      }
       List<String> leftOut = outcome.leftOut();
       if (!failed && !leftOut.isEmpty()) {
         String title =

@@ -135,7 +135,7 @@ class ValuesInsideTest {
   @Test
   void anAllowedRestartGivesAContainerItsCardAndName() {
     assertThat(scene.run("guest set 200 restart=allowed net0.ip=dhcp hostname=new --apply --yes"))
-        .contains("Verified");
+        .contains("Stored in Proxmox, not checked inside: name of lxc 200 new.");
 
     assertThat(inside(FIXED).connected()).isTrue();
     assertThat(inside(FIXED).hostname()).isEqualTo("new");
@@ -599,7 +599,7 @@ class ValuesInsideTest {
     scene.simulation.cluster().advance(Duration.ofHours(1));
 
     assertThat(scene.run("plan")).contains("waits for a restart", "name").doesNotContain("serial");
-    assertThat(scene.run("guest set 201 cores=2 --apply --yes")).contains("Verified");
+    assertThat(scene.run("guest set 201 cores=2 --apply --yes")).contains("Stored in Proxmox");
     assertThat(scene.api("GET", "/pools")).contains("name=app").doesNotContain("serial");
     assertThat(scene.run("plan")).contains("waits for a restart");
 

@@ -44,7 +44,7 @@ class LoginTest extends LoginFixture {
         .doesNotContain(Files.readString(token).strip().replaceFirst(".*=", ""));
     assertThat(Files.getPosixFilePermissions(token))
         .isEqualTo(PosixFilePermissions.fromString("rw-------"));
-    assertThat(done("guest set wiki cores=3 --apply", "")).contains("Verified");
+    assertThat(done("guest set wiki cores=3 --apply", "")).contains("Stored in Proxmox");
     done("plan --detailed-exitcode", "");
 
     done("login", "");

@@ -26,6 +26,11 @@ class EffectJourneyTest extends Journey {
         .isEqualTo("02:00:00:00:4a:01\n/data");
     assertThat(inside(web, "stat -c %Y /proc/1")).isEqualTo(boot);
 
+    // Without lxcfs, a container sees its node's memory.
+    String memory = set(web, "memory=640").out();
+    boolean shows = inside(web, "head -1 /proc/meminfo").contains(" 655360 ");
+    assertThat(memory).contains(shows ? "Verified" : "Stored in Proxmox");
+
     String late =
         "hostname; cat /etc/resolv.conf; date +%Z; ls -d /data /srv/dat[a] 2>&1; "
             + "grep -az ^SHOP= /proc/1/environ | tr -d \"\\\\0\"; "
@@ -155,6 +160,13 @@ class EffectJourneyTest extends Journey {
     node.run("pct reboot " + web.vmid());
     assertThat(inside(web, "hostname")).isEqualTo("journey-shop");
     assertThat(type("pivm plan " + web.vmid())).contains("in sync");
+
+    inside(web, "touch /etc/.pve-ignore.hostname");
+    assertThat(words(set(web, "hostname=journey-kept restart=allowed").out()))
+        .contains("has the name journey-shop instead of journey-kept")
+        .doesNotContain("Verified");
+    inside(web, "rm /etc/.pve-ignore.hostname");
+    type("pivm guest set journey-kept restart=never --apply");
 
     waits(web, "hostname=journey-store", "hostname");
     type("pivm config set rails.maintenanceWindow '*:*'");

@@ -122,7 +122,8 @@ public final class ValueText {
           + (from == null ? "" : " " + field.counted(from))
           + (to == null ? "" : ", declared " + field.counted(to));
     }
-    if (field.isAppUpdate()) { return "run its update command";
+    if (field.isAppUpdate()) {
+      return "run its update command";
     }
     if (field.isUpgrade()) {
       return "upgrade packages";

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.connect.DeclaredResources;
+import pivm.engine.model.inside.UnconfirmedValues;
 import pivm.engine.model.operation.FileSystemGrowth;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.Operation;
@@ -103,11 +104,15 @@ public record RunWords(
     }
     PlanningResult left = restartFollows && result.succeeded() ? null : outcome.left();
     List<String> unmet =
-        left == null ? List.of() : unmet(new UnmetChanges(order, left), result, outcome);
+        left == null
+            ? outcome.inside().lacking().stream().map(one -> UnmetChanges.MARK + one).toList()
+            : unmet(new UnmetChanges(order, left), result, outcome);
     List<String> unchecked = result.succeeded() ? unchecked(outcome, declared) : List.of();
     lines.addAll(unmet);
     lines.addAll(unchecked);
-    if (left != null && unmet.isEmpty() && unchecked.isEmpty()) {
+    String stored = unmet.isEmpty() && result.succeeded() ? outcome.inside().stored() : "";
+    lines.add(stored);
+    if (left != null && unmet.isEmpty() && unchecked.isEmpty() && stored.isEmpty()) {
       lines.add(
           result.succeeded()
               ? "Verified: " + DelayedEffects.inEffect(outcome)
@@ -213,7 +218,9 @@ public record RunWords(
   RunWords comparing(List<String> unmet) {
     RunWords open =
         saying(told.replaceAll("\nVerified: these .*", ""), Fulfilment.MET).lacking(unmet);
-    return open.fulfilment == Fulfilment.MET ? open.with(List.of(VERIFIED)) : open;
+    return open.fulfilment == Fulfilment.MET && !UnconfirmedValues.saysStored(told)
+        ? open.with(List.of(VERIFIED))
+        : open;
   }
 
   /** Adds lines about what isn't in effect. */

@@ -287,7 +287,11 @@ record CommitResult(
             + done()
             + "."
             + unmoved(),
-        Stream.of(restarts(now(), settings), outcome.unverified(), manualChanges())
+        Stream.of(
+                restarts(now(), settings),
+                outcome.unverified(),
+                outcome.inside().sentences(),
+                manualChanges())
             .flatMap(List::stream)
             .toList(),
         at);

@@ -25,6 +25,7 @@ public final class LookScript {
   private final ContainerSystem system;
   private final Applications applications;
   private final long now;
+  private final int nodeCpus;
   private final StringBuilder out = new StringBuilder();
   private List<String> asked = List.of();
 
@@ -33,6 +34,7 @@ public final class LookScript {
     this.system = guest.system();
     this.applications = system.applications();
     this.now = cluster.time().millis();
+    this.nodeCpus = cluster.node(guest.node()).cpus();
   }
 
   /**
@@ -91,7 +93,7 @@ public final class LookScript {
     say("machine uptime", (now - guest.startedMillis()) / 1000);
     say("machine MemTotal:", guest.memory() / 1024);
     say("machine MemAvailable:", (guest.memory() - guest.memoryUnder(guest.memory())) / 1024);
-    say("machine cores", guest.cpus(guest.kind() == Kind.LXC ? 8 : Integer.MAX_VALUE));
+    say("machine cores", guest.cpus(guest.kind() == Kind.LXC ? nodeCpus : Integer.MAX_VALUE));
     say("machine restart", system.restart() == null ? "" : system.restart());
     if (applications.installedBy.equals("community")) {
       say("machine community");

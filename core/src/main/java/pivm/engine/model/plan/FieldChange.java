@@ -82,7 +82,8 @@ public record FieldChange(
     return new FieldChange(COMMAND, null, command, effect, "");
   }
 
-  public boolean isAppUpdate() { return path.equals(COMMAND);
+  public boolean isAppUpdate() {
+    return path.equals(COMMAND);
   }
 
   public boolean isUpgrade() {

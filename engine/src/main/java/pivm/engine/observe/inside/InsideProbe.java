@@ -46,6 +46,12 @@ public record InsideProbe(Set<Part> parts, List<String> extras, Duration limit) 
           List.of("sizes", "causes"),
           Duration.ofSeconds(12));
 
+  static final InsideProbe VALUES =
+      new InsideProbe(
+          Set.of(Part.MACHINE, Part.NAME, Part.ADDRESSES, Part.FILE_SYSTEMS),
+          List.of("sizes"),
+          Duration.ofSeconds(5));
+
   static final InsideProbe ALL =
       new InsideProbe(
           Set.of(Part.values()),

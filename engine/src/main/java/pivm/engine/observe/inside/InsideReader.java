@@ -57,6 +57,8 @@ public final class InsideReader {
   public enum Depth {
     /** File systems, services, containers, and the causes of what is wrong; cheap, for timers. */
     WATCH,
+    /** What Proxmox's settings become inside: name, addresses, memory, cores and file systems. */
+    VALUES,
     ALL
   }
 
@@ -89,7 +91,12 @@ public final class InsideReader {
    */
   public SortedMap<Integer, GuestInside> read(Collection<ObservedGuest> guests, Depth depth)
       throws InterruptedException {
-    InsideProbe probe = depth == Depth.ALL ? InsideProbe.ALL : InsideProbe.WATCH;
+    InsideProbe probe =
+        switch (depth) {
+          case WATCH -> InsideProbe.WATCH;
+          case VALUES -> InsideProbe.VALUES;
+          case ALL -> InsideProbe.ALL;
+        };
     List<ObservedGuest> running = guests.stream().filter(ObservedGuest::running).toList();
     Duration limit =
         probe

@@ -32,7 +32,7 @@ import pivm.proxmox.config.GuestConfig;
  * present ones, and HA's state is only a request.
  *
  * @param sentences one for each such effect
- * @param lasting those of the sentences that no restart makes untrue
+ * @param lasting those of the sentences that no later plan repeats
  * @param restarts the guests that have to restart
  */
 public record DelayedEffects(
@@ -42,7 +42,7 @@ public record DelayedEffects(
   public static DelayedEffects of(ApplyOutcome outcome) {
     PlanningResult left = outcome.left();
     Set<String> sentences = new LinkedHashSet<>();
-    Set<String> lasting = new LinkedHashSet<>();
+    Set<String> lasting = new LinkedHashSet<>(outcome.inside().lacking());
     var restarts = new TreeSet<Integer>();
     for (Operation operation : outcome.done().toList()) {
       ObservedGuest guest = left == null ? null : left.inventory().guest(operation.vmid());
@@ -69,7 +69,9 @@ public record DelayedEffects(
               "The change to %s of %s takes effect when it restarts."
                   .formatted(String.join(", ", keys), guest.subject()));
         }
-      } else if (operation instanceof Operation.Resize grown && hasKeptItsSize(outcome, grown)) {
+      } else if (operation instanceof Operation.Resize grown
+          && hasKeptItsSize(outcome, grown)
+          && !outcome.inside().findsFaultWith(guest)) {
         sentences.add(
             "The file system on %s of %s wasn't enlarged."
                 .formatted(grown.disk(), guest.subject()));

@@ -23,6 +23,7 @@ import pivm.engine.manifests.Workspace;
 import pivm.engine.memory.Duty;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
+import pivm.engine.model.inside.UnconfirmedValues;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.orders.assistant.AssistantGate;
@@ -194,7 +195,8 @@ public record RequestApplier(
         .context()
         .requests()
         .check(parts.context().observer(), new RunIdentities(parts.context())::isAnother);
-    return new ApplyOutcome(approved, null, null, List.of(), true, List.of());
+    return new ApplyOutcome(
+        approved, null, null, List.of(), UnconfirmedValues.NONE, true, List.of());
   }
 
   private record Ran(PreparedPlan plan, RequestRecorder.Begun begun, RunResult result) {}
@@ -235,7 +237,7 @@ public record RequestApplier(
     switchedBack(shown, ran.plan()).after(request, ran.result());
   }
 
-  /** Checks the guests' health, takes back what has broken one, and plans again. */
+  /** Checks the guests' health, takes back what has broken one, plans again, and looks inside. */
   private ApplyOutcome verified(
       Request request, Ran ran, PlanApprovals answers, ApplyClient client, Turn turn)
       throws InterruptedException {
@@ -252,8 +254,11 @@ public record RequestApplier(
     }
     List<String> unverified =
         rollback().unverified(plan, ran.begun().open().duties(Duty.Check.class));
-    return new ApplyOutcome(plan, ran.result(), left, unverified, true, List.of())
-        .withFailed(failed);
+    ApplyOutcome outcome =
+        new ApplyOutcome(
+                plan, ran.result(), left, unverified, UnconfirmedValues.NONE, true, List.of())
+            .withFailed(failed);
+    return outcome.with(new InsideConfirmation(parts.context()).of(outcome));
   }
 
   private void closeUndo(PreparedPlan approved) {

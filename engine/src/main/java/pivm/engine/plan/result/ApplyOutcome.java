@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.Duty;
 import pivm.engine.memory.OwedStart;
+import pivm.engine.model.inside.UnconfirmedValues;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
@@ -34,6 +35,7 @@ import pivm.engine.run.progress.StepResult;
  * @param run null if nothing was run
  * @param left a plan of the remaining differences; null for a one-off action, or if nothing was run
  * @param unverified a sentence for each changed guest whose health check gave no answer
+ * @param inside what a look inside the changed guests hasn't confirmed
  * @param accepted true if the client let it run, even if there was nothing to do
  */
 public record ApplyOutcome(
@@ -41,6 +43,7 @@ public record ApplyOutcome(
     @Nullable RunResult run,
     @Nullable PlanningResult left,
     List<String> unverified,
+    UnconfirmedValues inside,
     boolean accepted,
     List<Finished> finished) {
   /** Takes the place of "Verified" if {@link #isPartlyUndone}. */
@@ -50,11 +53,15 @@ public record ApplyOutcome(
 
   public ApplyOutcome(
       PreparedPlan prepared, @Nullable RunResult run, @Nullable PlanningResult left) {
-    this(prepared, run, left, List.of(), run != null, List.of());
+    this(prepared, run, left, List.of(), UnconfirmedValues.NONE, run != null, List.of());
   }
 
   public ApplyOutcome with(List<Finished> manifests) {
-    return new ApplyOutcome(prepared, run, left, unverified, accepted, manifests);
+    return new ApplyOutcome(prepared, run, left, unverified, inside, accepted, manifests);
+  }
+
+  public ApplyOutcome with(UnconfirmedValues found) {
+    return new ApplyOutcome(prepared, run, left, unverified, found, accepted, finished);
   }
 
   /** Throws the reason why the manifests couldn't be updated, if there is one. */
@@ -91,6 +98,7 @@ public record ApplyOutcome(
         new RunResult(run.run(), steps, run.interrupted(), run.tooManyFailures()),
         left,
         unverified,
+        inside,
         accepted,
         finished);
   }

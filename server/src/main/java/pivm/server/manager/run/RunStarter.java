@@ -19,6 +19,7 @@ import pivm.engine.orders.EditRun;
 import pivm.engine.orders.Manager;
 import pivm.engine.orders.PlanRun;
 import pivm.engine.orders.RunObserver;
+import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.plan.result.Finished;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.stored.PlanRecord;
@@ -295,7 +296,10 @@ public final class RunStarter {
 
   private void run(RunOrder runOrder, @Nullable EditRun edit, WaitingRun own, Manager manager)
       throws InterruptedException {
-    manager.apply(edit, runOrder.request(), List.of(), client(runOrder, own)).finished().stream()
+    ApplyOutcome outcome =
+        manager.apply(edit, runOrder.request(), List.of(), client(runOrder, own));
+    outcome.inside().sentences().forEach(tracker::remark);
+    outcome.finished().stream()
         .filter(one -> !(one instanceof Finished.Written))
         .forEach(one -> tracker.remark(one.sentence()));
   }

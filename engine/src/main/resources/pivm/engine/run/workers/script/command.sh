@@ -13,9 +13,10 @@ collect() {
   exec cat >/dev/null
 }
 
-# The last lines of the output, without colours, spinners and other control characters.
+# The last lines of the output, without colours, frames and control characters.
 last_said() {
-  sed "s/$(printf '\033')[[(][0-9;?]*[A-Za-z]//g" "$dir/said" | tr '\r\t' '\n ' | tr -d '\000-\011\013-\037\177' |
+  sed "s/$(printf '\033')[[(][0-9;?]*[A-Za-z]//g; s/$(printf '\342[\224\225]').//g" "$dir/said" |
+    tr '\r\t' '\n ' | tr -d '\000-\011\013-\037\177' |
     grep -av '^ *$' | uniq | tail -n "$1" | cut -c 1-300
 }
 
@@ -97,7 +98,7 @@ run_command() {
   [ -f "$dir/over" ] || sleep 1
   : >"$dir/over"
   last_said 200
-  said=$(last_said 1)
+  said=$(last_said 1 | tr -s ' ')
   if [ -n "$stopped" ]; then
     failure="its update command $stopped, and was ended${said:+: $said}"
   elif [ $code -ne 0 ]; then

@@ -74,7 +74,8 @@ class GuestScriptTest {
   @ParameterizedTest
   @MethodSource("parts")
   void ofPackageManagersOnlyTheirOwnPartsAreInTheirFiles(String name) throws IOException {
-    if (!List.of("common", InsideProbe.FACTS, "work", "command", "upgrade", "setup", "verbs").contains(name)) {
+    if (!List.of("common", InsideProbe.FACTS, "work", "command", "upgrade", "setup", "verbs")
+        .contains(name)) {
       assertThat(part(name).lines().filter(line -> line.matches("[a-z_]+\\(\\) \\{.*")))
           .isNotEmpty()
           .allMatch(line -> line.startsWith(name + "_") || line.startsWith("rpm_"));

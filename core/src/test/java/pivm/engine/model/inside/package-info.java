@@ -1,0 +1,4 @@
+@NullMarked
+package pivm.engine.model.inside;
+
+import org.jspecify.annotations.NullMarked;
