@@ -60,7 +60,8 @@ record SimulatorShell(Path socket) implements NodeShell {
             return exchange(words, new BufferedInputStream(in == null ? own : in), out, err);
           }
         });
-    Thread.ofVirtual().start(exchange);
+    // The caller's input may be a terminal, which would block a virtual thread's carrier.
+    (in == null ? Thread.ofVirtual() : Thread.ofPlatform().daemon()).start(exchange);
     Duration limit = task.limit();
     try {
       return limit == null ? exchange.get() : exchange.get(limit.toMillis(), TimeUnit.MILLISECONDS);

@@ -12,8 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -121,6 +124,20 @@ class RealGuestShellTest {
     assertThatThrownBy(() -> guests.shell().stream(CONTAINER, command, null, interrupting, closed))
         .isInstanceOf(InterruptedException.class);
     assertThat(runs("child")).isFalse();
+  }
+
+  @Test
+  void silentCommandsHoldUpNoOtherThread() throws Exception {
+    int count = Runtime.getRuntime().availableProcessors() + 2;
+    String waitForAll =
+        "touch begun.$$; until [ $(ls begun.* | wc -l) = " + count + " ]; do sleep 0.1; done";
+
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Callable<Result> one = () -> run(CONTAINER, waitForAll);
+      for (var end : threads.invokeAll(Collections.nCopies(count, one))) {
+        assertThat(end.get().ok()).isTrue();
+      }
+    }
   }
 
   @Test
