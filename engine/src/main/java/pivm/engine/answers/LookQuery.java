@@ -77,7 +77,6 @@ public record LookQuery(Inventory seen, Collection<Integer> vmids, List<Integer>
                     cluster.time().now(), "you lack VM.GuestAgent.Audit on /vms/" + guest.vmid())
                 : insides.get(guest.vmid());
 
-        boolean suggests = inside != null && !assistant;
         var look =
             new GuestLook(
                 guest,
@@ -86,7 +85,7 @@ public record LookQuery(Inventory seen, Collection<Integer> vmids, List<Integer>
                 List.of(),
                 null,
                 inside == null ? "" : access(cluster, guest, inside.unread().values()),
-                suggests ? inside.machine().updateCommand() : "",
+                inside == null || assistant ? "" : inside.machine().updateCommand(),
                 assistant);
         looks.add(explained(look, cluster, viewer, declared));
       }
