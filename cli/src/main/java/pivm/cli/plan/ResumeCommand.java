@@ -44,7 +44,7 @@ public final class ResumeCommand implements Command {
     }
   }
 
-  private final class Client implements ResumeClient {
+  private static final class Client implements ResumeClient {
     private final CommandCall call;
     private final Manager manager;
     private @Nullable ApplyFlow settling;

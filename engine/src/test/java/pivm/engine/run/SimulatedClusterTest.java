@@ -216,7 +216,7 @@ class SimulatedClusterTest {
 
     world.run(journal);
 
-    assertThat(journal.records.getLast()).asString().contains("result=done");
+    assertThat(journal.records.getLast()).asString().contains("result=DONE");
     world.check("calm");
   }
 
