@@ -81,6 +81,8 @@ final class GuestLookTest extends CollectionsFixture {
             "/data 20 % of 8 GiB",
             "80 nginx",
             "update=cd /opt/wiki && docker compose pull");
+    guests(existing(110, "'memory': 640, 'health': {'tcp': 80}, 'update': 'true'"));
+    assertThat(root().run("guest", "look", "wiki").out()).doesNotContain("update=");
 
     plant(
         110,

@@ -18,6 +18,7 @@ import pivm.engine.model.inside.GuestLook;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.observe.ParallelReads;
 import pivm.engine.observe.inside.InsideReader;
@@ -71,6 +72,8 @@ public record LookQuery(Inventory seen, Collection<Integer> vmids, List<Integer>
       Map<Integer, List<GuestLook.Check>> checks = ParallelReads.result(checking);
       List<GuestLook> looks = new ArrayList<>();
       for (ObservedGuest guest : guests) {
+        DesiredGuest entry = declared.guest(guest.vmid());
+        boolean suggests = !assistant && (entry == null || entry.update() == null);
         GuestInside inside =
             guest.running() && !viewer.seesFileSystems(guest)
                 ? GuestInside.unread(
@@ -85,7 +88,7 @@ public record LookQuery(Inventory seen, Collection<Integer> vmids, List<Integer>
                 List.of(),
                 null,
                 inside == null ? "" : access(cluster, guest, inside.unread().values()),
-                inside == null || assistant ? "" : inside.machine().updateCommand(),
+                inside == null || !suggests ? "" : inside.machine().updateCommand(),
                 assistant);
         looks.add(explained(look, cluster, viewer, declared));
       }
