@@ -176,16 +176,21 @@ public final class RunPage {
     record Reason(State state, Html why) {}
     Map<Reason, List<String>> names = new LinkedHashMap<>();
     for (var object : objects) {
-      object
-          .cause()
-          .filter(StepView::isLeftOut)
+      boolean failed = object.cause().filter(StepView::isLeftOut).isEmpty();
+      // Beside a failure, a step's own reason still matters: "it was not destroyed".
+      object.steps().stream()
+          .filter(
+              step -> step.isLeftOut() && !(failed && step.omission() == StepOmission.DEPENDENT))
+          .min(Comparator.comparing(StepView::omission))
           .ifPresent(step -> {
             Html why =
                 step.omission() == StepOmission.UNAPPROVED
                     ? new Html("it needs approval: <a href=\"/plan\">see the plan</a>")
                     : Html.of("{}", step.detail());
             names
-                .computeIfAbsent(new Reason(object.state(), why), _ -> new ArrayList<>())
+                .computeIfAbsent(
+                    new Reason(failed ? State.LEFT_OUT : object.state(), why),
+                    _ -> new ArrayList<>())
                 .add(step.name());
           });
     }
