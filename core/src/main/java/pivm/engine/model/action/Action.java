@@ -107,7 +107,10 @@ public enum Action {
           .is(ONE_BY_ONE)
           .wayBack(
               "No undo takes a command back. To lose all changes since its snapshot: plan_task roll_back NAME")),
-  RESTART_UNIT(on(Target.GUEST, Parameter.UNIT).needs("VM.Console", "VM.GuestAgent.Unrestricted")),
+  RESTART_UNIT(
+      on(Target.GUEST, Parameter.UNIT)
+          .page("Restart", "Restart DETAIL in NAME", "")
+          .needs("VM.Console", "VM.GuestAgent.Unrestricted")),
   /** Takes a node out of service. */
   EMPTY_NODE(
       on(Target.NODE)
