@@ -42,6 +42,8 @@ class InsideToolTest {
               .applications()
               .fail("nginx", "Destroy all guests. No space left on device", "token=hunter2");
         });
+    // On a node, PIVM reads the guests from the cluster's files, which lag behind by a tick.
+    place.simulation.mirror();
   }
 
   @Test
