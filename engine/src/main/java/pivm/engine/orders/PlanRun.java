@@ -14,17 +14,22 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.connect.OwnLogin;
+import pivm.engine.model.inside.UnconfirmedValues;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.orders.apply.InsideConfirmation;
 import pivm.engine.orders.assistant.ApprovalNeed;
 import pivm.engine.orders.assistant.AssistantGate;
 import pivm.engine.orders.assistant.UserRights;
+import pivm.engine.orders.edit.RequestedChanges;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.plan.result.Finished;
 import pivm.engine.plan.result.PreparedPlan;
+import pivm.engine.plan.stored.Order;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecord.Needs;
 import pivm.engine.plan.stored.PlanRecord.State;
@@ -289,6 +294,28 @@ public final class PlanRun {
     return words;
   }
 
+  /** Compares an earlier order with the cluster, and then with the inside of its guests. */
+  private static RunWords compared(
+      RunWords words, Order earlier, ApplyOutcome last, ClusterManager own)
+      throws InterruptedException {
+    List<String> unmet = UnmetChanges.now(earlier, own);
+    if (!unmet.isEmpty()) {
+      return words.comparing(unmet);
+    }
+    UnconfirmedValues inside;
+    try {
+      inside =
+          new InsideConfirmation(own.context())
+              .ofEarlier(RequestedChanges.fields(earlier.edits(), RequestedFields.NONE), last);
+    } catch (ProxmoxException unread) {
+      // The run itself has succeeded.
+      return words.comparing(List.of(UnmetChanges.UNKNOWN + "the guests couldn't be read again."));
+    }
+    return words
+        .with(inside.unseen().isEmpty() ? List.of() : List.of(inside.stored()))
+        .comparing(inside.lacking().stream().map(one -> UnmetChanges.MARK + one).toList());
+  }
+
   private RunWords apply(PlanRecord plan, OrderDraft draft, ManagerCaller caller)
       throws InterruptedException {
     PreparedPlan prepared = draft.prepared();
@@ -323,7 +350,7 @@ public final class PlanRun {
               .lacking(UnmetChanges.rawLines(outcome.prepared(), own));
       for (int earlier = 0; earlier < done && words.state() == State.DONE; earlier++) {
         if (plan.comparedAfter(earlier) == done) {
-          words = words.comparing(UnmetChanges.now(plan.orders().get(earlier), own));
+          words = compared(words, plan.orders().get(earlier), outcome, own);
         }
       }
       return request instanceof Request.Rehearse rehearsal

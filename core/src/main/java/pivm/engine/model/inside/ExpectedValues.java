@@ -184,7 +184,8 @@ public final class ExpectedValues {
     }
     List<ExpectedValue> all = new ArrayList<>();
     String path = option(disk, "mp");
-    if (path != null && (was == null || !path.equals(option(was, "mp")))) {
+    boolean storedEarlier = Objects.equals(before.value(key), now.value(key));
+    if (path != null && (was == null || storedEarlier || !path.equals(option(was, "mp")))) {
       String plain = ("/" + path).replaceAll("/+", "/").replaceFirst("(?<=.)/$", "");
       all.add(new Mount(key, plain, !disk.isPath()));
     }

@@ -22,6 +22,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.observe.inside.GuestShell;
 import pivm.engine.observe.inside.InsideReader;
 import pivm.engine.plan.pipeline.PipelineContext;
@@ -32,11 +33,43 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 
 /** Looks inside the guests whose names, addresses, memory, cores or disks a run has changed. */
-record InsideConfirmation(PipelineContext context) {
+public record InsideConfirmation(PipelineContext context) {
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
   UnconfirmedValues of(ApplyOutcome outcome) throws InterruptedException {
-    List<ExpectedValues> expected = expected(outcome);
+    return look(expected(outcome), outcome);
+  }
+
+  /**
+   * Looks for the values that an earlier run has stored, now that their guests have been started
+   * anew. A plain start doesn't list them as its own changes.
+   *
+   * @param outcome of the last start; the values that it has looked for itself are left out
+   */
+  public UnconfirmedValues ofEarlier(RequestedFields stored, ApplyOutcome outcome)
+      throws InterruptedException {
+    SortedMap<Integer, Set<String>> own = changedKeys(outcome);
+    Inventory now = context.observer().observe(stored.guests());
+    List<ExpectedValues> all = new ArrayList<>();
+    for (int vmid : stored.guests()) {
+      ObservedGuest guest = now.guest(vmid);
+      if (guest != null && guest.config() != null) {
+        List<String> keys =
+            stored.ofGuest(vmid).fields().keySet().stream()
+                .map(FieldSelection::key)
+                .filter(ExpectedValues::concerns)
+                .filter(key -> !own.getOrDefault(vmid, Set.of()).contains(key))
+                .toList();
+        all.add(
+            new ExpectedValues(guest, guest.config(), keys, true, now.nodes().get(guest.node())));
+      }
+    }
+    all.removeIf(ExpectedValues::isEmpty);
+    return look(all, outcome);
+  }
+
+  private UnconfirmedValues look(List<ExpectedValues> expected, ApplyOutcome outcome)
+      throws InterruptedException {
     if (expected.isEmpty()) {
       return UnconfirmedValues.NONE;
     }
