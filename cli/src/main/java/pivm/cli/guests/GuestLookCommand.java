@@ -105,8 +105,7 @@ final class GuestLookCommand implements Command {
       text.facts().forEach((label, facts) -> output.line("%-10s%s".formatted(label, facts)));
     }
     if (alone && !look.updateCommand().isEmpty()) {
-      output.line(
-          "\nTo have pivm update also update its applications, which runs code from the internet:");
+      output.line("\nTo have updates include its applications, which runs code from the internet:");
       output.text(
           "  pivm guest set "
               + look.guest().vmid()

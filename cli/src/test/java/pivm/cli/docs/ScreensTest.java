@@ -86,6 +86,7 @@ class ScreensTest {
               Needs approval  1  ct104
               Differs         4  ct100, vm103, cache-03, cache-04
               Not declared    3  vm101, ct102, vm105
+              Inside          not looked at; pivm health does that
               Backups         6 guests are in no backup job
 
             Next: pivm plan

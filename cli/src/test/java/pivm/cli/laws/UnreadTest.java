@@ -21,7 +21,7 @@ import pivm.simulator.api.call.SimResponse;
 @Tag("long")
 class UnreadTest {
   private static final String ADMITS =
-      "(?i).*(got timeout|n't be (read|listed|checked)|not (be )?(checked|read|compared|known)|unknown|not everything could be read).*";
+      "(?i).*(got timeout|n't be (read|listed|checked)|not (be )?(checked|read|compared|known|seen)|unknown|not everything could be read).*";
 
   @ParameterizedTest
   @CsvSource({
@@ -77,7 +77,7 @@ class UnreadTest {
     }
   }
 
-  /** Returns the sentences, without the ids of plans and questions. */
+  /** Returns the sentences, without the ids of plans and questions, and the time of a look. */
   private static Set<String> answer(Scene scene, String command) {
     InProcess.Result result =
         new InProcess(scene.home(), scene.environment(), Terminal.none(), "")
@@ -86,6 +86,7 @@ class UnreadTest {
         List.of(
             (result.out() + result.err() + result.exit())
                 .replaceAll("\\b[0-9a-f]{8,12}\\b", "ID")
+                .replaceAll(", read \\d\\S+Z", ", read TIME")
                 .split("\n| {2,}")));
   }
 }

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -42,8 +43,18 @@ class RebuildDryRunTest extends CollectionsFixture {
   @EnumSource(Shape.class)
   void onlyReadsAndHealthHasTheSameFirstLine(Shape shape) throws IOException {
     on(shape);
-    Faults calls = Faults.in(simulation.cluster());
+    List<String> sent = new CopyOnWriteArrayList<>();
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          if (!request.method().equals("GET")) {
+            sent.add(request.path());
+          }
+          return answer.apply(request);
+        });
     String health = pivm("health");
+    assertThat(sent).as("only the look inside VMs").allMatch(path -> path.endsWith("/agent/exec"));
+    Faults calls = Faults.in(simulation.cluster());
     InProcess.Result result = here().run("rebuild", "--dry-run");
     assertThat(result.exit()).as(result.toString()).isEqualTo(ExitCode.DIFFERENCES);
     assertThat(health).contains(result.out().lines().findFirst().orElseThrow());

@@ -149,7 +149,7 @@ sealed interface AgentCalls {
           || NodeShell.isFailedLogin(message)) {
         throw unavailable(message, null);
       }
-      throw Unanswered.lost(message.isEmpty() ? "qm got no answer" : message, null);
+      throw Unanswered.lost(message.isEmpty() ? "the node got no answer" : message, null);
     }
   }
 }

@@ -242,7 +242,7 @@ public final class SchemaFields {
             "update",
             new FieldShape.Pattern("(?=.*\\S)[^\\x00-\\x1f\\x7f]{1,1000}", "a line for /bin/sh"),
             BOTH,
-            "Command that pivm update runs as root in the guest after its packages, to update its applications")
+            "Command that an update runs as root in the guest after its packages, to update its applications")
         .add(
             "needs",
             new FieldShape.Names(
