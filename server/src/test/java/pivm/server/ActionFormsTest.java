@@ -1,5 +1,7 @@
 package pivm.server;
 
+import java.util.List;
+import pivm.simulator.config.Kind;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -32,6 +34,28 @@ class ActionFormsTest {
       assertThat(folder.resolve("compute/guest/proxmox_dsc_state.json"))
           .content()
           .contains("pve-3");
+    }
+  }
+
+  @Test
+  void aServiceIsOnlyOfferedToBeRestartedWhereThatCanWork() throws Exception {
+    try (var site = new Site(folder, VM)) {
+      var cluster = site.simulation.cluster();
+      cluster.addGuest(Kind.QEMU, 150, "pve-1", "agent: 1\n", true);
+      cluster.addGuest(Kind.QEMU, 151, "pve-1", "agent: 1\n", false);
+      cluster.addGuest(Kind.QEMU, 152, "pve-1", "agent: 0\n", true);
+      cluster.addGuest(Kind.QEMU, 153, "pve-1", "agent: 1\nostype: win11\n", true);
+      cluster.change(all -> all.statistics().update());
+      Visitor root = site.root();
+
+      assertThat(root.get("/guests/150").body()).contains("restart-unit");
+      // The container 100 runs, but a token has no way into it.
+      for (int vmid : List.of(151, 152, 153, 100)) {
+        assertThat(root.get("/guests/" + vmid).body()).as("%d", vmid).doesNotContain("restart-unit");
+      }
+      assertThat(site.user("mara", "/vms/150", "PVEVMUser").get("/guests/150").body())
+          .contains("Console")
+          .doesNotContain("restart-unit");
     }
   }
 

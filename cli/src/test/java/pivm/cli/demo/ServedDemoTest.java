@@ -233,9 +233,12 @@ class ServedDemoTest {
     return demo.await(path, page -> !page.html().contains("Refreshing."));
   }
 
-  /** Types an id into the form of a new object. */
+  /** Types an id into the form of a new object, or the name of a service that exists. */
   private static Control withValidId(Control control) {
     String form = control.form();
+    if (control.address().contains("do=restart-unit")) {
+      return new Control(control.label(), control.address().replace("=example", "=ssh"), form);
+    }
     for (ClusterCollection row : ClusterCollections.ALL) {
       if (form != null && form.contains("kind=" + row.word() + "&") && form.contains("verb=add")) {
         return new Control(

@@ -166,11 +166,17 @@ public final class ActionRequests {
     return new Request.Restore(guests.first(), RestoreOptions.rollingBackTo(target));
   }
 
-  /** False if an action without parameters would be refused for a guest, or has nothing to do. */
+  /**
+   * False if an action would be refused for a guest, or has nothing to do. An action whose values
+   * decide that, such as a move's node, always suits.
+   */
   public static boolean suits(Action action, ObservedGuest guest, Inventory inventory) {
+    // Whether a service can be restarted doesn't depend on its name.
+    Map<Parameter, String> any =
+        action == Action.RESTART_UNIT ? Map.of(Parameter.UNIT, "any") : Map.of();
     return !action.isOnGuests()
-        || !action.parameters().isEmpty()
-        || !(of(action, Details.of(new TreeSet<>(Set.of(guest.vmid())), Map.of()))
+        || !any.keySet().containsAll(action.parameters())
+        || !(of(action, Details.of(new TreeSet<>(Set.of(guest.vmid())), any))
             instanceof Request.Act(_, var planner, _))
         || (planner.obstacle(guest, inventory) == null && planner.settled(guest) == null);
   }

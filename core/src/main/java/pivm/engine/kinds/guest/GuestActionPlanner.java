@@ -1,5 +1,6 @@
 package pivm.engine.kinds.guest;
 
+import pivm.proxmox.config.OsType;
 import static pivm.engine.model.plan.ChangeEffect.LIVE;
 import static pivm.engine.model.plan.ChangeEffect.NONE;
 import static pivm.engine.model.plan.ChangeEffect.RESTART;
@@ -378,6 +379,13 @@ public sealed interface GuestActionPlanner {
     @Override
     public Duration limit() {
       return Duration.ofMinutes(5);
+    }
+
+    @Override
+    public @Nullable String problem(ObservedGuest guest, Inventory inventory) {
+      return OsType.isWindows(guest.value("ostype"))
+          ? "PIVM can't restart the services of Windows"
+          : Commanding.super.problem(guest, inventory);
     }
   }
 

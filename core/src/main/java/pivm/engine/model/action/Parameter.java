@@ -21,7 +21,7 @@ public enum Parameter {
   DISK_STORAGE("Storage", "to", "a storage", true),
   COMMAND("Command", "command", "a shell script", true),
   /** A service of systemd or OpenRC, or {@code docker:NAME}. */
-  UNIT("Unit", "", "a service", true),
+  UNIT("Service", "", "a service", true),
   /** The seconds that a guest is given to shut down. Only commands offer it. */
   TIMEOUT("Timeout", "", "", false),
   /** Present if an update also includes the running VMs that the manifest leaves out. */

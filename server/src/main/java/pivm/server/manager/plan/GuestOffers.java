@@ -1,5 +1,7 @@
 package pivm.server.manager.plan;
 
+import java.util.function.Predicate;
+import pivm.engine.model.operation.CommandRun;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -56,7 +58,18 @@ public record GuestOffers(ClusterCache.View view, AccessRights rights) {
     ObservedGuest guest = view.planned().inventory().guest(vmid);
     return permits(action, vmid)
         && obstacle(action).isEmpty()
-        && (guest == null || !guest.template() || action.is(Action.Trait.ON_TEMPLATES));
+        && (guest == null || !guest.template() || action.is(Action.Trait.ON_TEMPLATES))
+        && (guest == null || action != Action.RESTART_UNIT || runsCommands(guest));
+  }
+
+  /** The user needs the privilege for the guest's type, and PIVM a way in. */
+  private boolean runsCommands(ObservedGuest guest) {
+    var command = new CommandRun(guest.type(), guest.vmid(), "", "", false, false, null);
+    Predicate<AccessRights> may =
+        held -> command.privileges(guest.node(), false).stream().allMatch(one -> one.holds(held));
+    return may.test(rights)
+        && (view.hasRoot()
+            || (!command.needsShell() && may.test(view.planned().inventory().rights())));
   }
 
   /** True if the guest only has differences that an apply reports, but doesn't change. */
