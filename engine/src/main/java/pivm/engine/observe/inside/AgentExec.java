@@ -96,7 +96,7 @@ record AgentExec(Proxmox proxmox, NodeShell nodes, TimeSource time) {
       }
       return runWithoutShell(agent, command, input);
     }
-    return awaitOrStop(agent, pid, command.limit());
+    return awaitOrStop(agent, pid, command);
   }
 
   private long startInShell(AgentCalls agent, List<String> words, byte[] input)
@@ -127,7 +127,7 @@ record AgentExec(Proxmox proxmox, NodeShell nodes, TimeSource time) {
     try {
       for (int at = 0; at < input.length; at += size) {
         byte[] piece = Arrays.copyOfRange(input, at, Math.min(input.length, at + size));
-        Json.Obj end = await(agent, startInShell(agent, append, piece), FOR_A_PIECE);
+        Json.Obj end = await(agent, startInShell(agent, append, piece), FOR_A_PIECE, SILENCE);
         if (end == null || exitCode(end) != 0) {
           String reason = end == null ? "it takes too long" : end.text("err-data", "");
           throw new Unavailable(
@@ -174,14 +174,15 @@ record AgentExec(Proxmox proxmox, NodeShell nodes, TimeSource time) {
           .put("err-data", command.words().getFirst() + ": not found\n")
           .build();
     }
-    return awaitOrStop(agent, pid, command.limit());
+    return awaitOrStop(agent, pid, command);
   }
 
-  private Json.Obj awaitOrStop(AgentCalls agent, long pid, @Nullable Duration limit)
+  private Json.Obj awaitOrStop(AgentCalls agent, long pid, Command command)
       throws IOException, InterruptedException {
+    Duration limit = command.limit();
     Json.Obj end;
     try {
-      end = await(agent, pid, limit);
+      end = await(agent, pid, limit, command.hasty() ? Duration.ZERO : SILENCE);
     } catch (InterruptedException interrupted) {
       var _ = stop(agent, pid);
       throw interrupted;
@@ -197,7 +198,7 @@ record AgentExec(Proxmox proxmox, NodeShell nodes, TimeSource time) {
     String text = PackagedText.of(AgentExec.class, "stop.sh");
     try {
       return succeeds(agent, script("pivm-stop", text, Long.toString(pid)))
-          && await(agent, pid, LONGEST_PAUSE) != null;
+          && await(agent, pid, LONGEST_PAUSE, SILENCE) != null;
     } catch (IOException silent) {
       return false;
     }
@@ -205,15 +206,19 @@ record AgentExec(Proxmox proxmox, NodeShell nodes, TimeSource time) {
 
   private boolean succeeds(AgentCalls agent, List<String> words) throws InterruptedException {
     try {
-      Json.Obj end = await(agent, startInShell(agent, words, new byte[0]), FOR_STOPPING);
+      Json.Obj end = await(agent, startInShell(agent, words, new byte[0]), FOR_STOPPING, SILENCE);
       return end != null && exitCode(end) == 0;
     } catch (IOException silent) {
       return false;
     }
   }
 
-  /** Returns the agent's report of the end; null if the process still runs at the limit. */
-  private Json.@Nullable Obj await(AgentCalls agent, long pid, @Nullable Duration limit)
+  /**
+   * Returns the agent's report of the end; null if the process still runs at the limit.
+   *
+   * @param silence how long the agent may fail to answer
+   */
+  private Json.@Nullable Obj await(AgentCalls agent, long pid, @Nullable Duration limit, Duration silence)
       throws Unanswered, InterruptedException {
     // Other threads advance a simulated clock too, so this counts its own time.
     Duration waited = Duration.ZERO;
@@ -234,7 +239,7 @@ record AgentExec(Proxmox proxmox, NodeShell nodes, TimeSource time) {
       if (failure == null) {
         heard = waited;
       } else if (late
-          || waited.minus(heard).compareTo(SILENCE) >= 0
+          || waited.minus(heard).compareTo(silence) >= 0
           || FORGOTTEN.matcher(String.valueOf(failure.getMessage())).find()) {
         throw Unanswered.lost(
             "it is unknown how the command has ended: " + failure.getMessage(), failure.getCause());

@@ -55,9 +55,10 @@ public final class GuestShell {
    * @param input null for none
    * @param limit after which the command and its children are ended; null for none
    * @param confined see {@link #inSandbox}
+   * @param hasty see {@link #inHaste}
    */
   public record Command(
-      List<String> words, @Nullable String input, @Nullable Duration limit, boolean confined) {
+      List<String> words, @Nullable String input, @Nullable Duration limit, boolean confined, boolean hasty) {
     public Command {
       words = List.copyOf(words);
       if (words.isEmpty() || words.stream().anyMatch(word -> word.indexOf(0) >= 0)) {
@@ -66,7 +67,7 @@ public final class GuestShell {
     }
 
     public Command(List<String> words, @Nullable String input, @Nullable Duration limit) {
-      this(words, input, limit, false);
+      this(words, input, limit, false, false);
     }
 
     /**
@@ -82,7 +83,7 @@ public final class GuestShell {
     }
 
     public Command reading(@Nullable String text) {
-      return new Command(words, text, limit, confined);
+      return new Command(words, text, limit, confined, hasty);
     }
 
     /**
@@ -90,7 +91,15 @@ public final class GuestShell {
      * starting a unit on the node, but forbids setuid programs in a container.
      */
     public Command inSandbox() {
-      return new Command(words, input, limit, true);
+      return new Command(words, input, limit, true, hasty);
+    }
+
+    /**
+     * For a command that is soon repeated anyway. A guest agent that misses one call isn't asked
+     * again, so it only costs the 3 to 5 s for which Proxmox waits. A slow command isn't affected.
+     */
+    public Command inHaste() {
+      return new Command(words, input, limit, confined, true);
     }
   }
 
