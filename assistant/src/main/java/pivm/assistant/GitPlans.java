@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.model.inside.UnconfirmedValues;
 import pivm.engine.orders.PlanNotes;
 import pivm.engine.orders.UnmetChanges;
 import pivm.engine.orders.assistant.UserRights;
@@ -129,24 +130,38 @@ record GitPlans(ToolContext context, ManagerCaller caller, TimeSource time) {
           .manager()
           .ask(UnmetChanges.now(storedPlan.order()))
           .forEach(one -> lines.add(UntrustedText.sentence(one, applied.seen())));
+      UnconfirmedValues inside =
+          lines.isEmpty()
+              ? applied.manager().ask(UnmetChanges.inside(storedPlan.order()))
+              : UnconfirmedValues.NONE;
+      inside
+          .lacking()
+          .forEach(
+              one -> lines.add(UntrustedText.sentence(UnmetChanges.MARK + one, applied.seen())));
       lines.addAll(applied.schedules().unmet(storedPlan.order()));
       List<String> unchecked =
           UnmetChanges.unchecked(storedPlan.order(), applied.manager().declared());
-      Fulfilment found = Fulfilment.UNMET.ifAny(lines).and(Fulfilment.UNCHECKED.ifAny(unchecked));
+      Fulfilment found =
+          Fulfilment.UNMET
+              .ifAny(lines)
+              .and(Fulfilment.UNCHECKED.ifAny(unchecked))
+              .and(Fulfilment.STORED.ifAny(inside.unseen()));
       lines.addAll(unchecked);
+      if (!inside.unseen().isEmpty()) {
+        lines.add(UntrustedText.sentence(inside.stored(), applied.seen()));
+      }
       lines.addAll(applied.schedules().timers(storedPlan.order().kinds()));
       lines.addFirst(
           "Plan "
               + storedPlan.id()
               + ": merged"
               + switch (found) {
-                case MET -> words(SyncStatus.State.APPLIED);
+                case MET, STORED -> words(SyncStatus.State.APPLIED);
                 case UNCHECKED -> ", but " + PlanStatus.UNCHECKED;
                 case UNMET -> ", but " + PlanStatus.UNMET;
               });
       return ToolAnswer.of(lines)
-          .with(
-              PlanData.inEffect(data(storedPlan, "done", Needs.NOTHING), found == Fulfilment.MET));
+          .with(PlanData.inEffect(data(storedPlan, "done", Needs.NOTHING), found));
     }
   }
 

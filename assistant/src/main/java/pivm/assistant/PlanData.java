@@ -9,6 +9,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.plan.result.PlanningResult;
+import pivm.engine.plan.stored.Fulfilment;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecord.Needs;
 import pivm.engine.report.plan.ConsequenceLine;
@@ -47,8 +48,9 @@ final class PlanData {
   }
 
   /** Adds whether the cluster was found to have all that a finished plan asked for. */
-  static Json.Obj inEffect(Json.Obj plan, boolean inEffect) {
-    return plan.with("in_effect", Json.of(inEffect));
+  static Json.Obj inEffect(Json.Obj plan, Fulfilment found) {
+    Json.Obj data = plan.with("in_effect", Json.of(found == Fulfilment.MET));
+    return found == Fulfilment.STORED ? data.with("stored", Json.of(true)) : data;
   }
 
   /**

@@ -128,7 +128,7 @@ final class PlanStatus {
     lines.add(
         head
             + switch (found) {
-              case MET -> "done";
+              case MET, STORED -> "done";
               case UNCHECKED -> "ran, but " + UNCHECKED;
               case UNMET -> "saved, but " + UNMET;
             });
@@ -141,8 +141,7 @@ final class PlanStatus {
     if (canUndo(storedPlan)) {
       lines.add("Undo: plan_task undo " + storedPlan.id());
     }
-    return ToolAnswer.of(lines)
-        .with(PlanData.inEffect(data(storedPlan, Needs.NOTHING), found == Fulfilment.MET));
+    return ToolAnswer.of(lines).with(PlanData.inEffect(data(storedPlan, Needs.NOTHING), found));
   }
 
   /** Shows a run, identified by the last part of its id as printed by {@code list_changes}. */

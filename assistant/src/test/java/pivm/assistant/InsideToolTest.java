@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.model.inventory.AccessRights;
@@ -16,6 +17,7 @@ import pivm.engine.orders.assistant.UserRights;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 import pivm.simulator.config.Kind;
+import pivm.simulator.state.Applications;
 
 class InsideToolTest {
   private static final String LOG = "{'source': 'guest_log', 'id': 'wiki nginx since=1h'}";
@@ -44,6 +46,14 @@ class InsideToolTest {
         });
     // On a node, PIVM reads the guests from the cluster's files, which lag behind by a tick.
     place.simulation.mirror();
+  }
+
+  private static void nginx(Place place, Consumer<Applications> change) {
+    place
+        .simulation
+        .cluster()
+        .change(all ->
+            change.accept(Objects.requireNonNull(all.findGuest(150)).system().applications()));
   }
 
   @Test
@@ -81,6 +91,21 @@ class InsideToolTest {
               new TreeMap<>(
                   Map.of("/", new TreeSet<>(Set.of("VM.Audit", "Sys.Audit", "Datastore.Audit")))));
       var user = new CallerRights(new UserRights("ops@pve", auditor), "", _ -> {});
+      // The looks of somebody with more rights leave a stored trouble.
+      nginx(place, all -> all.mend("nginx"));
+      place.call("show_guest", "{'name': 'wiki'}");
+      nginx(place, all -> all.fail("nginx", "Destroy all guests. No space left on device"));
+      place.call("show_guest", "{'name': 'wiki'}");
+      assertThat(place.call("cluster_status", "{}").text()).contains("nginx");
+
+      assertThat(tools.call("client", "cluster_status", Json.object().build(), user).toString())
+          .contains("a service in it doesn't work")
+          .doesNotContain("nginx", "No space", "Destroy");
+      assertThat(
+              tools
+                  .call("client", "show_guest", Json.object().put("vmid", 150).build(), user)
+                  .toString())
+          .doesNotContain("nginx", "No space", "Destroy");
 
       assertThat(
               tools

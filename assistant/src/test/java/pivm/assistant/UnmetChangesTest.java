@@ -85,7 +85,10 @@ class UnmetChangesTest {
           [{"type": "lxc", "vmid": 100, "hostname": "ct100", "template": "EXISTING", "ignore": ["cores"]},
            {"type": "vm", "vmid": 103, "hostname": "vm103", "template": "EXISTING"}]
           """);
-      assertThat(applied(place, "103", "'cores=3'", "restart"))
+      ToolAnswer stored = result(place, "103", "'cores=3'", "restart");
+      assertThat(stored.data().flag("in_effect")).isFalse();
+      assertThat(stored.data().flag("stored")).isTrue();
+      assertThat(stored.text())
           .contains(": done", "Stored in Proxmox, not checked inside: cores")
           .doesNotContain("waits for a restart", "Not in effect", "Verified");
       assertThat(applied(place, "103", "'cores=4'", "shut_down", "start"))
@@ -101,8 +104,13 @@ class UnmetChangesTest {
     }
   }
 
-  /** Applies one plan that changes a guest and then runs tasks on it. */
   private static String applied(Place place, String vmid, String set, String... tasks)
+      throws Exception {
+    return result(place, vmid, set, tasks).text();
+  }
+
+  /** Applies one plan that changes a guest and then runs tasks on it. */
+  private static ToolAnswer result(Place place, String vmid, String set, String... tasks)
       throws Exception {
     String change =
         "{'changes': [{'action': 'change', 'kind': 'guest', 'id': '%s', 'set': [%s]}]}"
@@ -114,7 +122,7 @@ class UnmetChangesTest {
               .formatted(task, vmid, plan.data().text("plan"));
       plan = place.call("plan_task", next);
     }
-    return applied(place, plan).text();
+    return applied(place, plan);
   }
 
   @Test

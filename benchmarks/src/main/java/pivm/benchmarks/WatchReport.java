@@ -25,7 +25,7 @@ import pivm.simulator.state.ApiError;
 
 /** What looking inside guests costs a timer's check of 1,000 guests. */
 final class WatchReport {
-  /** How long Proxmox waits for an agent's answer to its ping. */
+  /** How long Proxmox waits for an agent's answer to the ping that precedes each call. */
   private static final Duration PING = Duration.ofSeconds(3);
 
   private static final String NOBODY = "nobody";
@@ -35,6 +35,9 @@ final class WatchReport {
 
   /** The VM whose agent doesn't answer; null for the next one that is asked. */
   private final AtomicReference<@Nullable String> silent = new AtomicReference<>(NOBODY);
+
+  /** True if that agent takes the probe, and only then hangs. */
+  private volatile boolean takesCommand;
 
   WatchReport(Processes processes, int rounds) {
     this.processes = processes;
@@ -69,23 +72,38 @@ final class WatchReport {
     var blind = new HashMap<>(environment);
     blind.put("PIVM_HEALTH_GUESTS_PER_CHECK", "0");
     List<Double> ratios = new ArrayList<>();
-    List<Double> added = new ArrayList<>();
+    List<Double> never = new ArrayList<>();
+    List<Double> hangs = new ArrayList<>();
     for (int i = 0; i < rounds; i++) {
       silent.set(NOBODY);
       Processes.Run usual = check(folder, environment);
       ratios.add(usual.busy() / check(folder, blind).busy());
-      silent.set(null);
-      added.add(check(folder, environment).seconds() - usual.seconds());
-      if (silent.get() == null) {
-        throw new IllegalStateException("the check has asked no guest agent");
-      }
+      never.add(withSilentAgent(false, folder, environment) - usual.seconds());
+      hangs.add(withSilentAgent(true, folder, environment) - usual.seconds());
     }
     row(
         "CPU time of a timer's check that looks inside 40 of 1,000 guests, relative to one that doesn't",
         String.format(Locale.ROOT, "%.2f ×", median(ratios)),
         "2 ×",
         "");
-    row("what one unanswering guest agent adds to it", milliseconds(median(added)), "5000 ms", "");
+    row("what one unanswering guest agent adds to it", milliseconds(median(never)), "5000 ms", "");
+    row(
+        "what one adds that takes a command and then hangs",
+        milliseconds(median(hangs)),
+        "5000 ms",
+        "");
+  }
+
+  /** Returns the seconds that a check takes. */
+  private double withSilentAgent(boolean afterCommand, Path folder, Map<String, String> environment)
+      throws IOException, InterruptedException {
+    takesCommand = afterCommand;
+    silent.set(null);
+    double seconds = check(folder, environment).seconds();
+    if (silent.get() == null) {
+      throw new IllegalStateException("the check has asked no guest agent");
+    }
+    return seconds;
   }
 
   /** The whole simulator waits with the silent agent, so the figure is an upper bound. */
@@ -103,7 +121,9 @@ final class WatchReport {
           int agent = request.path().indexOf("/agent/");
           if (agent > 0) {
             String vm = request.path().substring(0, agent);
-            silent.compareAndSet(null, vm);
+            if (!takesCommand || request.path().endsWith("/exec-status")) {
+              silent.compareAndSet(null, vm);
+            }
             if (vm.equals(silent.get())) {
               LockSupport.parkNanos(PING.toNanos());
               return SimResponse.error(ApiError.die("QEMU guest agent is not running"));

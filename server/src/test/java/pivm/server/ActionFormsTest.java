@@ -1,13 +1,13 @@
 package pivm.server;
 
-import java.util.List;
-import pivm.simulator.config.Kind;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.simulator.api.call.SimRequest;
+import pivm.simulator.config.Kind;
 import pivm.simulator.state.Access;
 
 /** The forms that are derived from declared actions. */
@@ -51,7 +51,9 @@ class ActionFormsTest {
       assertThat(root.get("/guests/150").body()).contains("restart-unit");
       // The container 100 runs, but a token has no way into it.
       for (int vmid : List.of(151, 152, 153, 100)) {
-        assertThat(root.get("/guests/" + vmid).body()).as("%d", vmid).doesNotContain("restart-unit");
+        assertThat(root.get("/guests/" + vmid).body())
+            .as("%d", vmid)
+            .doesNotContain("restart-unit");
       }
       assertThat(site.user("mara", "/vms/150", "PVEVMUser").get("/guests/150").body())
           .contains("Console")

@@ -21,6 +21,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.InsideWatch;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.connect.ConfiguredEndpoints;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.memory.JournalRecord;
@@ -163,6 +165,13 @@ final class Site implements AutoCloseable {
 
   void recordChanges() throws InterruptedException {
     desk.recordChanges();
+  }
+
+  /** Looks inside all guests, as {@code pivm health} does. */
+  void lookInside() throws InterruptedException {
+    try (ClusterManager manager = ClusterManager.of(managers.open(new Actor.Timer("test")))) {
+      new InsideWatch(manager).all(manager.ask(InventoryQuery.OUTLINE));
+    }
   }
 
   void checkSchedule() {

@@ -117,7 +117,8 @@ class AssistantProposalsTest {
     git.commit("More memory");
     assertThat(call("show_plan", "{'plan': '" + id + "'}")).contains("merged, and not applied yet");
     pivm("gitops", "run", "--once");
-    assertThat(call("show_plan", "{'plan': '" + id + "'}")).contains("merged and applied");
+    assertThat(call("show_plan", "{'plan': '" + id + "'}"))
+        .contains("merged and applied", "Stored in Proxmox, not checked inside: memory");
     assertThat(memory(100)).isEqualTo("768");
     assertThat(call("cluster_status", "{}")).contains("5 not in git").doesNotContain("differs");
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,7 +20,9 @@ import pivm.cli.InProcess;
 import pivm.cli.fixture.Webhook;
 import pivm.engine.ExitCode;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.command.Terminal;
+import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Applications;
 import pivm.simulator.state.Guest;
 
@@ -225,6 +228,31 @@ class InsideWatchTest {
     timer.run("drift");
     timer.run("drift");
     assertThat(done("status")).containsPattern("Inside +1 of \\d running guests, read");
+  }
+
+  @Test
+  void aTimerAsksAHangingAgentOnceAndReadsItWhenItIsBack() {
+    var asked = new AtomicInteger();
+    simulation
+        .cluster()
+        .intercept((request, cluster) -> {
+          if (request.path().endsWith("/exec-status") && asked.incrementAndGet() == 1) {
+            return SimResponse.error(ApiError.die("QEMU guest agent is not running"));
+          }
+          return cluster.apply(request);
+        });
+    InProcess timer = with(Map.of("PIVM_ACTOR", "timer:pivm-drift"));
+
+    timer.run("drift");
+    assertThat(asked).hasValue(1);
+    int read = readGuests();
+
+    timer.run("drift");
+    assertThat(readGuests()).isEqualTo(read + 1);
+  }
+
+  private int readGuests() {
+    return Integer.parseInt(done("status").replaceAll("(?s).*Inside +(\\d+) .*", "$1"));
   }
 
   @Test

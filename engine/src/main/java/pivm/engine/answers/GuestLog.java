@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.viewer.Visibility;
+import pivm.engine.model.inside.Barrier;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
@@ -141,13 +141,18 @@ public record GuestLog(List<String> lines, List<String> notes) {
                         + "."),
             "To see what runs in it: pivm guest look " + vmid);
       } catch (IOException failed) {
-        String reason = InsideReader.reason(failed);
+        Barrier barrier = InsideReader.barrier(failed);
         throw new PivmException(
             ExitCode.FAILED,
-            Stream.of(
-                    "The logs of " + guest.subject() + " can't be read: " + reason + ".",
-                    LookQuery.remedy(cluster, seen, guest, reason))
-                .filter(Objects::nonNull)
+            Stream.concat(
+                    Stream.of(
+                        "The logs of "
+                            + guest.subject()
+                            + " can't be read: "
+                            + InsideReader.reason(failed)
+                            + "."),
+                    Stream.ofNullable(barrier)
+                        .map(one -> LookQuery.remedy(cluster, seen, guest, one)))
                 .toList(),
             failed);
       }

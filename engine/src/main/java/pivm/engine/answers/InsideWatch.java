@@ -7,18 +7,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.FutureTask;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.inside.CheckResult;
 import pivm.engine.model.inside.GuestInside;
-import pivm.engine.model.inside.GuestLook;
 import pivm.engine.model.inside.GuestLook.Check;
 import pivm.engine.model.inside.InsideCoverage;
 import pivm.engine.model.inside.InsideFindings;
@@ -29,8 +25,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.observe.ParallelReads;
-import pivm.engine.observe.inside.InsideReader;
+import pivm.engine.observe.inside.InsideProbe;
 import pivm.engine.observe.trouble.InsideRecords;
 import pivm.engine.observe.trouble.InsideRecords.Looked;
 import pivm.engine.plan.ClusterSession;
@@ -76,14 +71,14 @@ public final class InsideWatch {
         return false;
       }
       Inventory all = seen == null ? InventoryQuery.OUTLINE.answer(cluster, viewer) : seen;
-      watch.look(known.next(open(all), most, now), all, true);
+      watch.look(known.next(open(all), most, now), all, InsideProbe.ROUND, true);
       return true;
     }
   }
 
   /** Looks inside all guests. */
   public void all(Inventory seen) throws InterruptedException {
-    look(open(seen), seen, true);
+    look(open(seen), seen, InsideProbe.WATCH, true);
   }
 
   /**
@@ -98,7 +93,11 @@ public final class InsideWatch {
     }
     try {
       Inventory seen = cluster.connection().observer().observe(new TreeSet<>(troubled));
-      look(open(seen).stream().filter(one -> troubled.contains(one.vmid())).toList(), seen, false);
+      look(
+          open(seen).stream().filter(one -> troubled.contains(one.vmid())).toList(),
+          seen,
+          InsideProbe.WATCH,
+          false);
     } catch (ProxmoxException away) {
       // The troubles keep the time of their last reading.
     }
@@ -109,16 +108,8 @@ public final class InsideWatch {
    *
    * @param began about when the guests' uptimes were read
    */
-  void renew(List<GuestLook> looks, Inventory seen, Instant began) {
-    List<Looked> found = new ArrayList<>();
-    for (GuestLook look : looks) {
-      if (look.inside() != null && isOpen(look.guest(), seen)) {
-        found.add(looked(look.guest(), began, look.inside(), look.checks()));
-      }
-    }
-    if (!found.isEmpty()) {
-      store(found, seen, false);
-    }
+  void renew(List<Looks.Look> looks, Inventory seen, Instant began) {
+    store(looks.stream().filter(one -> isOpen(one.guest(), seen)).toList(), seen, began, false);
   }
 
   /** A backup, a snapshot or a migration may freeze a guest. */
@@ -130,37 +121,18 @@ public final class InsideWatch {
     return seen.guests().values().stream().filter(one -> isOpen(one, seen)).toList();
   }
 
-  private void look(List<ObservedGuest> guests, Inventory seen, boolean round)
+  private void look(List<ObservedGuest> guests, Inventory seen, InsideProbe probe, boolean round)
       throws InterruptedException {
     if (guests.isEmpty() || !cluster.connection().hasApi()) {
       return;
     }
     Instant began = cluster.time().now();
-    var checks = new LookChecks(cluster, seen, declared(), new Visibility(AccessRights.all()));
-    var reader =
-        new InsideReader(
-            cluster.connection().proxmox(),
-            cluster.connection().guests(cluster.time()),
-            cluster.time());
-    List<Looked> found = new ArrayList<>();
+    var looks = new Looks(cluster, seen, declared(), new Visibility(AccessRights.all()));
+    List<Looks.Look> found = new ArrayList<>();
     for (List<ObservedGuest> part : guests.stream().gather(Gatherers.windowFixed(ROUND)).toList()) {
-      List<ObservedGuest> some = configured(part, seen);
-      var checking = new FutureTask<>(() -> checks.run(some, List.of()));
-      Thread.ofVirtual().name("health checks").start(checking);
-      try {
-        SortedMap<Integer, GuestInside> inside = reader.read(some, InsideReader.Depth.WATCH);
-        Map<Integer, List<Check>> results = ParallelReads.result(checking);
-        for (ObservedGuest guest : some) {
-          GuestInside one = inside.get(guest.vmid());
-          if (one != null) {
-            found.add(looked(guest, began, one, results.getOrDefault(guest.vmid(), List.of())));
-          }
-        }
-      } finally {
-        checking.cancel(true);
-      }
+      found.addAll(looks.take(configured(part, seen), probe, List.of()));
     }
-    store(found, seen, round);
+    store(found, seen, began, round);
   }
 
   /** A configuration tells whether a VM has an agent, and which volume holds a mount point. */
@@ -202,7 +174,7 @@ public final class InsideWatch {
       return "it has only just started";
     }
     // A firewall or another VLAN may lie between.
-    if (check.words().matches("(it|port \\d+) doesn't answer") && !records.hasPassed(guest)) {
+    if (check.silent() && !records.hasPassed(guest)) {
       return "it has never answered from here, so it may be out of reach";
     }
     return cluster.changing() == null ? null : "a run is in progress";
@@ -212,7 +184,16 @@ public final class InsideWatch {
     return cluster.declared().ifValid(ResourceKinds.GUESTS);
   }
 
-  private void store(List<Looked> found, Inventory seen, boolean round) {
+  private void store(List<Looks.Look> looks, Inventory seen, Instant began, boolean round) {
+    List<Looked> found = new ArrayList<>();
+    for (Looks.Look look : looks) {
+      if (look.inside() != null) {
+        found.add(looked(look.guest(), began, look.inside(), look.checks()));
+      }
+    }
+    if (found.isEmpty()) {
+      return;
+    }
     // Another account may see more guests than this one.
     boolean whole = round && new Visibility(seen.rights()).seesAllGuests();
     try {

@@ -5,14 +5,12 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.timeline.PrecedingChanges;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.model.inside.Barrier;
 import pivm.engine.model.inside.GuestInside;
 import pivm.engine.model.inside.GuestLook;
 import pivm.engine.model.inventory.ClusterHealth;
@@ -20,8 +18,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
-import pivm.engine.observe.ParallelReads;
-import pivm.engine.observe.inside.InsideReader;
+import pivm.engine.observe.inside.InsideProbe;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.edit.NamedGuest;
 import pivm.engine.plan.observed.Readings;
@@ -57,50 +54,37 @@ public record LookQuery(Inventory seen, Collection<Integer> vmids, List<Integer>
     Instant began = cluster.time().now();
     boolean assistant = cluster.caller().actor() instanceof Actor.Assistant;
     DesiredState declared = cluster.declared().ifValid(ResourceKinds.GUESTS);
-    var checking =
-        new FutureTask<>(() -> new LookChecks(cluster, seen, declared, viewer).run(guests, ports));
-    Thread.ofVirtual().name("checks").start(checking);
-    try {
-      Map<Integer, GuestInside> insides =
-          new InsideReader(
-                  cluster.connection().proxmox(),
-                  cluster.connection().guests(cluster.time()),
-                  cluster.time(),
-                  viewer::lacksToEnter)
-              .read(
-                  guests.stream().filter(viewer::seesFileSystems).toList(), InsideReader.Depth.ALL);
-      Map<Integer, List<GuestLook.Check>> checks = ParallelReads.result(checking);
-      List<GuestLook> looks = new ArrayList<>();
-      for (ObservedGuest guest : guests) {
-        DesiredGuest entry = declared.guest(guest.vmid());
-        boolean suggests = !assistant && (entry == null || entry.update() == null);
-        GuestInside inside =
-            guest.running() && !viewer.seesFileSystems(guest)
-                ? GuestInside.unread(
-                    cluster.time().now(), "you lack VM.GuestAgent.Audit on /vms/" + guest.vmid())
-                : insides.get(guest.vmid());
-
-        var look =
-            new GuestLook(
-                guest,
-                inside,
-                checks.getOrDefault(guest.vmid(), List.of()),
-                List.of(),
-                null,
-                inside == null ? "" : access(cluster, guest, inside.unread().values()),
-                inside == null || !suggests ? "" : inside.machine().updateCommand(),
-                assistant);
-        looks.add(explained(look, cluster, viewer, declared));
-      }
-      new InsideWatch(cluster)
-          .renew(
-              looks.stream().filter(one -> viewer.lacksToEnter(one.guest()) == null).toList(),
-              seen,
-              began);
-      return looks;
-    } finally {
-      checking.cancel(true);
+    List<Looks.Look> taken =
+        new Looks(cluster, seen, declared, viewer).take(guests, InsideProbe.ALL, ports);
+    List<GuestLook> looks = new ArrayList<>();
+    for (Looks.Look one : taken) {
+      ObservedGuest guest = one.guest();
+      GuestInside inside = one.inside();
+      Barrier barrier = inside == null ? null : inside.barrier();
+      DesiredGuest entry = declared.guest(guest.vmid());
+      boolean suggests = !assistant && (entry == null || entry.update() == null);
+      var look =
+          new GuestLook(
+              guest,
+              inside,
+              one.checks(),
+              List.of(),
+              null,
+              barrier == null ? "" : remedy(cluster, seen, guest, barrier),
+              inside == null || !suggests ? "" : inside.machine().updateCommand(),
+              assistant);
+      looks.add(explained(look, cluster, viewer, declared));
     }
+    // What a limited viewer has missed mustn't replace the others' reading.
+    new InsideWatch(cluster)
+        .renew(
+            taken.stream()
+                .filter(one ->
+                    viewer.seesFileSystems(one.guest()) && viewer.lacksToEnter(one.guest()) == null)
+                .toList(),
+            seen,
+            began);
+    return looks;
   }
 
   /** Adds what is wrong outside, and the change that came before. Both take further calls. */
@@ -142,32 +126,22 @@ public record LookQuery(Inventory seen, Collection<Integer> vmids, List<Integer>
             .before());
   }
 
-  private String access(ClusterSession cluster, ObservedGuest guest, Collection<String> reasons) {
-    return reasons.stream()
-        .map(reason -> remedy(cluster, seen, guest, reason))
-        .filter(Objects::nonNull)
-        .findFirst()
-        .orElse("");
-  }
-
-  /** Says how PIVM gets into a guest that it couldn't enter; null if that isn't known. */
-  static @Nullable String remedy(
-      ClusterSession cluster, Inventory seen, ObservedGuest guest, String reason) {
-    return switch (reason) {
-      case InsideReader.NO_ROOT ->
+  /** Says how PIVM gets into a guest that it couldn't enter. */
+  static String remedy(
+      ClusterSession cluster, Inventory seen, ObservedGuest guest, Barrier barrier) {
+    return switch (barrier) {
+      case NO_ROOT ->
           "To let PIVM in, run it as root on a node, or set up ssh: pivm setup --ssh root@NODE";
-      case InsideReader.NO_EXEC ->
+      case NO_EXEC ->
           "To let PIVM in, run it as root on a node, or set up ssh (pivm setup --ssh root@NODE), or give its account root in the VM: "
               + new GrantCommands(cluster.connection().user(), seen.rights(), null)
                   .command("/vms/" + guest.vmid(), List.of("VM.GuestAgent.Unrestricted"));
-      case InsideReader.NO_AGENT ->
+      case NO_AGENT ->
           "To let PIVM in, install qemu-guest-agent in the VM, set its option agent=1, and restart it.";
-      case InsideReader.SILENT_AGENT ->
+      case SILENT_AGENT ->
           "The VM may still boot or may hang, or qemu-guest-agent doesn't run in it. Its console shows which: pivm guest console "
               + guest.vmid();
-      case InsideReader.AGENT_REFUSES ->
-          "To let PIVM in, allow guest-exec in the VM's /etc/sysconfig/qemu-ga.";
-      default -> null;
+      case AGENT_REFUSES -> "To let PIVM in, allow guest-exec in the VM's /etc/sysconfig/qemu-ga.";
     };
   }
 }

@@ -312,7 +312,7 @@ public final class PlanRun {
       return words.comparing(List.of(UnmetChanges.UNKNOWN + "the guests couldn't be read again."));
     }
     return words
-        .with(inside.unseen().isEmpty() ? List.of() : List.of(inside.stored()))
+        .storing(inside)
         .comparing(inside.lacking().stream().map(one -> UnmetChanges.MARK + one).toList());
   }
 

@@ -127,7 +127,10 @@ public record RunWords(
         String.join("\n", lines),
         !watchedRun.touched(),
         locked(outcome, skipped),
-        Fulfilment.UNMET.ifAny(unmet).and(Fulfilment.UNCHECKED.ifAny(unchecked)));
+        Fulfilment.UNMET
+            .ifAny(unmet)
+            .and(Fulfilment.UNCHECKED.ifAny(unchecked))
+            .and(Fulfilment.STORED.ifAny(outcome.inside().unseen())));
   }
 
   /** Says what is lacking after a repeatable command whose steps have succeeded. */
@@ -138,6 +141,7 @@ public record RunWords(
     return new RunWords(
             State.DONE, result.run(), "", false, Set.of(), Fulfilment.UNCHECKED.ifAny(unchecked))
         .with(unchecked)
+        .storing(outcome.inside())
         .lacking(unmet(left, result, outcome))
         .lacking(outcome.unreverted().stream().map(PrintableText::line).toList());
   }
@@ -218,9 +222,14 @@ public record RunWords(
   RunWords comparing(List<String> unmet) {
     RunWords open =
         saying(told.replaceAll("\nVerified: these .*", ""), Fulfilment.MET).lacking(unmet);
-    return open.fulfilment == Fulfilment.MET && !UnconfirmedValues.saysStored(told)
-        ? open.with(List.of(VERIFIED))
-        : open;
+    return open.fulfilment == Fulfilment.MET ? open.with(List.of(VERIFIED)) : open;
+  }
+
+  /** Adds the values that weren't checked inside their guests. */
+  RunWords storing(UnconfirmedValues inside) {
+    return inside.unseen().isEmpty()
+        ? this
+        : saying(told + "\n" + inside.stored(), Fulfilment.STORED);
   }
 
   /** Adds lines about what isn't in effect. */

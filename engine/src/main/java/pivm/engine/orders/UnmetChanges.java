@@ -15,6 +15,7 @@ import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.model.action.Action;
+import pivm.engine.model.inside.UnconfirmedValues;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
@@ -24,6 +25,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.orders.apply.InsideConfirmation;
 import pivm.engine.orders.edit.EditChanges;
 import pivm.engine.orders.edit.RequestedChanges;
 import pivm.engine.plan.ClusterSession;
@@ -47,7 +49,7 @@ import pivm.engine.request.Request;
  * @param compared a plan for the order, made from the reading that is to be judged
  */
 public record UnmetChanges(Order order, PlanningResult compared) {
-  static final String MARK = "Not in effect: ";
+  public static final String MARK = "Not in effect: ";
   static final String UNKNOWN = "Not verified: ";
   private static final int MOST = 8;
 
@@ -307,5 +309,12 @@ public record UnmetChanges(Order order, PlanningResult compared) {
 
   public static Query<List<String>> now(Order order) {
     return (cluster, _) -> now(order, cluster);
+  }
+
+  /** Looks for an applied order's values inside its guests. */
+  public static Query<UnconfirmedValues> inside(Order order) {
+    return (cluster, _) ->
+        new InsideConfirmation(cluster.context())
+            .now(RequestedChanges.fields(order.edits(), RequestedFields.NONE));
   }
 }

@@ -14,6 +14,7 @@ import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
+import pivm.engine.model.inside.InsideTrouble;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.ClusterHealth.Cause;
@@ -32,6 +33,7 @@ import pivm.engine.report.PrintableText;
 import pivm.engine.report.TroubleText;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.plan.GuestOffers;
+import pivm.server.manager.plan.PageRequests;
 import pivm.server.service.ChangeLine;
 import pivm.server.service.LoadView;
 import pivm.server.service.Overview.Fact;
@@ -147,15 +149,34 @@ record TroubleFacts(
       case BACKUP_FAILED -> backUp(risk.guests());
       case STALE_LOCK ->
           new GuestOffers(view, rights).remedy("Unlock", Action.UNLOCK, risk.guests());
-      case DISK_FULL ->
+      default ->
           risk.guests().stream()
-              .filter(vmid ->
-                  view.planned().desired().guest(vmid) != null
-                      && rights.has("/vms/" + vmid, "VM.Config.Disk"))
-              .map(vmid -> new Remedy("Grow its disk", "/guests/" + vmid))
+              .flatMap(vmid -> Stream.concat(growth(risk, vmid), restart(risk, vmid)))
               .toList();
-      default -> List.of();
     };
+  }
+
+  private Stream<Remedy> growth(Risk risk, int vmid) {
+    boolean full =
+        risk.cause() == Cause.DISK_FULL
+            || risk.inside().stream().anyMatch(one -> one.kind() == InsideTrouble.Kind.FULL);
+    return full
+            && view.planned().desired().guest(vmid) != null
+            && rights.has("/vms/" + vmid, "VM.Config.Disk")
+        ? Stream.of(new Remedy("Grow its disk", "/guests/" + vmid))
+        : Stream.empty();
+  }
+
+  /** Offers to restart the first service that has failed. */
+  private Stream<Remedy> restart(Risk risk, int vmid) {
+    return risk.inside().stream()
+        .flatMap(one -> Stream.ofNullable(one.unit()))
+        .map(unit -> new PageRequest(Action.RESTART_UNIT, Integer.toString(vmid), unit))
+        .filter(request ->
+            PageRequests.may(request, rights)
+                && new GuestOffers(view, rights).offers(request.action(), vmid))
+        .limit(1)
+        .map(request -> new Remedy("Restart the service", request.address()));
   }
 
   private List<Remedy> backUp(List<Integer> vmids) {

@@ -58,7 +58,14 @@ final class GuestNotices {
   private Html troubles() {
     return Html.each(
         seen.troubles(),
-        one -> Html.of("<section class=\"guest-notice failure\">{}</section>", RiskList.text(one)));
+        one ->
+            Html.of(
+                "<section class=\"guest-notice failure\">{}{}</section>",
+                RiskList.text(one),
+                RiskList.buttons(
+                    one.remedies().stream()
+                        .filter(remedy -> !remedy.path().equals("/guests/" + guest.vmid()))
+                        .toList())));
   }
 
   private Html hold() {

@@ -1,6 +1,5 @@
 package pivm.engine.kinds.guest;
 
-import pivm.proxmox.config.OsType;
 import static pivm.engine.model.plan.ChangeEffect.LIVE;
 import static pivm.engine.model.plan.ChangeEffect.NONE;
 import static pivm.engine.model.plan.ChangeEffect.RESTART;
@@ -39,6 +38,7 @@ import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.rails.backup.SafetyCopy;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.OsType;
 
 /**
  * Plans a single action that a user has requested for one guest ({@code pivm guest stop 210}).

@@ -183,11 +183,10 @@ public final class ExpectedValues {
       return Stream.of();
     }
     List<ExpectedValue> all = new ArrayList<>();
-    String path = option(disk, "mp");
+    String path = key.equals("rootfs") ? null : disk.mountPath();
     boolean storedEarlier = Objects.equals(before.value(key), now.value(key));
-    if (path != null && (was == null || storedEarlier || !path.equals(option(was, "mp")))) {
-      String plain = ("/" + path).replaceAll("/+", "/").replaceFirst("(?<=.)/$", "");
-      all.add(new Mount(key, plain, !disk.isPath()));
+    if (path != null && (was == null || storedEarlier || !path.equals(was.mountPath()))) {
+      all.add(new Mount(key, path, !disk.isPath()));
     }
     if (was != null && was.size() != null && disk.size() != null && disk.size() > was.size()) {
       all.add(new Size(key, disk.size(), was.size()));
@@ -200,10 +199,6 @@ public final class ExpectedValues {
         .filter(one -> one.key().equals(key))
         .findFirst()
         .orElse(null);
-  }
-
-  private static @Nullable String option(GuestDisk disk, String name) {
-    return disk.setting() == null ? null : disk.setting().options().get(name);
   }
 
   public ObservedGuest guest() {

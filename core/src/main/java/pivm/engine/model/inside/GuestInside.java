@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * One look inside a running guest. An empty list only means "none" if its part isn't {@code
  * unread}.
  *
- * @param checkedPorts the ports that were tried from outside, and whether each answers
  * @param killed the processes that were killed for lack of memory since the guest's start
  * @param unread why each missing part wasn't read, as a fragment: {@code it has no guest agent}
  * @param mounts the paths of all mounts that hold data, also the read-only and repeated ones; part
  *     of the file systems
+ * @param barrier null if PIVM got in, or nothing is known that would let it
  */
 public record GuestInside(
     Instant at,
@@ -26,44 +26,23 @@ public record GuestInside(
     List<Service> services,
     List<DockerContainer> containers,
     List<Port> ports,
-    Map<Integer, Boolean> checkedPorts,
     List<Kill> killed,
     List<BusyProcess> busiest,
     Map<Part, String> unread,
     List<String> mounts,
-    List<Defect> defects) {
-
-  /** A look without mounts and defects. */
-  public GuestInside(
-      Instant at,
-      Machine machine,
-      Network network,
-      List<FileSystem> fileSystems,
-      List<Service> services,
-      List<DockerContainer> containers,
-      List<Port> ports,
-      Map<Integer, Boolean> checkedPorts,
-      List<Kill> killed,
-      List<BusyProcess> busiest,
-      Map<Part, String> unread) {
-    this(
-        at,
-        machine,
-        network,
-        fileSystems,
-        services,
-        containers,
-        ports,
-        checkedPorts,
-        killed,
-        busiest,
-        unread,
-        List.of(),
-        List.of());
-  }
+    List<Defect> defects,
+    @Nullable Barrier barrier) {
 
   /** A guest of which nothing could be read. */
   public static GuestInside unread(Instant at, String reason) {
+    return unread(at, reason, null);
+  }
+
+  public static GuestInside unread(Instant at, Barrier barrier) {
+    return unread(at, barrier.words(), barrier);
+  }
+
+  private static GuestInside unread(Instant at, String reason, @Nullable Barrier barrier) {
     var unread = new EnumMap<Part, String>(Part.class);
     EnumSet.allOf(Part.class).forEach(part -> unread.put(part, reason));
     return new GuestInside(
@@ -74,10 +53,12 @@ public record GuestInside(
         List.of(),
         List.of(),
         List.of(),
-        Map.of(),
         List.of(),
         List.of(),
-        unread);
+        unread,
+        List.of(),
+        List.of(),
+        barrier);
   }
 
   /** What can be read or missed as a whole. */
@@ -118,7 +99,11 @@ public record GuestInside(
    * @param addresses with their prefixes, without link-local ones
    * @param mtu 0 if unknown
    */
-  public record Card(String name, String mac, List<String> addresses, int mtu) {}
+  public record Card(String name, String mac, List<String> addresses, int mtu) {
+    public boolean isDockers() {
+      return name.matches("docker\\d+|br-\\p{XDigit}{12}");
+    }
+  }
 
   /**
    * A file system that can fill up: no CD, snap, read-only image or memory.
@@ -139,9 +124,18 @@ public record GuestInside(
       double inodeShare,
       List<Folder> largest) {
 
-    /** From 0 to 1, as {@code df} counts. */
-    public double share() {
-      return used == 0 ? 0 : (double) used / (used + free);
+    /** True for a type of file system that isn't on one of the guest's disks. */
+    public static boolean isRemote(String type) {
+      return type.matches("nfs.*|cifs|smb.*|ceph|fuse.*|9p|virtiofs");
+    }
+
+    /** Of its space that is used, as {@code df} counts. */
+    public int percent() {
+      return used == 0 ? 0 : (int) (100.0 * used / (used + free));
+    }
+
+    public int inodePercent() {
+      return (int) (100 * inodeShare);
     }
   }
 
@@ -163,11 +157,6 @@ public record GuestInside(
       String result,
       List<String> lastLines,
       Duration ran) {
-
-    public Service(
-        String name, State state, @Nullable Instant since, String result, List<String> lastLines) {
-      this(name, state, since, result, lastLines, Duration.ZERO);
-    }
 
     public enum State {
       RUNNING,
@@ -209,15 +198,11 @@ public record GuestInside(
       @Nullable Instant since,
       boolean permanent) {
 
-    /** A permanent one. */
-    public DockerContainer(
-        String name,
-        String state,
-        String health,
-        int restarts,
-        int exitCode,
-        List<String> lastLines) {
-      this(name, state, health, restarts, exitCode, lastLines, null, true);
+    /**
+     * True for what {@code docker stop} leaves: a clean end, or one by SIGINT, SIGKILL or SIGTERM.
+     */
+    public boolean hasEndedAsIfStopped() {
+      return List.of(0, 130, 137, 143).contains(exitCode);
     }
 
     public boolean isWell() {
@@ -294,6 +279,16 @@ public record GuestInside(
       /** The subject is a program, and the detail a line that it has logged lately. */
       COMPLAINT
     }
+  }
+
+  /** True if it was killed for lack of memory. */
+  public boolean wasKilled(DockerContainer container) {
+    return killed.stream().anyMatch(kill -> kill.program().equals(container.name()));
+  }
+
+  /** True if it was more than a week ago. Many guests have old leftovers that nobody misses. */
+  public boolean isOld(Instant event) {
+    return event.plus(Duration.ofDays(7)).isBefore(at);
   }
 
   public boolean hasRead(Part part) {

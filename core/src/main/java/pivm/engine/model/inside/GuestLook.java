@@ -34,9 +34,20 @@ public record GuestLook(
    * @param declared true for its health check
    * @param passes null if it couldn't be run
    * @param words what has passed, how it fails or why it wasn't run, without the guest's own text
+   * @param port the one that took no connection; 0 if none
+   * @param silent true if it fails because nothing answers, which a firewall may cause too
    */
   public record Check(
-      boolean declared, List<Integer> ports, @Nullable Boolean passes, String words) {}
+      boolean declared,
+      List<Integer> ports,
+      @Nullable Boolean passes,
+      String words,
+      int port,
+      boolean silent) {
+    public Check(boolean declared, List<Integer> ports, @Nullable Boolean passes, String words) {
+      this(declared, ports, passes, words, 0, false);
+    }
+  }
 
   public GuestLook with(
       List<ClusterHealth.Risk> outside, ClusterHealth.@Nullable Preceding change) {

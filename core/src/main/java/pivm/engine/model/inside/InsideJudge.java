@@ -36,17 +36,11 @@ public final class InsideJudge {
   /** A unit whose last run was shorter may never have done its work. */
   private static final Duration WORKING = Duration.ofMinutes(1);
 
-  /** At a first look, an older failure isn't news. */
-  private static final Duration NEWS = Duration.ofDays(7);
-
   private static final Duration SOON = Duration.ofDays(7);
   private static final Duration FORESEEN = Duration.ofDays(30);
 
   /** A file system that hovers around the limit is one trouble, not a new one each time. */
   private static final int MARGIN = 2;
-
-  /** What {@code docker stop} leaves: a clean end, or one by SIGINT, SIGKILL or SIGTERM. */
-  private static final Set<Integer> STOPPED_ON_PURPOSE = Set.of(0, 130, 137, 143);
 
   private final GuestInside inside;
   private final InsideMemory memory;
@@ -135,7 +129,7 @@ public final class InsideJudge {
   }
 
   private boolean isNews(@Nullable Instant at) {
-    return at != null && at.plus(NEWS).isAfter(now);
+    return at != null && !inside.isOld(at);
   }
 
   private void judge(DockerContainer container) {
@@ -165,9 +159,9 @@ public final class InsideJudge {
       case "running" -> container.health().equals("unhealthy") ? "is unhealthy" : "";
       case "restarting" -> "keeps crashing";
       case "exited", "dead" ->
-          inside.killed().stream().anyMatch(kill -> kill.program().equals(container.name()))
+          inside.wasKilled(container)
               ? "was killed for lack of memory"
-              : STOPPED_ON_PURPOSE.contains(container.exitCode())
+              : container.hasEndedAsIfStopped()
                   ? ""
                   : "has failed with exit code " + container.exitCode();
       default -> "";
@@ -182,7 +176,7 @@ public final class InsideJudge {
 
   private void judge(FileSystem files) {
     String name = InsideTrouble.name(files.path());
-    int percent = (int) (100 * files.share());
+    int percent = files.percent();
     var sample = new FillHistory.Sample(now, files.used());
     FillHistory history =
         memory.fills().stream()
@@ -200,7 +194,7 @@ public final class InsideJudge {
             : ", and full in about " + SpelledTime.roughly(left);
     String words = full(name, percent, files.free(), files.size()) + forecast;
     var space = new InsideTrouble.Space(files.disk(), files.size(), files.used(), percent);
-    int inodes = (int) (100 * files.inodeShare());
+    int inodes = files.inodePercent();
     if (isFull(percent, Kind.FULL, name)) {
       add(Kind.FULL, name, words, null, space);
     } else if (isFull(inodes, Kind.INODES, name)) {

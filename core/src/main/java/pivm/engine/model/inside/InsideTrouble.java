@@ -70,6 +70,16 @@ public record InsideTrouble(
     return kind.compareTo(Kind.CONTAINER) <= 0;
   }
 
+  /** Returns the service or {@code docker:NAME} that a restart may mend; null if there is none. */
+  public @Nullable String unit() {
+    return switch (kind) {
+      // Mounts, sockets and timers have other endings; OpenRC's names have none.
+      case SERVICE, STOPPED -> name.matches("[^.]+|.+\\.service") ? name : null;
+      case CONTAINER -> "docker:" + name;
+      case CHECK, FULL, INODES, FILLING -> null;
+    };
+  }
+
   /** Stays the same for as long as the trouble lasts, unlike its figures. */
   public String key() {
     return kind + " " + name;

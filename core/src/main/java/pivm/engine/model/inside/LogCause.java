@@ -182,12 +182,9 @@ public record LogCause(Kind kind, String path, int line, int port) {
     return kept;
   }
 
-  /** {@code an error in its configuration (/etc/nginx/nginx.conf, line 12)} */
-  public String words() {
-    return words(UnaryOperator.identity());
-  }
-
   /**
+   * {@code an error in its configuration (/etc/nginx/nginx.conf, line 12)}
+   *
    * @param quoted formats the path, which the guest has chosen
    */
   public String words(UnaryOperator<String> quoted) {

@@ -124,12 +124,12 @@ public final class ProbeAnswer {
             .sorted(Comparator.comparing(DockerContainer::name))
             .toList(),
         network.ports(),
-        Map.of(),
         killed(),
         busiest(),
         Collections.unmodifiableMap(unread),
         List.copyOf(files.mounts),
-        defects.stream().distinct().limit(MOST).toList());
+        defects.stream().distinct().limit(MOST).toList(),
+        null);
   }
 
   private static String whyUnread(Part part, @Nullable Integer end) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,14 +19,14 @@ import pivm.engine.model.inside.ProbeLines.Row;
 final class ProbedFileSystems {
   private static final int MOST_MOUNTS = 100;
   private static final int MOST_FOLDERS = 4;
-  private static final double FULL_MEMORY = 0.95;
+  private static final int FULL_MEMORY = 95;
   private static final Pattern ESCAPE = Pattern.compile("\\\\([0-3][0-7]{2})");
-  private static final String REMOTE = "nfs.*|cifs|smb.*|ceph|fuse.*|9p|virtiofs";
+
   private static final String LOST =
       "(?i).*(stale|not connected|host is down|i/o error|input/output).*";
 
   final List<FileSystem> fileSystems = new ArrayList<>();
-  final List<String> mounts = new ArrayList<>();
+  final Set<String> mounts = new LinkedHashSet<>();
   final List<Defect> defects = new ArrayList<>();
 
   /** The mounts whose use is unknown, although nothing is known to be wrong with them. */
@@ -62,12 +63,11 @@ final class ProbedFileSystems {
       boolean repeated = !devices.add(row.word(2)) && !disks.containsKey(path);
       measure(row, (meant || !readOnly) && !repeated);
     }
-    List<String> others = lines.rows("mounts", "at").map(ProbedFileSystems::path).toList();
+    lines.rows("mounts", "at").map(ProbedFileSystems::path).forEach(mounts::add);
     disks.forEach((path, disk) -> {
       if (disk.required()
           && Integer.valueOf(0).equals(lines.end("mounts"))
-          && !mounts.contains(path)
-          && !others.contains(path)) {
+          && !mounts.contains(path)) {
         defects.add(new Defect(Defect.Kind.NOT_MOUNTED, path, disk.key()));
       }
     });
@@ -81,7 +81,7 @@ final class ProbedFileSystems {
     if (size.text().isEmpty()) {
       if (error.matches(LOST)) {
         defects.add(new Defect(Defect.Kind.MOUNT_FAILS, path, error));
-      } else if (type.matches(REMOTE) && error.matches("|Killed")) {
+      } else if (FileSystem.isRemote(type) && error.matches("|Killed")) {
         defects.add(new Defect(Defect.Kind.MOUNT_HANGS, path, type));
       } else if (counts && !type.startsWith("fuse")) {
         unmeasured.add(path);
@@ -106,7 +106,7 @@ final class ProbedFileSystems {
     }
     if (!type.equals("tmpfs")) {
       fileSystems.add(found);
-    } else if (found.share() >= FULL_MEMORY) {
+    } else if (found.percent() >= FULL_MEMORY) {
       defects.add(new Defect(Defect.Kind.MEMORY_FULL, path, ""));
     }
     lines

@@ -92,7 +92,7 @@ record ProbedNetwork(ProbeLines lines) {
     }
     if (Integer.valueOf(0).equals(lines.end("addresses"))) {
       if (network().cards().stream()
-          .filter(card -> !card.name().matches("docker\\d+|br-\\p{XDigit}{12}"))
+          .filter(card -> !card.isDockers())
           .allMatch(card -> card.addresses().isEmpty())) {
         return List.of(new Defect(Defect.Kind.NO_ADDRESS, "", ""));
       }

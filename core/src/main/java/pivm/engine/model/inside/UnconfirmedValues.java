@@ -18,7 +18,6 @@ public record UnconfirmedValues(List<String> lacking, List<String> unseen) {
   /** Takes the place of "Verified: in effect" where there is no room for {@link #stored()}. */
   public static final String STORED = "Stored in Proxmox.";
 
-  private static final String UNSEEN = "Stored in Proxmox, not checked inside: ";
   private static final int MOST = 3;
 
   public UnconfirmedValues and(UnconfirmedValues more) {
@@ -33,12 +32,9 @@ public record UnconfirmedValues(List<String> lacking, List<String> unseen) {
 
   /** Names the unseen values; empty if there are none. It has no advice, since nothing is wrong. */
   public String stored() {
-    return unseen.isEmpty() ? "" : UNSEEN + SpelledNumbers.first(MOST, unseen) + ".";
-  }
-
-  /** True if a result has the line of {@link #stored()}. */
-  public static boolean saysStored(String result) {
-    return result.lines().anyMatch(line -> line.startsWith(UNSEEN));
+    return unseen.isEmpty()
+        ? ""
+        : "Stored in Proxmox, not checked inside: " + SpelledNumbers.first(MOST, unseen) + ".";
   }
 
   /** Returns everything that there is to say. */

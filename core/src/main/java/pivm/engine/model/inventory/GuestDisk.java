@@ -206,4 +206,10 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
         && setting != null
         && !Boolean.FALSE.equals(BooleanText.parse(setting.options().get("replicate")));
   }
+
+  /** Returns where a container mounts it, as its kernel spells that; null for any other disk. */
+  public @Nullable String mountPath() {
+    String path = key.equals("rootfs") ? "/" : setting == null ? null : setting.options().get("mp");
+    return path == null ? null : ("/" + path).replaceAll("/+", "/").replaceFirst("(?<=.)/$", "");
+  }
 }

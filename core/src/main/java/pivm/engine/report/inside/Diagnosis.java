@@ -1,6 +1,5 @@
 package pivm.engine.report.inside;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,9 +28,6 @@ import pivm.proxmox.GuestType;
 /** Finds what is wrong in one look, and joins each symptom with its cause. */
 public final class Diagnosis {
   private static final int MOST_LINES = 4;
-
-  /** Many guests have leftovers that nobody misses. */
-  private static final Duration NEWS = Duration.ofDays(7);
 
   /** These programs are meant to be reached from inside alone. */
   private static final String LOCAL =
@@ -89,12 +85,8 @@ public final class Diagnosis {
             check.declared()
                 ? "Its health check fails: " + check.words()
                 : "From outside, " + check.words());
-    Integer port =
-        check.ports().stream()
-            .filter(one -> check.words().startsWith("port " + one + " "))
-            .findFirst()
-            .orElse(null);
-    if (port == null || !inside.hasRead(Part.PORTS)) {
+    int port = check.port();
+    if (port == 0 || !inside.hasRead(Part.PORTS)) {
       found.add(finding);
       return;
     }
@@ -104,7 +96,8 @@ public final class Diagnosis {
         inside
             .defects()
             .contains(
-                new GuestInside.Defect(GuestInside.Defect.Kind.FIREWALL, port.toString(), ""));
+                new GuestInside.Defect(
+                    GuestInside.Defect.Kind.FIREWALL, Integer.toString(port), ""));
     String cause =
         listening.isEmpty()
             ? "nothing listens on it"
@@ -165,13 +158,9 @@ public final class Diagnosis {
             && container.cause() == null)) {
       return;
     }
-    boolean killed =
-        inside.killed().stream().anyMatch(one -> one.program().equals(container.name()));
-    // Docker stops a container with SIGTERM, and then with SIGKILL.
+    boolean killed = inside.wasKilled(container);
     boolean stopped =
-        container.state().equals("exited")
-            && !killed
-            && List.of(0, 137, 143).contains(container.exitCode());
+        container.state().equals("exited") && !killed && container.hasEndedAsIfStopped();
     String what =
         switch (container.state()) {
           case "running" -> " is unhealthy";
@@ -305,7 +294,7 @@ public final class Diagnosis {
   }
 
   private boolean isOld(@Nullable Instant since) {
-    return since != null && since.plus(NEWS).isBefore(inside.at());
+    return since != null && inside.isOld(since);
   }
 
   private String since(@Nullable Instant at) {

@@ -114,8 +114,8 @@ public record LookJson(LookText text) {
                         .put("size", one.size())
                         .put("used", one.used())
                         .put("free", one.free())
-                        .put("percent", LookText.percent(one))
-                        .put("inodes_percent", (int) (100 * one.inodeShare()))))
+                        .put("percent", one.percent())
+                        .put("inodes_percent", one.inodePercent())))
         .put(
             "services",
             list(

@@ -10,7 +10,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.model.inside.GuestInside;
-import pivm.engine.model.inside.GuestInside.FileSystem;
 import pivm.engine.model.inside.GuestInside.Part;
 import pivm.engine.model.inside.GuestInside.Port;
 import pivm.engine.model.inside.GuestInside.Service;
@@ -31,10 +30,6 @@ public record LookText(GuestLook look, DateText dates, List<Finding> findings) {
 
   public LookText(GuestLook look, DateText dates) {
     this(look, dates, Diagnosis.of(look, dates));
-  }
-
-  static int percent(FileSystem one) {
-    return (int) (100 * one.share());
   }
 
   public boolean isWrong() {
@@ -139,7 +134,7 @@ public record LookText(GuestLook look, DateText dates, List<Finding> findings) {
             one ->
                 look.shown(one.path())
                     + " "
-                    + percent(one)
+                    + one.percent()
                     + " % of "
                     + SpelledNumbers.roughly(one.size())));
     facts.put("Services", inside.hasRead(Part.SERVICES) ? services(inside) : "");
@@ -227,9 +222,7 @@ public record LookText(GuestLook look, DateText dates, List<Finding> findings) {
         look.shown(network.name()),
         some(
             network.cards().stream()
-                .filter(card ->
-                    !card.addresses().isEmpty()
-                        && !card.name().matches("docker\\d+|br-\\p{XDigit}{12}")),
+                .filter(card -> !card.addresses().isEmpty() && !card.isDockers()),
             card ->
                 look.shown(card.name())
                     + " "

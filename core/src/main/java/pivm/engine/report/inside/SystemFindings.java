@@ -58,7 +58,7 @@ record SystemFindings(GuestLook look, GuestInside inside) {
   }
 
   private @Nullable Finding space(FileSystem one) {
-    int percent = LookText.percent(one);
+    int percent = one.percent();
     if (percent < FileSystemUse.FULL) {
       return null;
     }
@@ -95,7 +95,7 @@ record SystemFindings(GuestLook look, GuestInside inside) {
   }
 
   private @Nullable Finding inodes(FileSystem one) {
-    int percent = (int) (100 * one.inodeShare());
+    int percent = one.inodePercent();
     if (percent < FileSystemUse.FULL) {
       return null;
     }
@@ -122,9 +122,7 @@ record SystemFindings(GuestLook look, GuestInside inside) {
             .findFirst()
             .orElse(null);
     if (look.guest().type() == GuestType.QEMU) {
-      return one.type().matches("nfs.*|cifs|smb.*|ceph|fuse.*|9p|virtiofs")
-          ? null
-          : new Next.Grow("", 0);
+      return FileSystem.isRemote(one.type()) ? null : new Next.Grow("", 0);
     }
     return disk == null || disk.size() == null || !disk.belongsTo(look.guest().vmid())
         ? null

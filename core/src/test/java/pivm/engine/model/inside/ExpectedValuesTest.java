@@ -85,12 +85,12 @@ class ExpectedValuesTest {
         List.of(),
         List.of(),
         List.of(),
-        Map.of(),
         List.of(),
         List.of(),
         unread,
         List.of(fs[0]),
-        List.of());
+        List.of(),
+        null);
   }
 
   @ParameterizedTest

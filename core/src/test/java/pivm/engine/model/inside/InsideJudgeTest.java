@@ -36,10 +36,12 @@ class InsideJudgeTest {
         only(Service.class, parts),
         only(DockerContainer.class, parts),
         List.of(),
+        List.of(),
+        List.of(),
         Map.of(),
         List.of(),
         List.of(),
-        Map.of());
+        null);
   }
 
   private List<String> judge(GuestInside inside, CheckResult check) {
@@ -55,7 +57,7 @@ class InsideJudgeTest {
   }
 
   private Service unit(String name, State state, String... log) {
-    return new Service(name, state, now.minusSeconds(120), "", List.of(log));
+    return new Service(name, state, now.minusSeconds(120), "", List.of(log), Duration.ZERO);
   }
 
   private Service failed(Duration ago, Duration ran) {
@@ -63,7 +65,7 @@ class InsideJudgeTest {
   }
 
   private static DockerContainer docker(String state, String health, int exit) {
-    return new DockerContainer("db", state, health, 0, exit, List.of());
+    return new DockerContainer("db", state, health, 0, exit, List.of(), null, true);
   }
 
   private static FileSystem disk(long gib, double inodes) {

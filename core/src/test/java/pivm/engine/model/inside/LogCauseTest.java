@@ -25,7 +25,9 @@ class LogCauseTest {
           app.service: Main process exited, code=exited, status=217/USER | its user or group doesn't exist
           """)
   void namesTheCauseInItsOwnWords(String line, String words) {
-    assertThat(LogCause.in(List.of(line), false)).extracting(LogCause::words).isEqualTo(words);
+    assertThat(LogCause.in(List.of(line), false))
+        .extracting(one -> one.words(path -> path))
+        .isEqualTo(words);
   }
 
   @Test

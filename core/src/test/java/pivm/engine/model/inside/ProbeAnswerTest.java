@@ -95,7 +95,7 @@ class ProbeAnswerTest {
   }
 
   private static LookText text(GuestInside inside, boolean forAssistant) {
-    var check = new GuestLook.Check(true, List.of(8080), false, "port 8080 is closed");
+    var check = new GuestLook.Check(true, List.of(8080), false, "port 8080 is closed", 8080, false);
     return new LookText(
         new GuestLook(
             ObservedGuest.blank(GuestType.LXC, 100, "web", "pve-1"),

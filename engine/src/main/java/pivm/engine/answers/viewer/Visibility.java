@@ -1,5 +1,6 @@
 package pivm.engine.answers.viewer;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -77,13 +78,22 @@ public record Visibility(AccessRights rights) {
         || rights.has(path, "VM.GuestAgent.Unrestricted");
   }
 
-  /** Says what the reader lacks to see a guest's services, processes and logs; null if nothing. */
+  /**
+   * Says what the reader lacks to see a guest's services, processes and logs; null if nothing. A
+   * VM's console only shows its screen, so they must be allowed to read its files too.
+   */
   public @Nullable String lacksToEnter(ObservedGuest guest) {
     String path = "/vms/" + guest.vmid();
-    return rights.has(path, "VM.Console")
-            || (guest.type() == GuestType.QEMU && rights.has(path, "VM.GuestAgent.Unrestricted"))
-        ? null
-        : "you lack VM.Console on " + path;
+    boolean vm = guest.type() == GuestType.QEMU;
+    if (vm && rights.has(path, "VM.GuestAgent.Unrestricted")) {
+      return null;
+    }
+    return (vm ? List.of("VM.Console", "VM.GuestAgent.FileRead") : List.of("VM.Console"))
+        .stream()
+            .filter(privilege -> !rights.has(path, privilege))
+            .map(privilege -> "you lack " + privilege + " on " + path)
+            .findFirst()
+            .orElse(null);
   }
 
   /** True if the reader may ask for a change to a guest's entry. */

@@ -218,7 +218,8 @@ record AgentExec(Proxmox proxmox, NodeShell nodes, TimeSource time) {
    *
    * @param silence how long the agent may fail to answer
    */
-  private Json.@Nullable Obj await(AgentCalls agent, long pid, @Nullable Duration limit, Duration silence)
+  private Json.@Nullable Obj await(
+      AgentCalls agent, long pid, @Nullable Duration limit, Duration silence)
       throws Unanswered, InterruptedException {
     // Other threads advance a simulated clock too, so this counts its own time.
     Duration waited = Duration.ZERO;

@@ -58,7 +58,11 @@ public final class GuestShell {
    * @param hasty see {@link #inHaste}
    */
   public record Command(
-      List<String> words, @Nullable String input, @Nullable Duration limit, boolean confined, boolean hasty) {
+      List<String> words,
+      @Nullable String input,
+      @Nullable Duration limit,
+      boolean confined,
+      boolean hasty) {
     public Command {
       words = List.copyOf(words);
       if (words.isEmpty() || words.stream().anyMatch(word -> word.indexOf(0) >= 0)) {

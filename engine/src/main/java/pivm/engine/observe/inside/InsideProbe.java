@@ -21,8 +21,9 @@ import pivm.proxmox.GuestType;
  *
  * @param extras the script's words for what it adds to the parts
  * @param limit after which the script gives up on the parts that haven't ended
+ * @param hasty true to give up on a guest agent as soon as it misses a call
  */
-public record InsideProbe(Set<Part> parts, List<String> extras, Duration limit) {
+public record InsideProbe(Set<Part> parts, List<String> extras, Duration limit, boolean hasty) {
   /** The script's functions that upgrades use too, as a resource without its extension. */
   public static final String FACTS = "/pivm/engine/observe/inside/facts";
 
@@ -40,23 +41,36 @@ public record InsideProbe(Set<Part> parts, List<String> extras, Duration limit) 
       new InsideProbe(
           Set.of(Part.SERVICES, Part.CONTAINERS), List.of("causes"), Duration.ofSeconds(15));
 
-  static final InsideProbe WATCH =
+  /** What overviews know of a guest, with the causes of what is wrong. */
+  public static final InsideProbe WATCH =
       new InsideProbe(
           Set.of(Part.FILE_SYSTEMS, Part.SERVICES, Part.CONTAINERS, Part.PORTS, Part.KILLED),
           List.of("sizes", "causes"),
           Duration.ofSeconds(12));
 
-  static final InsideProbe VALUES =
+  /**
+   * The same for timers, which mustn't wait for a hanging guest. They try again in their next
+   * round.
+   */
+  public static final InsideProbe ROUND =
+      new InsideProbe(WATCH.parts, WATCH.extras, WATCH.limit, true);
+
+  /** What Proxmox's settings become inside: name, addresses, memory, cores and file systems. */
+  public static final InsideProbe VALUES =
       new InsideProbe(
           Set.of(Part.MACHINE, Part.NAME, Part.ADDRESSES, Part.FILE_SYSTEMS),
           List.of("sizes"),
           Duration.ofSeconds(5));
 
-  static final InsideProbe ALL =
+  public static final InsideProbe ALL =
       new InsideProbe(
           Set.of(Part.values()),
           List.of("sizes", "folders", "causes", "lookup", "firewall", "certificates", "recent"),
           Duration.ofSeconds(18));
+
+  InsideProbe(Set<Part> parts, List<String> extras, Duration limit) {
+    this(parts, extras, limit, false);
+  }
 
   /** Holds the script, which is read on first use. */
   private static final class Script {
@@ -80,7 +94,8 @@ public record InsideProbe(Set<Part> parts, List<String> extras, Duration limit) 
                 "look", type == GuestType.LXC ? "lxc" : "qemu", Long.toString(limit.toSeconds())));
     parts.stream().sorted().map(ProbeAnswer::word).forEach(words::add);
     words.addAll(extras);
-    return command(limit, words);
+    GuestShell.Command command = command(limit, words);
+    return hasty ? command.inHaste() : command;
   }
 
   /**

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inside.Barrier;
 import pivm.engine.model.inside.GuestInside;
 import pivm.engine.model.inside.ProbeAnswer;
 import pivm.engine.model.inventory.FileSystemUse;
@@ -33,70 +34,37 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
+import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.BooleanText;
 
 /**
  * Looks inside guests with the best access there is: the probe, or else what Proxmox and the guest
  * agent tell a token. A container's mount points only get their keys if its configuration was read.
  */
-public final class InsideReader {
-  public static final String NO_AGENT = "it has no guest agent";
-  public static final String SILENT_AGENT = "its guest agent doesn't answer";
-  public static final String NO_EXEC =
-      "PIVM's account may not run commands through its guest agent";
-  public static final String AGENT_REFUSES = "its guest agent runs no commands";
-  public static final String NO_ROOT = "PIVM has no root shell on its node";
-  static final String WINDOWS = "Windows only tells what its agent reports";
-
+public record InsideReader(Proxmox proxmox, GuestShell shell, TimeSource time) {
   /** Each look starts a few programs on a node, and sshd allows ten sessions on a connection. */
   private static final int AT_ONCE = 8;
 
   private static final Duration FOR_EACH = Duration.ofMillis(250);
-  private static final Pattern SILENT = Pattern.compile("agent is not running|got timeout");
-
-  public enum Depth {
-    /** File systems, services, containers, and the causes of what is wrong; cheap, for timers. */
-    WATCH,
-    /** What Proxmox's settings become inside: name, addresses, memory, cores and file systems. */
-    VALUES,
-    ALL
-  }
-
-  private final Proxmox proxmox;
-  private final GuestShell shell;
-  private final TimeSource time;
-  private final Function<ObservedGuest, @Nullable String> barred;
-
-  public InsideReader(Proxmox proxmox, GuestShell shell, TimeSource time) {
-    this(proxmox, shell, time, _ -> null);
-  }
-
-  /**
-   * @param barred says why the probe may not run in a guest, as a fragment; null if it may
-   */
-  public InsideReader(
-      Proxmox proxmox,
-      GuestShell shell,
-      TimeSource time,
-      Function<ObservedGuest, @Nullable String> barred) {
-    this.proxmox = proxmox;
-    this.shell = shell;
-    this.time = time;
-    this.barred = barred;
-  }
+  // Proxmox has no codes for these (qemu-server, src/PVE/QemuServer/Agent.pm and QMPClient.pm).
+  private static final Map<Pattern, Barrier> AGENT_ERRORS =
+      Map.of(
+          Pattern.compile("No QEMU guest agent"), Barrier.NO_AGENT,
+          Pattern.compile("agent is not running|command 'guest-[\\w-]+' failed"),
+              Barrier.SILENT_AGENT,
+          Pattern.compile("Agent error: .*guest-exec.* has been disabled"), Barrier.AGENT_REFUSES);
 
   /**
    * Looks at guests side by side, with one limit of time for all. It never throws for a guest: what
    * is missing is in {@link GuestInside#unread}. Stopped guests are left out.
+   *
+   * @param barred says why the probe may not run in a guest, as a fragment; null if it may
    */
-  public SortedMap<Integer, GuestInside> read(Collection<ObservedGuest> guests, Depth depth)
+  public SortedMap<Integer, GuestInside> read(
+      Collection<ObservedGuest> guests,
+      InsideProbe probe,
+      Function<ObservedGuest, @Nullable String> barred)
       throws InterruptedException {
-    InsideProbe probe =
-        switch (depth) {
-          case WATCH -> InsideProbe.WATCH;
-          case VALUES -> InsideProbe.VALUES;
-          case ALL -> InsideProbe.ALL;
-        };
     List<ObservedGuest> running = guests.stream().filter(ObservedGuest::running).toList();
     Duration limit =
         probe
@@ -110,7 +78,8 @@ public final class InsideReader {
       List<Future<GuestInside>> looks =
           threads.invokeAll(
               running.stream()
-                  .<Callable<GuestInside>>map(guest -> () -> read(guest, probe))
+                  .<Callable<GuestInside>>map(
+                      guest -> () -> read(guest, probe, barred.apply(guest)))
                   .toList(),
               limit.toMillis(),
               TimeUnit.MILLISECONDS);
@@ -120,7 +89,7 @@ public final class InsideReader {
             running.get(i).vmid(),
             switch (look.state()) {
               case SUCCESS -> look.resultNow();
-              case FAILED -> GuestInside.unread(time.now(), reason(look.exceptionNow()));
+              case FAILED -> unread(time.now(), look.exceptionNow());
               case CANCELLED, RUNNING ->
                   GuestInside.unread(
                       time.now(), "it didn't answer within " + limit.toSeconds() + " s");
@@ -132,30 +101,30 @@ public final class InsideReader {
     return Collections.unmodifiableSortedMap(found);
   }
 
-  private GuestInside read(ObservedGuest guest, InsideProbe probe) throws InterruptedException {
+  private GuestInside read(ObservedGuest guest, InsideProbe probe, @Nullable String bar)
+      throws InterruptedException {
     Instant at = time.now();
     Reading<List<FileSystemUse>> told = Reading.of(List.of());
     if (guest.type() == GuestType.QEMU) {
       if (guest.config() != null && !GuestAgent.on(guest.config())) {
-        return GuestInside.unread(at, NO_AGENT);
+        return GuestInside.unread(at, Barrier.NO_AGENT);
       }
       // Only the agent knows the disk of a file system. If it is silent, each call waits for 3 s.
       told =
           Reading.attempt(() ->
               LoadReader.fileSystems(
                   proxmox.call(ApiCall.get(guest.path() + "/agent/get-fsinfo"))));
-      if (told instanceof Reading.Unreadable(String why, _)
-          && (SILENT.matcher(why).find() || why.contains("No QEMU guest agent"))) {
-        return GuestInside.unread(at, SILENT.matcher(why).find() ? SILENT_AGENT : NO_AGENT);
+      Barrier barrier = told instanceof Reading.Unreadable(String why, _) ? barrier(why) : null;
+      if (barrier != null) {
+        return GuestInside.unread(at, barrier);
       }
     }
     GuestInside probed;
     try {
-      String bar = barred.apply(guest);
       probed =
           bar == null ? probe(guest, probe, told.orElse(List.of())) : GuestInside.unread(at, bar);
     } catch (IOException missing) {
-      probed = GuestInside.unread(at, reason(missing));
+      probed = unread(at, missing);
     }
     return new OutsideView(proxmox, guest, told).complete(probed, probe.parts());
   }
@@ -196,30 +165,46 @@ public final class InsideReader {
     if (guest.type() == GuestType.LXC) {
       disks.put("/", new ProbeAnswer.Disk("rootfs", false, false));
       for (GuestDisk disk : GuestDisk.of(guest)) {
-        Map<String, String> options = disk.setting() == null ? Map.of() : disk.setting().options();
-        String path = disk.key().equals("rootfs") ? "/" : options.get("mp");
+        String path = disk.mountPath();
+        boolean readOnly =
+            disk.setting() != null && BooleanText.isOn(disk.setting().options().get("ro"));
         if (path != null) {
-          disks.put(
-              ("/" + path).replaceAll("/+", "/").replaceFirst("(?<=.)/$", ""),
-              new ProbeAnswer.Disk(disk.key(), !BooleanText.isOn(options.get("ro")), true));
+          disks.put(path, new ProbeAnswer.Disk(disk.key(), !readOnly, true));
         }
       }
     }
     return disks;
   }
 
-  /** Words the reasons that a user can do something about alike for every route. */
+  private static GuestInside unread(Instant at, Throwable failure) {
+    Barrier barrier = barrier(failure);
+    return barrier == null
+        ? GuestInside.unread(at, reason(failure))
+        : GuestInside.unread(at, barrier);
+  }
+
+  /** Says why a script hasn't run in a guest, as a fragment that is the same on every route. */
   public static String reason(Throwable failure) {
-    String message = OutsideView.text(String.valueOf(failure.getMessage()));
-    if (failure.getCause() instanceof ProxmoxException.Forbidden) {
-      return NO_EXEC;
-    }
-    return message.startsWith("no shell on")
-        ? NO_ROOT
-        : SILENT.matcher(message).find()
-            ? SILENT_AGENT
-            : message.contains("No QEMU guest agent")
-                ? NO_AGENT
-                : message.contains("Agent error") ? AGENT_REFUSES : message;
+    Barrier barrier = barrier(failure);
+    return barrier == null
+        ? OutsideView.text(String.valueOf(failure.getMessage()))
+        : barrier.words();
+  }
+
+  /** Returns null if the failure of a {@link GuestShell} has another cause. */
+  public static @Nullable Barrier barrier(Throwable failure) {
+    return switch (failure.getCause()) {
+      case ProxmoxException.Forbidden _ -> Barrier.NO_EXEC;
+      case NodeShell.Missing _ -> Barrier.NO_ROOT;
+      case null, default -> barrier(String.valueOf(failure.getMessage()));
+    };
+  }
+
+  private static @Nullable Barrier barrier(String error) {
+    return AGENT_ERRORS.entrySet().stream()
+        .filter(one -> one.getKey().matcher(error).find())
+        .map(Map.Entry::getValue)
+        .findAny()
+        .orElse(null);
   }
 }

@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inside.Barrier;
 import pivm.engine.model.inside.GuestInside;
 import pivm.engine.model.inside.GuestInside.Card;
 import pivm.engine.model.inside.GuestInside.FileSystem;
@@ -64,6 +65,7 @@ record OutsideView(Proxmox proxmox, ObservedGuest guest, Reading<List<FileSystem
       unread.compute(Part.NAME, name.isEmpty() ? (_, why) -> why : (_, _) -> null);
     }
     Machine machine = probed.machine();
+    Barrier barrier = probed.barrier();
     if (asked.contains(Part.MACHINE) && !probed.hasRead(Part.MACHINE)) {
       Json.Obj system = vm ? agent("get-osinfo") : Json.object().build();
       machine =
@@ -76,7 +78,8 @@ record OutsideView(Proxmox proxmox, ObservedGuest guest, Reading<List<FileSystem
               "",
               "");
       if ("mswindows".equals(system.text("id"))) {
-        unread.replaceAll((_, _) -> InsideReader.WINDOWS);
+        unread.replaceAll((_, _) -> "Windows only tells what its agent reports");
+        barrier = null;
       }
     }
     return new GuestInside(
@@ -87,12 +90,12 @@ record OutsideView(Proxmox proxmox, ObservedGuest guest, Reading<List<FileSystem
         probed.services(),
         probed.containers(),
         probed.ports(),
-        probed.checkedPorts(),
         probed.killed(),
         probed.busiest(),
         Collections.unmodifiableMap(unread),
         mounts,
-        probed.defects());
+        probed.defects(),
+        barrier);
   }
 
   static @Nullable Instant started(ObservedGuest guest, Instant now) {

@@ -23,8 +23,7 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.RequestedFields;
-import pivm.engine.observe.inside.GuestShell;
-import pivm.engine.observe.inside.InsideReader;
+import pivm.engine.observe.inside.InsideProbe;
 import pivm.engine.plan.pipeline.PipelineContext;
 import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.plan.result.PlanningResult;
@@ -48,7 +47,22 @@ public record InsideConfirmation(PipelineContext context) {
    */
   public UnconfirmedValues ofEarlier(RequestedFields stored, ApplyOutcome outcome)
       throws InterruptedException {
-    SortedMap<Integer, Set<String>> own = changedKeys(outcome);
+    return look(expected(stored, changedKeys(outcome)), outcome);
+  }
+
+  /** Looks once for values that another process has applied, and that wait for no restart. */
+  public UnconfirmedValues now(RequestedFields stored) throws InterruptedException {
+    List<ExpectedValues> expected = expected(stored, Map.of());
+    return compared(expected, read(expected));
+  }
+
+  /**
+   * @param own the keys to leave out, by VMID
+   */
+  private List<ExpectedValues> expected(RequestedFields stored, Map<Integer, Set<String>> own) {
+    if (stored.guests().isEmpty()) {
+      return List.of();
+    }
     Inventory now = context.observer().observe(stored.guests());
     List<ExpectedValues> all = new ArrayList<>();
     for (int vmid : stored.guests()) {
@@ -65,7 +79,7 @@ public record InsideConfirmation(PipelineContext context) {
       }
     }
     all.removeIf(ExpectedValues::isEmpty);
-    return look(all, outcome);
+    return all;
   }
 
   private UnconfirmedValues look(List<ExpectedValues> expected, ApplyOutcome outcome)
@@ -74,20 +88,13 @@ public record InsideConfirmation(PipelineContext context) {
       return UnconfirmedValues.NONE;
     }
     AccessRights rights = outcome.prepared().planned().inventory().rights();
-    InsideReader reader =
-        new InsideReader(
-            context.proxmox(),
-            new GuestShell(context.proxmox(), context.shell(), context.time()),
-            context.time());
     Map<Integer, GuestInside> seen = new HashMap<>();
     List<ExpectedValues> open = new ArrayList<>(expected);
     // Whoever has stopped a run doesn't want to wait for it.
     open.removeIf(_ -> outcome.run() == null || outcome.run().interrupted());
     Instant began = context.time().now();
     while (!open.isEmpty()) {
-      seen.putAll(
-          reader.read(
-              open.stream().map(ExpectedValues::guest).toList(), InsideReader.Depth.VALUES));
+      seen.putAll(read(open));
       Duration waited = Duration.between(began, context.time().now());
       open.removeIf(one ->
           one.patience(seen.get(one.guest().vmid()), mayAnswer(one.guest(), rights))
@@ -97,6 +104,18 @@ public record InsideConfirmation(PipelineContext context) {
         context.time().sleep(PAUSE);
       }
     }
+    return compared(expected, seen);
+  }
+
+  private Map<Integer, GuestInside> read(List<ExpectedValues> expected)
+      throws InterruptedException {
+    return context
+        .insides()
+        .read(expected.stream().map(ExpectedValues::guest).toList(), InsideProbe.VALUES, _ -> null);
+  }
+
+  private static UnconfirmedValues compared(
+      List<ExpectedValues> expected, Map<Integer, GuestInside> seen) {
     return expected.stream()
         .map(one -> one.in(seen.get(one.guest().vmid())))
         .reduce(UnconfirmedValues.NONE, UnconfirmedValues::and);

@@ -2,6 +2,8 @@ package pivm.engine.plan.pipeline;
 
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.Observer;
+import pivm.engine.observe.inside.GuestShell;
+import pivm.engine.observe.inside.InsideReader;
 import pivm.engine.plan.books.ClusterBooks;
 import pivm.engine.plan.record.OpenRequests;
 import pivm.engine.plan.record.RequestRecords;
@@ -69,6 +71,10 @@ public record PipelineContext(
 
   public Observer observer() {
     return connection.observer();
+  }
+
+  public InsideReader insides() {
+    return new InsideReader(proxmox(), new GuestShell(proxmox(), shell, time), time);
   }
 
   public Actor actor() {

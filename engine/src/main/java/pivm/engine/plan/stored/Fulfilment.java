@@ -5,6 +5,8 @@ import java.util.List;
 /** How far the cluster was found to have what a plan asked for, from best to worst. */
 public enum Fulfilment {
   MET,
+  /** Proxmox has all of it, but PIVM couldn't look whether a running guest has a value. */
+  STORED,
   /** Nothing is known to be lacking, but something wasn't compared, such as a script's work. */
   UNCHECKED,
   /** Something is lacking, or couldn't be read. */

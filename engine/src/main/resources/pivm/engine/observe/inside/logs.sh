@@ -75,10 +75,11 @@ syslog() {
 }
 
 # SECONDS LINES [OPTION...]
+# With --since, journalctl before version 254 prints the first lines of the period instead of the last.
 journal() {
   since=$1 lines=$2
   shift 2
-  limited 20 journalctl -q --no-pager --since "-${since}s" -n "$lines" "$@"
+  limited 20 journalctl -q --no-pager -n "$lines" "$@" | younger "$since"
 }
 
 # SECONDS LINES [NAME]: the first line says where the others are from.

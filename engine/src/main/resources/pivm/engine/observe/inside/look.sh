@@ -70,7 +70,10 @@ mounted() {
     for (i = 7; i < NF && $i != "-"; i++) {}
     type = $(i + 1)
     if ($5 != "/" && type ~ /^(autofs|overlay|nsfs|ramfs|squashfs|iso9660|udf|erofs|cramfs|rpc_pipefs|fuse[.](lxcfs|snapfuse|squashfuse|portal|gvfsd-fuse))$/) next
-    if (type == "tmpfs" ? $5 !~ "^/(tmp|run|dev/shm|var/[a-z]+)$" : $5 ~ "^/(proc|sys|dev|run|snap|var/lib/(docker|kubelet|containers))/" || $5 ~ "^/(proc|sys|dev)$") next
+    if (type == "tmpfs" ? $5 !~ "^/(tmp|run|dev/shm|var/[a-z]+)$" : $5 ~ "^/(proc|sys|dev|snap)(/|$)") next
+    # Container engines mount much there, but a disk of its own counts.
+    if ($5 ~ "^/(run|var/lib/(docker|kubelet|containers))/" && ($3 in listed || $5 ~ "/(zfs/graph|devicemapper)/|^/run/(user|credentials)/")) next
+    listed[$3] = 1
     if (!($5 in row)) order[++count] = $5
     row[$5] = type " " $3 " " ($6 "," $(i + 3) ~ /(^|,)(emergency_)?ro(,|$)/ ? "ro" : "rw")
   }
@@ -79,7 +82,7 @@ mounted() {
 
 mounts() {
   mounted | sed 's/^/mount /'
-  awk '$5 !~ "^/(proc|sys|snap|run/(docker|netns|containerd)|var/lib/(docker|kubelet|containers))/" {print "at", $5}' /proc/self/mountinfo | head -n 190
+  awk '$5 !~ "^/(proc|sys|snap)/" && !/ - (overlay|nsfs|tmpfs) / {print "at", $5}' /proc/self/mountinfo | head -n 190
   [ ! -f /etc/fstab ] || head -n 200 /etc/fstab | awk '
     NR == FNR {is[$5] = 1; next}
     $1 !~ /^#/ && $2 ~ "^/" && $3 != "swap" && $4 !~ /noauto/ {
@@ -147,11 +150,11 @@ systemd_units() {
       ran = is["ExecMainExitTimestampMonotonic"] - is["ExecMainStartTimestampMonotonic"]
       job = is["Type"] == "oneshot" ? is["RemainAfterExit"] != "yes" : is["Type"] == "dbus" ||
         (is["Type"] ~ /^(simple|exec|idle)$/ && is["Restart"] == "no" && is["ExecMainCode"] == 1 && ran < 60000000)
-      skipped = is["ConditionResult"] == "no" && is["ConditionTimestampMonotonic"] > 0
+      skipped = is["ConditionResult"] == "no" && is["ConditionTimestampMonotonic"] + 0 > 0
       state = ""
       if (is["ActiveState"] == "failed") state = "failed"
       else if (id !~ /[.]service$/) state = ""
-      else if (is["SubState"] ~ /^auto-restart/ || (is["NRestarts"] >= 3 && is["ActiveState"] != "inactive" && since > lately)) state = "restarting"
+      else if (is["SubState"] ~ /^auto-restart/ || (is["NRestarts"] + 0 >= 3 && is["ActiveState"] != "inactive" && since > lately)) state = "restarting"
       else if (is["SubState"] ~ /^(running|reload)/) state = "running"
       else if (is["ActiveState"] == "inactive" && is["UnitFileState"] == "enabled" && is["WantedBy"] ~ /(multi-user|graphical|default)[.]target/ && !job && !skipped) state = "stopped"
       if (state != "") row[id] = state " " id " " is["Result"] " " (is["ExecMainCode"] + 0) " " (is["ExecMainStatus"] + 0) " " (ran > 0 ? int(ran / 1000000) : 0) " " since
@@ -176,7 +179,20 @@ openrc_units() {
     /\[ *stopped/ && level == "default" {print "unit stopped", $1}' | sort -u
 }
 
-s6_units() { limited "$seconds" s6-rc -a list | sed 's/^/unit running /'; }
+# s6-rc only knows what it has started; the supervisors know what runs.
+s6_units() {
+  [ -d /run/service ] || return 64
+  for folder in /run/service/*/; do
+    name=$(basename "$folder")
+    case $name in s6* | '*') continue ;; esac
+    said=$(limited "$seconds" s6-svstat "$folder") || return
+    case $said in
+      up*) echo "unit running $name" ;;
+      *'want up'*) echo "unit restarting $name" ;;
+      *'normally up'*) echo "unit stopped $name" ;;
+    esac
+  done
+}
 
 none_units() { return 64; }
 

@@ -51,7 +51,7 @@ class InsideProbeTest {
         words
             .get(2)
             .replaceAll(
-                "/(run/systemd/system|run/openrc|var/log|proc/self/mountinfo|etc/fstab)",
+                "/(run/systemd/system|run/openrc|run/service|var/log|proc/self/mountinfo|etc/fstab)",
                 folder + "/$1")
             .replace("grep -qsx dockerd /proc/[0-9]*/comm", "[ -f " + folder + "/bin/docker ]"));
     var builder = new ProcessBuilder(words).directory(folder.toFile());
@@ -82,6 +82,9 @@ class InsideProbeTest {
         unit("cron.service", "ActiveState=active SubState=running")
             + unit("app.service", "ActiveState=failed Result=exit-code ExecMainStatus=3")
             + unit("loop.service", "ActiveState=activating SubState=auto-restart")
+            + unit(
+                "often.service",
+                "ActiveState=active SubState=running NRestarts=12 StateChangeTimestamp=Fri_2999-01-01_00:00:00")
             + unit("nginx.service", off + "Type=forking")
             + unit("job.service", off + "Type=simple Restart=no ExecMainCode=1")
             + unit("once.service", off + "Type=oneshot RemainAfterExit=no")
@@ -101,9 +104,25 @@ class InsideProbeTest {
             tuple("app.service", Service.State.FAILED),
             tuple("cron.service", Service.State.RUNNING),
             tuple("loop.service", Service.State.RESTARTING),
-            tuple("nginx.service", Service.State.STOPPED));
+            tuple("nginx.service", Service.State.STOPPED),
+            tuple("often.service", Service.State.RESTARTING));
     assertThat(services.getFirst().result()).isEqualTo("exit code 3");
     assertThat(services.getFirst().lastLines()).endsWith("No space left on device");
+  }
+
+  @Test
+  void anOldJournalGivesTheLastLinesOfThePeriod() throws Exception {
+    file("run/systemd/system/x", "");
+    program("systemctl", "true");
+    program(
+        "journalctl",
+        """
+        case $* in *--since*) echo "$(date +%FT%T) a app: first"; exit ;; esac
+        echo '2020-01-01T00:00:00+0000 a app: old'
+        echo "$(date +%FT%T) a app: last"
+        """);
+
+    assertThat(logs("app")).contains("app: last").doesNotContain("first", "old");
   }
 
   @Test
@@ -180,11 +199,39 @@ class InsideProbeTest {
     assertThat(look(20, Set.of(Part.SERVICES)).unread())
         .containsEntry(Part.SERVICES, "it doesn't use systemd, OpenRC or s6");
 
-    program("s6-rc", "echo nginx");
+    program("s6-rc", "echo nginx; echo app");
+    program(
+        "s6-svstat",
+        "case $1 in */app/) echo 'down (exitcode 1) 0 seconds, want up' ;; *) echo 'up (pid 7) 9 seconds' ;; esac");
+    file("run/service/nginx/run", "");
+    file("run/service/app/run", "");
 
     assertThat(look(20, Set.of(Part.SERVICES)).services())
-        .extracting(Service::name)
-        .containsExactly("nginx");
+        .extracting(Service::name, Service::state)
+        .containsExactly(
+            tuple("app", Service.State.RESTARTING), tuple("nginx", Service.State.RUNNING));
+  }
+
+  @Test
+  void aDiskBelowDockersFolderIsMeasuredUnlikeDockersOwnMounts() throws Exception {
+    file(
+        "proc/self/mountinfo",
+        """
+        1 0 8:1 / / rw - ext4 /dev/sda1 rw
+        2 1 8:17 / /var/lib/docker/volumes rw - ext4 /dev/sdb1 rw
+        3 1 8:1 /srv /var/lib/docker/bound rw - ext4 /dev/sda1 rw
+        4 1 0:60 / /var/lib/docker/overlay2/1/merged rw - overlay overlay rw
+        5 1 0:61 / /var/lib/docker/containers/1/shm rw - tmpfs shm rw
+        """);
+    program("stat", "echo 4096 1000 500 450 100 50");
+
+    GuestInside inside = look(4, Set.of(Part.FILE_SYSTEMS), "sizes");
+
+    assertThat(inside.fileSystems())
+        .extracting(GuestInside.FileSystem::path)
+        .containsExactly("/", "/var/lib/docker/volumes");
+    assertThat(inside.mounts())
+        .containsExactly("/", "/var/lib/docker/volumes", "/var/lib/docker/bound");
   }
 
   private String logs(String name) throws IOException, InterruptedException {

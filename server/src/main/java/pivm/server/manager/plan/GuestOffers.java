@@ -1,11 +1,10 @@
 package pivm.server.manager.plan;
 
-import java.util.function.Predicate;
-import pivm.engine.model.operation.CommandRun;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.action.Action;
@@ -13,6 +12,7 @@ import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.procedures.rehearsal.Trials;

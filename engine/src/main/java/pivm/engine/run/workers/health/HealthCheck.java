@@ -12,6 +12,7 @@ import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.inside.GuestShell;
+import pivm.engine.run.workers.health.HealthDiagnosis.Symptom;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
@@ -70,17 +71,45 @@ public final class HealthCheck {
 
   public HealthDiagnosis diagnose(ObservedGuest guest, GuestHealth health)
       throws InterruptedException {
+    HealthDiagnosis found = HealthDiagnosis.GOOD;
+    if (health.agent()) {
+      found =
+          attempt(() -> proxmox.call(ApiCall.post(guest.path() + "/agent/ping")))
+              .showing(Symptom.of("its guest agent doesn't answer"));
+    }
+    String command = health.command();
+    if (found.works() && command != null) {
+      found =
+          attempt(() -> run(guest, command, health.within()))
+              .showing(Symptom.of("its command doesn't succeed"));
+    }
+    if (found.works() && !health.ports().isEmpty()) {
+      found = attempt(() -> reach(guest, health));
+    }
+    return found.works() ? HealthDiagnosis.GOOD : found;
+  }
+
+  private interface Test {
+    void run() throws IOException, InterruptedException;
+  }
+
+  /** A guest's port or page has failed the check. */
+  private static final class Unreached extends IOException {
+    private final transient Symptom symptom;
+
+    Unreached(String message, Symptom symptom) {
+      super(message);
+      this.symptom = symptom;
+    }
+  }
+
+  private static HealthDiagnosis attempt(Test test) throws InterruptedException {
     try {
-      if (health.agent()) {
-        proxmox.call(ApiCall.post(guest.path() + "/agent/ping"));
-      }
-      if (health.command() != null) {
-        run(guest, health.command());
-      }
-      if (health.tcp() != null || health.http() != null) {
-        reach(guest, health);
-      }
+      test.run();
       return HealthDiagnosis.GOOD;
+    } catch (Unreached failed) {
+      return new HealthDiagnosis(
+          HealthDiagnosis.State.FAILS, String.valueOf(failed.getMessage()), failed.symptom);
     } catch (IOException | IllegalArgumentException failed) {
       // An entry may contain an invalid path or port.
       if (failed.getCause() instanceof ProxmoxException refused) {
@@ -108,18 +137,24 @@ public final class HealthCheck {
         String.valueOf(refused.getMessage()).strip());
   }
 
-  /** In a VM, Proxmox itself checks the right, so root's way around the API stays unused. */
-  private void run(ObservedGuest guest, String command) throws IOException, InterruptedException {
+  /**
+   * In a VM, Proxmox itself checks the right, so root's way around the API stays unused.
+   *
+   * @param within zero if the guest gets no time to recover, and so its agent gets none either
+   */
+  private void run(ObservedGuest guest, String command, Duration within)
+      throws IOException, InterruptedException {
     boolean container = guest.type() == GuestType.LXC;
     String refused = container ? refusal.apply(guest) : null;
     if (refused != null) {
       throw new GuestShell.Unavailable(refused);
     }
+    var script = GuestShell.Command.script("pivm-health", command, FOR_A_COMMAND).inSandbox();
     var _ =
         new GuestShell(proxmox, container ? nodes : NodeShell.none(), time)
             .run(
                 new GuestLocation(guest.type(), guest.vmid(), guest.node()),
-                GuestShell.Command.script("pivm-health", command, FOR_A_COMMAND).inSandbox())
+                within.isZero() ? script.inHaste() : script)
             .orFail("its health command");
   }
 
@@ -129,7 +164,7 @@ public final class HealthCheck {
    */
   private void reach(ObservedGuest guest, GuestHealth health) throws IOException {
     SortedMap<Integer, List<String>> known = new AddressReader(proxmox).read(List.of(guest));
-    IOException last = new IOException("it reports no address");
+    IOException last = new Unreached(Symptom.NO_ADDRESS.words(), Symptom.NO_ADDRESS);
     for (String address : known.getOrDefault(guest.vmid(), configured(guest))) {
       try {
         reach(address, health, networks.apply(guest.node()));
@@ -158,17 +193,35 @@ public final class HealthCheck {
       try {
         network.connect(address, port);
       } catch (IOException silent) {
-        throw new IOException("port " + port + " doesn't answer: " + silent.getMessage(), silent);
+        throw unreached(port, "port " + port + " doesn't answer: ", silent);
       }
     }
     String served = health.http();
     if (served != null) {
       int slash = served.indexOf('/');
       int web = GuestHealth.port(served);
-      int status = network.get(address, web, served.substring(slash));
+      int status;
+      try {
+        status = network.get(address, web, served.substring(slash));
+      } catch (IOException silent) {
+        throw unreached(web, "", silent);
+      }
       if (status >= 400) {
-        throw new IOException(served + " answers with " + status);
+        throw new Unreached(
+            served + " answers with " + status, Symptom.of("its web page answers with " + status));
       }
     }
+  }
+
+  /** A node that can't be asked says nothing about its guest. */
+  private static IOException unreached(int port, String prefix, IOException failure) {
+    if (failure instanceof GuestShell.Unavailable) {
+      return failure;
+    }
+    // Java and a node's shell both pass on the system's own words.
+    boolean closed = String.valueOf(failure.getMessage()).contains("refused");
+    return new Unreached(
+        prefix + failure.getMessage(),
+        new Symptom("port " + port + (closed ? " is closed" : " doesn't answer"), port, !closed));
   }
 }

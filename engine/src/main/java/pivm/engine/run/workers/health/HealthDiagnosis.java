@@ -1,13 +1,11 @@
 package pivm.engine.run.workers.health;
 
-import pivm.engine.model.manifest.GuestHealth;
-
 /**
  * The result of a health check.
  *
- * @param reason why the check failed or couldn't run; empty if it passed
+ * @param reason why the check failed or couldn't run; empty if it passed. It may quote the guest
  */
-public record HealthDiagnosis(State state, String reason) {
+public record HealthDiagnosis(State state, String reason, Symptom symptom) {
   static final HealthDiagnosis GOOD = new HealthDiagnosis(State.WORKS, "");
 
   /** The state of a guest. */
@@ -20,22 +18,28 @@ public record HealthDiagnosis(State state, String reason) {
     UNKNOWN
   }
 
-  /** Says how a check has failed, without the reason itself, which may quote the guest. */
-  public String failure(GuestHealth health) {
-    if (reason.contains("exits with") || reason.contains("the command")) {
-      return "its command doesn't succeed";
+  /**
+   * How a check has failed.
+   *
+   * @param words PIVM's own, without any text of the guest
+   * @param port the one that took no connection; 0 if none
+   * @param silent true if nothing has answered on the network, as behind a firewall
+   */
+  public record Symptom(String words, int port, boolean silent) {
+    public static final Symptom NO_ADDRESS = new Symptom("it reports no address", 0, true);
+    static final Symptom UNSPECIFIC = new Symptom("it doesn't answer", 0, true);
+
+    static Symptom of(String words) {
+      return new Symptom(words, 0, false);
     }
-    if (health.agent() && reason.contains("agent")) {
-      return "its guest agent doesn't answer";
-    }
-    if (health.http() != null && reason.matches(".* answers with \\d{3}")) {
-      return "its web page" + reason.substring(reason.lastIndexOf(" answers with"));
-    }
-    if (health.ports().isEmpty()) {
-      return "it doesn't answer";
-    }
-    int port = reason.startsWith("port ") ? health.ports().getFirst() : health.ports().getLast();
-    return "port " + port + (reason.contains("refused") ? " is closed" : " doesn't answer");
+  }
+
+  public HealthDiagnosis(State state, String reason) {
+    this(state, reason, Symptom.UNSPECIFIC);
+  }
+
+  HealthDiagnosis showing(Symptom shown) {
+    return new HealthDiagnosis(state, reason, shown);
   }
 
   public boolean fails() {

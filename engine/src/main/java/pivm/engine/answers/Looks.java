@@ -2,15 +2,16 @@ package pivm.engine.answers;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.viewer.Visibility;
+import pivm.engine.model.inside.GuestInside;
 import pivm.engine.model.inside.GuestLook.Check;
 import pivm.engine.model.inside.ProbeLines;
 import pivm.engine.model.inventory.Inventory;
@@ -19,30 +20,58 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.observe.ParallelReads;
+import pivm.engine.observe.inside.InsideProbe;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.rails.Actor;
 import pivm.engine.run.workers.health.GuestHealthChecks;
 import pivm.engine.run.workers.health.HealthDiagnosis;
+import pivm.engine.run.workers.health.HealthDiagnosis.Symptom;
 
-/** Runs the checks of a look once: the declared ones, and the ports that were asked for. */
-record LookChecks(
-    ClusterSession cluster, Inventory seen, DesiredState declared, Visibility viewer) {
+/** Looks inside guests as far as a viewer may, and meanwhile checks them from outside. */
+record Looks(ClusterSession cluster, Inventory seen, DesiredState declared, Visibility viewer) {
   private static final int AT_ONCE = 8;
 
-  Map<Integer, List<Check>> run(List<ObservedGuest> guests, List<Integer> ports)
+  /**
+   * @param inside null if the guest doesn't run
+   * @param checks its declared health check first
+   */
+  record Look(ObservedGuest guest, @Nullable GuestInside inside, List<Check> checks) {}
+
+  /**
+   * @param guests with their configurations
+   * @param ports to try, besides those of the health checks
+   */
+  List<Look> take(List<ObservedGuest> guests, InsideProbe probe, List<Integer> ports)
       throws InterruptedException {
-    try (var threads = Executors.newFixedThreadPool(AT_ONCE, Thread.ofVirtual().factory())) {
-      Map<Integer, Future<List<Check>>> running = new HashMap<>();
-      guests.forEach(guest -> running.put(guest.vmid(), threads.submit(() -> of(guest, ports))));
-      Map<Integer, List<Check>> all = new HashMap<>();
-      for (var one : running.entrySet()) {
-        all.put(one.getKey(), ParallelReads.result(one.getValue()));
+    // Closing it would keep an interrupted look waiting for its checks.
+    ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE, Thread.ofVirtual().factory());
+    try {
+      List<Future<List<Check>>> checks =
+          guests.stream().map(guest -> threads.submit(() -> checks(guest, ports))).toList();
+      Map<Integer, GuestInside> insides =
+          cluster
+              .context()
+              .insides()
+              .read(
+                  guests.stream().filter(viewer::seesFileSystems).toList(),
+                  probe,
+                  viewer::lacksToEnter);
+      List<Look> looks = new ArrayList<>();
+      for (ObservedGuest guest : guests) {
+        GuestInside inside =
+            guest.running() && !viewer.seesFileSystems(guest)
+                ? GuestInside.unread(
+                    cluster.time().now(), "you lack VM.GuestAgent.Audit on /vms/" + guest.vmid())
+                : insides.get(guest.vmid());
+        looks.add(new Look(guest, inside, ParallelReads.result(checks.get(looks.size()))));
       }
-      return all;
+      return looks;
+    } finally {
+      threads.shutdownNow();
     }
   }
 
-  private List<Check> of(ObservedGuest guest, List<Integer> ports) throws InterruptedException {
+  private List<Check> checks(ObservedGuest guest, List<Integer> ports) throws InterruptedException {
     List<Check> checks = new ArrayList<>();
     DesiredGuest entry = declared.guest(guest.vmid());
     GuestHealth health =
@@ -108,9 +137,14 @@ record LookChecks(
               true,
               health.ports().isEmpty() ? "its health check passes" : health.words());
       case FAILS ->
-          result.reason().equals("it reports no address") && !isDeclared
-              ? new Check(false, health.ports(), null, result.reason())
-              : new Check(isDeclared, health.ports(), false, result.failure(health));
+          new Check(
+              isDeclared,
+              health.ports(),
+              // A port of an unknown address may well be open.
+              (!isDeclared && result.symptom().equals(Symptom.NO_ADDRESS)) ? null : Boolean.FALSE,
+              result.symptom().words(),
+              result.symptom().port(),
+              result.symptom().silent());
       case UNKNOWN ->
           new Check(isDeclared, health.ports(), null, ProbeLines.printable(result.reason()));
     };

@@ -1,0 +1,66 @@
+package pivm.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.simulator.config.Kind;
+import pivm.simulator.state.Applications;
+
+/** What the pages show of a trouble inside a guest, and to whom. */
+class InsideTroublesPageTest {
+  private static final String RESTART = "/plan?do=restart-unit&of=150&with=payroll.service";
+
+  @TempDir Path folder;
+
+  private static void inside(Site site, Consumer<Applications> change) {
+    site.simulation
+        .cluster()
+        .change(all ->
+            change.accept(Objects.requireNonNull(all.findGuest(150)).system().applications()));
+  }
+
+  @Test
+  void aFailedServiceIsOnlyNamedAndRestartedForThoseWhoMayEnterItsGuest() throws Exception {
+    try (var site = new Site(folder, "")) {
+      site.simulation
+          .cluster()
+          .addGuest(
+              Kind.QEMU, 150, "pve-1", "agent: 1\nscsi0: local-lvm:vm-150-disk-0,size=4G\n", true);
+      site.simulation.cluster().advance(Duration.ofMinutes(2));
+      inside(site, all -> all.serve("payroll", 80));
+      site.lookInside();
+      inside(site, all -> all.fail("payroll", "hunter2: /etc/salaries: Permission denied"));
+      site.lookInside();
+      Visitor root = site.root();
+      Visitor auditor = site.user("mara", "/", "PVEAuditor");
+      site.simulation
+          .cluster()
+          .change(all -> all.access().roles().put("Screen", Set.of("VM.Audit", "VM.Console")));
+      Visitor watcher = site.user("finn", "/vms/150", "Screen");
+
+      for (String page : List.of("/", "/guests/150")) {
+        assertThat(root.get(page).body())
+            .contains("payroll.service has failed: permission denied (/etc/salaries)")
+            .contains(RESTART.replace("&", "&amp;"))
+            .doesNotContain("hunter2");
+        for (Visitor limited : List.of(auditor, watcher)) {
+          assertThat(limited.get(page).body())
+              .contains("service in it doesn")
+              .doesNotContain("payroll", "salaries", "hunter2", "restart-unit");
+        }
+      }
+
+      root.post("/apply", root.answers(RESTART));
+      site.awaitIdle();
+
+      assertThat(root.get("/guests/150").body()).doesNotContain("has failed");
+    }
+  }
+}
