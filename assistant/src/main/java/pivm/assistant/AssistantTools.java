@@ -222,7 +222,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
       case "cluster_status" ->
           arguments.has("if_down")
               ? new OutageTool(context).answer(arguments.text("if_down", ""))
-              : new StatusTool(context).answer(arguments.text("node", ""));
+              : new StatusTool(context, reader).answer(arguments.text("node", ""));
       case "list_guests" -> new GuestListTool(context).list(arguments);
       case "show_guest" ->
           new GuestTools(context, reader)

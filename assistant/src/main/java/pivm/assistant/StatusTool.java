@@ -16,6 +16,7 @@ import pivm.engine.answers.cluster.NodeQuery;
 import pivm.engine.answers.cluster.NodeQuery.Part;
 import pivm.engine.answers.cluster.NodeReport;
 import pivm.engine.answers.cluster.StorageQuery;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.GuestJobs;
 import pivm.engine.model.inventory.ClusterHealth;
@@ -46,7 +47,7 @@ import pivm.proxmox.json.Json;
  * {@code cluster_status}: reports the health of the cluster and anything that needs a person's
  * attention.
  */
-record StatusTool(ToolContext context) {
+record StatusTool(ToolContext context, Visibility reader) {
   private static final int MOST_PLANS = 5;
   private static final double BUSY = 0.9;
 
@@ -57,7 +58,12 @@ record StatusTool(ToolContext context) {
                 ? Set.of(StatusReport.Part.SLOW_CHECKS, StatusReport.Part.PROMISES)
                 : Set.of(StatusReport.Part.SLOW_CHECKS));
     Inventory seen = status.guests().seen();
-    ClusterHealth health = status.troubles().health().with(status.troubles().risks());
+    ClusterHealth health =
+        status
+            .troubles()
+            .health()
+            .with(
+                status.troubles().risks().stream().map(risk -> reader.shown(risk, seen)).toList());
     var assistants = context.manager().ask(StatusReport.Assistants.in(context.workspace()));
     if (!node.isEmpty()) {
       Node found =
