@@ -57,6 +57,9 @@ class InsideTroublesPageTest {
         }
       }
 
+      assertThat(root.get(RESTART).body())
+          .contains("command=restart payroll.service")
+          .doesNotContain("manifest folder");
       root.post("/apply", root.answers(RESTART));
       site.awaitIdle();
 

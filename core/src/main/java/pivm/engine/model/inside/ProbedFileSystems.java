@@ -106,7 +106,7 @@ final class ProbedFileSystems {
     }
     if (!type.equals("tmpfs")) {
       fileSystems.add(found);
-    } else if (found.percent() >= FULL_MEMORY) {
+    } else if (Math.max(found.percent(), found.inodePercent()) >= FULL_MEMORY) {
       defects.add(new Defect(Defect.Kind.MEMORY_FULL, path, ""));
     }
     lines

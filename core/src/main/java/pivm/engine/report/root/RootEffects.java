@@ -69,7 +69,7 @@ public final class RootEffects {
         effects.add(
             effects
                 .values()
-                .addFile("command", run.digest())
+                .addCommand(run)
                 .of(
                     request.subject(step),
                     "run a command" + (ofRoot ? " in a privileged container" : "")));

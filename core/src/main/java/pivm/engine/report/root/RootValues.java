@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.root.RootEffect.Line;
@@ -92,6 +93,14 @@ final class RootValues {
             : size(text) + ", version " + digest + (inPerson ? "" : "; shown at a terminal");
     texts.add(new Text(title, lines));
     return this;
+  }
+
+  /** For a command of PIVM's own, such as a restart, the plan has a title instead of its text. */
+  RootValues addCommand(CommandRun run) {
+    byte[] content = files.get(run.digest());
+    return content != null && !TextDigest.of(content, 32).startsWith(run.digest())
+        ? add("command", Setting.of(new String(content, StandardCharsets.UTF_8)))
+        : addFile("command", run.digest());
   }
 
   RootEffect of(String subject, String action) {

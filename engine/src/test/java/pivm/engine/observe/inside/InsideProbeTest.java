@@ -111,6 +111,15 @@ class InsideProbeTest {
   }
 
   @Test
+  void aTmpInMemoryWithoutInodesIsFull() throws Exception {
+    file("proc/self/mountinfo", "1 0 0:30 / /tmp rw - tmpfs tmpfs rw\n");
+    program("stat", "echo 4096 1000 900 900 100 0");
+
+    assertThat(look(4, Set.of(Part.FILE_SYSTEMS), "sizes").defects())
+        .contains(new Defect(Defect.Kind.MEMORY_FULL, "/tmp", ""));
+  }
+
+  @Test
   void anOldJournalGivesTheLastLinesOfThePeriod() throws Exception {
     file("run/systemd/system/x", "");
     program("systemctl", "true");
