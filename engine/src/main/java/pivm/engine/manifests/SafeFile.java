@@ -77,6 +77,10 @@ public final class SafeFile {
       throws IOException {
     Path file = Files.isSymbolicLink(named) ? named.toRealPath() : named.toAbsolutePath();
     boolean exists = Files.exists(file);
+    // Root could replace a device, such as /dev/null.
+    if (exists && !Files.isRegularFile(file) && !Files.isDirectory(file)) {
+      throw new FileSystemException(named.toString(), null, "it is no ordinary file");
+    }
     if (exists && !mayBeWritten(file)) {
       throw new FileSystemException(named.toString(), null, "it is read-only");
     }

@@ -214,7 +214,8 @@ tidy() {
 
 onboot() {
   mkdir -p "${again%/*}" && printf '%s\n' "$1" >"$again" || lost "$again can't be written"
-  cat >$units/$goes_on <<END
+  # A masked unit is a link to /dev/null, whose mode chmod would change.
+  (umask 022 && cat >$units/$goes_on) <<END
 [Unit]
 Description=PIVM goes on with the update that this node was restarted for
 After=network-online.target pve-cluster.service pveproxy.service corosync.service
@@ -231,7 +232,6 @@ TimeoutStartSec=infinity
 [Install]
 WantedBy=multi-user.target
 END
-  chmod 644 $units/$goes_on
   systemctl daemon-reload && systemctl enable $goes_on >/dev/null 2>&1
 }
 

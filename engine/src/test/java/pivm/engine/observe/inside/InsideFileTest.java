@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.inside.GuestShell.Command;
@@ -92,6 +93,22 @@ class InsideFileTest {
 
     assertThat(file).hasContent("old");
     assertThat(etc.toFile().list()).containsExactly("motd");
+  }
+
+  /** A pipe stands for a device, such as the /dev/null to which a masked unit leads. */
+  @Test
+  void whatIsNoOrdinaryFileStaysEvenBehindALink() throws Exception {
+    Path pipe = etc.resolve("pipe");
+    new ProcessBuilder("mkfifo", "-m", "666", pipe.toString()).start().waitFor();
+
+    for (Path path : List.of(pipe, Files.createSymbolicLink(etc.resolve("link"), pipe))) {
+      assertThat(write(path, "new", "new", InsideFile.NONE)).contains("is no ordinary file");
+      assertThatThrownBy(() -> SafeFile.write(path, "new"))
+          .hasMessageContaining("no ordinary file");
+    }
+
+    assertThat(Files.isRegularFile(pipe)).isFalse();
+    assertThat(mode(pipe)).isEqualTo("rw-rw-rw-");
   }
 
   @Test
