@@ -12,10 +12,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.connect.SimulatedNodes;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
@@ -58,8 +59,11 @@ final class AotTraining {
         run(folder, Map.of(), PLAIN);
         withCluster(
             folder,
-            environment -> {
+            (environment, nodes) -> {
               run(folder, environment, CONNECTED);
+              var withShell = new HashMap<>(environment);
+              withShell.put(SimulatedNodes.VARIABLE, nodes);
+              run(folder, withShell, INSIDE);
               var timer = new HashMap<>(environment);
               timer.put("PIVM_ACTOR", "timer:pivm-guests");
               // Unlike imported guests, those that are only declared have their parts recorded.
@@ -139,14 +143,17 @@ final class AotTraining {
   }
 
   private static void assistant(Path folder) throws IOException {
-    withCluster(folder, environment -> run(folder, environment, List.of(List.of("mcp")), CLIENT));
+    withCluster(
+        folder, (environment, _) -> run(folder, environment, List.of(List.of("mcp")), CLIENT));
   }
 
   /**
    * Runs commands against a simulated cluster. The simulator runs in a separate process so that its
    * classes stay out of the cache, because the whole cache is loaded each time PIVM starts.
+   *
+   * @param commands gets the connection's variables, and the folder that gives root on the nodes
    */
-  private static void withCluster(Path folder, Consumer<Map<String, String>> commands)
+  private static void withCluster(Path folder, BiConsumer<Map<String, String>, String> commands)
       throws IOException {
     declare(folder, "[]\n");
     Process cluster =
@@ -172,7 +179,8 @@ final class AotTraining {
               "PIVM_ENDPOINT", clusterInfo.text("endpoint", ""),
               "PIVM_TOKEN", clusterInfo.text("token", ""),
               "PIVM_FINGERPRINT", clusterInfo.text("fingerprint", ""),
-              "PIVM_SETUP_STATE_DIR", folder.resolve("state").toString()));
+              "PIVM_SETUP_STATE_DIR", folder.resolve("state").toString()),
+          clusterInfo.text("simulator", ""));
     } finally {
       cluster.destroy();
       cluster.onExit().join();
@@ -214,6 +222,9 @@ final class AotTraining {
           List.of("apply", "--yes"),
           List.of("history"),
           List.of("preflight", "100"));
+
+  private static final List<List<String>> INSIDE =
+      List.of(List.of("guest", "exec", "100", "--no-snapshot", "--yes", "--", "hostname"));
 
   private static final List<List<String>> FILTERED =
       List.of(

@@ -437,7 +437,7 @@ public record ClusterConnection(
       byte[] place = files.toAbsolutePath().normalize().toString().getBytes(StandardCharsets.UTF_8);
       return CertificateFingerprint.of(place).text();
     }
-    String shown = ClusterIdentity.of(proxmox);
+    String shown = ssh == null ? ClusterIdentity.of(proxmox) : ssh.identity();
     if (shown == null) {
       throw new PivmException(
           ExitCode.FAILED,

@@ -45,6 +45,7 @@ public final class SshNodes implements NodeShell {
   private final Workspace workspace;
   private final SshSettings settings;
   private final Proxmox api;
+  private @Nullable String identity;
   private @Nullable SshShell shell;
   private volatile @Nullable IOException failure;
   private volatile long failedAt;
@@ -145,11 +146,19 @@ public final class SshNodes implements NodeShell {
     SHELLS.values().forEach(SshShell::close);
   }
 
+  /** Asks for the {@link ClusterIdentity} once, since both the login and the store wait for it. */
+  synchronized @Nullable String identity() {
+    if (identity == null) {
+      identity = ClusterIdentity.of(api);
+    }
+    return identity;
+  }
+
   private synchronized SshShell shell() throws IOException {
     if (shell == null) {
       String authority;
       try {
-        authority = ClusterIdentity.of(api);
+        authority = identity();
       } catch (ProxmoxException away) {
         throw new IOException(away.getMessage(), away);
       }
