@@ -176,22 +176,15 @@ public final class RunPage {
     record Reason(State state, Html why) {}
     Map<Reason, List<String>> names = new LinkedHashMap<>();
     for (var object : objects) {
-      boolean failed = object.cause().filter(StepView::isLeftOut).isEmpty();
-      // Beside a failure, a step's own reason still matters: "it was not destroyed".
-      object.steps().stream()
-          .filter(
-              step -> step.isLeftOut() && !(failed && step.omission() == StepOmission.DEPENDENT))
-          .min(Comparator.comparing(StepView::omission))
+      State state = object.state() == State.UNFINISHED ? State.UNFINISHED : State.LEFT_OUT;
+      object
+          .leftOut()
           .ifPresent(step -> {
             Html why =
                 step.omission() == StepOmission.UNAPPROVED
                     ? new Html("it needs approval: <a href=\"/plan\">see the plan</a>")
                     : Html.of("{}", step.detail());
-            names
-                .computeIfAbsent(
-                    new Reason(failed ? State.LEFT_OUT : object.state(), why),
-                    _ -> new ArrayList<>())
-                .add(step.name());
+            names.computeIfAbsent(new Reason(state, why), _ -> new ArrayList<>()).add(step.name());
           });
     }
     List<Html> left = new ArrayList<>();

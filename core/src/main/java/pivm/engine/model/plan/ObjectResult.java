@@ -55,6 +55,17 @@ public record ObjectResult<S extends StepEnding>(List<S> steps) {
                 .thenComparing(StepEnding::omission));
   }
 
+  /**
+   * Returns the step that says why something was left out. Beside a failure, only a reason of its
+   * own counts, such as "it was not destroyed".
+   */
+  public Optional<S> leftOut() {
+    boolean failed = cause().filter(StepEnding::isLeftOut).isEmpty();
+    return steps.stream()
+        .filter(step -> step.isLeftOut() && !(failed && step.omission() == StepOmission.DEPENDENT))
+        .min(Comparator.comparing(StepEnding::omission));
+  }
+
   /** Says whether the rails or a person have kept the object from being done. */
   public StepOmission omission() {
     return cause().map(StepEnding::omission).orElse(StepOmission.NONE);
