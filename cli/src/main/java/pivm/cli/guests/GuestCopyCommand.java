@@ -154,8 +154,6 @@ public final class GuestCopyCommand implements Command {
   }
 
   private static String name(ObservedGuest guest) {
-    return guest.name().isEmpty()
-        ? Integer.toString(guest.vmid())
-        : PrintableText.line(guest.name());
+    return PrintableText.line(guest.nameOrVmid());
   }
 }

@@ -144,7 +144,7 @@ public final class GuestShowCommand implements Command {
 
   private static void head(
       CommandOutput output, ObservedGuest guest, List<String> addresses, String state) {
-    output.line((guest.name().isEmpty() ? "" + guest.vmid() : guest.name()) + ": " + state);
+    output.line(guest.nameOrVmid() + ": " + state);
     String up =
         guest.uptime() == 0 ? "" : " for " + SpelledTime.brief(Duration.ofSeconds(guest.uptime()));
     List<String> facts =

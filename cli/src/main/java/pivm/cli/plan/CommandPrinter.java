@@ -68,9 +68,11 @@ final class CommandPrinter {
       call.printReason("pivm: " + name(result) + ": the output is cut off");
     }
     offerRollback();
-    return code != null
-        ? code
-        : result.state() == CommandResult.State.TIMED_OUT ? TIMED_OUT : NO_RESULT;
+    if (code == null) {
+      return result.state() == CommandResult.State.TIMED_OUT ? TIMED_OUT : NO_RESULT;
+    }
+    // A script must not take half of a dump for all of it.
+    return code == 0 && result.cut() ? NO_RESULT : code;
   }
 
   /** Prints all results, and returns the exit code for them. */
@@ -166,8 +168,6 @@ final class CommandPrinter {
 
   private String name(CommandResult result) {
     ObservedGuest guest = outcome.prepared().planned().inventory().guest(result.vmid());
-    return guest == null || guest.name().isEmpty()
-        ? Integer.toString(result.vmid())
-        : PrintableText.line(guest.name());
+    return guest == null ? Integer.toString(result.vmid()) : PrintableText.line(guest.nameOrVmid());
   }
 }

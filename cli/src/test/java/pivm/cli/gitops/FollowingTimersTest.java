@@ -6,13 +6,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import pivm.assistant.AssistantTools;
 import pivm.cli.InProcess;
+import pivm.cli.fixture.AssistantScene;
 import pivm.cli.fixture.FollowedScene;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
@@ -140,6 +143,62 @@ class FollowingTimersTest extends FollowedScene {
       assertThat(refused.err()).contains("touch /root/owned");
     }
     assertThat(assistantsUpdate()).contains("would run this as root: touch /root/owned");
+  }
+
+  @Test
+  void aCommittedUpdateCommandOnlyRunsOnceAPersonHasApprovedItsText() throws Exception {
+    commit("Its own update", CONTAINER.formatted(100, "\"update\": \"upgrade-wiki\""));
+    look(ExitCode.DONE);
+    var variables = variables(true);
+    variables.put("PIVM_ACTOR", "human");
+    var person =
+        new InProcess(installed, variables, new Terminal(true, true, true, 120, false), "yes\n");
+
+    assertThat(InProcess.in(installed).with(variables).run("update", "containers", "--yes").exit())
+        .as("a person's script")
+        .isEqualTo(ExitCode.UNCONFIRMED);
+    InProcess.Result waits = timer(true, "update", "containers", "--yes");
+    assertThat(waits.exit()).as(waits.toString()).isEqualTo(ExitCode.UNCONFIRMED);
+    assertThat(updateCommands()).isEmpty();
+
+    assertThat(person.run("approve", AssistantScene.plan(waits.out() + waits.err())).out())
+        .contains("upgrade-wiki", "Approved");
+    assertThat(timer(true, "update", "containers", "--yes").exit()).isEqualTo(ExitCode.DONE);
+    assertThat(updateCommands()).containsExactly("upgrade-wiki");
+  }
+
+  private List<String> updateCommands() {
+    return simulation
+        .cluster()
+        .with(all ->
+            List.copyOf(Objects.requireNonNull(all.findGuest(100)).system().updateCommands()));
+  }
+
+  @Test
+  void aKilledCommandIsRepeatedByNeitherAResumeNorTheAgent() throws Exception {
+    var variables = variables(true);
+    variables.put("PIVM_ACTOR", "human");
+    InProcess person = InProcess.in(installed).with(variables);
+    person.run("guest", "exec", "100", "--yes", "--", "sh", "-c", "echo x >>/ran");
+    Path journal;
+    try (var files = Files.walk(folder.resolve("state"))) {
+      journal =
+          files
+              .filter(one -> one.toString().matches(".*/runs/[^/]+jsonl"))
+              .max(Comparator.naturalOrder())
+              .orElseThrow();
+    }
+    Files.writeString(
+        journal,
+        Files.readString(journal)
+            .replaceFirst("(?s)(.*\"record\":\"intent\"[^\n]*\n).*", "$1")
+            .replace(" " + ProcessHandle.current().pid() + "\"", " 999999999\""));
+
+    assertThat(person.run("resume", "--yes").err()).contains("result unknown");
+    look(ExitCode.DONE);
+
+    assertThat(person.run("guest exec 100 --no-snapshot --yes --json -- cat /ran".split(" ")).out())
+        .contains("\"x\\n\"");
   }
 
   @Test

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,11 +36,13 @@ import pivm.cli.fixture.AssistantScene;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manifests.GuestManifests;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.operation.GuestCommand;
 import pivm.engine.orders.Manager;
 import pivm.engine.orders.apply.ApplyClient;
 import pivm.engine.orders.apply.PlanDecision;
@@ -52,6 +55,7 @@ import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.request.Request;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.history.History;
+import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.workers.network.NetworkConfirmation;
 import pivm.engine.testing.ShortWaits;
 import pivm.proxmox.json.Json;
@@ -95,7 +99,7 @@ class GuestExecTest extends AssistantScene {
     return as("human").run(exec(options + " --yes", line));
   }
 
-  private static final class Agreeing implements ApplyClient {
+  private record Agreeing(Consumer<StopSignal> follower) implements ApplyClient {
     @Override
     public PlanDecision decide(PreparedPlan prepared) {
       return new PlanDecision.Run();
@@ -103,6 +107,7 @@ class GuestExecTest extends AssistantScene {
 
     @Override
     public ProgressListener follow(StopSignal stop) {
+      follower.accept(stop);
       return new ProgressListener(_ -> {}, () -> {});
     }
   }
@@ -333,13 +338,13 @@ class GuestExecTest extends AssistantScene {
   }
 
   @Test
-  void aUnitIsRestartedForWhoeverHasTheConsoleButOnlyByRootInAPrivilegedContainer()
+  void aUnitIsRestartedForWhoeverHasConsoleAndPowerButOnlyByRootInAPrivilegedContainer()
       throws InterruptedException {
     Request restart =
         ActionRequests.of(
             Action.RESTART_UNIT,
             ActionRequests.Details.of(new TreeSet<>(List.of(100)), Map.of(Parameter.UNIT, "ssh")));
-    var console = new UserRights("ops@pve", holding("VM.Console"));
+    var console = new UserRights("ops@pve", holding("VM.Console", "VM.PowerMgmt"));
     guest(
         100,
         one -> {
@@ -351,13 +356,18 @@ class GuestExecTest extends AssistantScene {
       assertThat(console.against(plan)).isEmpty();
       assertThat(new UserRights("ops@pve", holding("VM.PowerMgmt")).against(plan))
           .contains("VM.Console");
+      assertThat(new UserRights("ops@pve", holding("VM.Console")).against(plan))
+          .contains("VM.PowerMgmt");
+      var any = new GuestActionPlanner.Exec(GuestCommand.ofLine("restart ssh"), false, null);
+      assertThat(console.against(manager.plan(new Request.Act(new TreeSet<>(List.of(100)), any))))
+          .contains("VM.Config.Options");
     }
     try (Manager manager = manager(new Actor.Commit("9c41e7a"))) {
       assertThat(manager.plan(restart).planned().reviewed().runnable()).isEmpty();
     }
 
     try (Manager manager = manager(new Actor.Human("ops@pve"))) {
-      manager.apply(restart, List.of(), new Agreeing());
+      manager.apply(restart, List.of(), new Agreeing(_ -> {}));
     }
     assertThat(this.<Boolean>guest(100, one -> one.system().services().contains("ssh"))).isTrue();
 
@@ -375,13 +385,7 @@ class GuestExecTest extends AssistantScene {
   @Test
   @ShortWaits
   void aVmRunsItThroughItsAgentAndAFailingHealthCheckIsNamed() throws IOException {
-    simulation
-        .cluster()
-        .change(all -> {
-          Guest vm = Objects.requireNonNull(all.findGuest(101));
-          vm.config().put("agent", "1");
-          vm.started(all.time().millis() - 60_000, 4101);
-        });
+    startVm();
     Files.writeString(
         folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE),
         """
@@ -394,6 +398,39 @@ class GuestExecTest extends AssistantScene {
         .containsPattern(
             "vm101: exit code 0; ssh no longer runs; its health check fails: port 22.*\n    \\| hello")
         .contains("vm103: not run: commands need its guest agent");
+  }
+
+  @Test
+  void aStoppedRunEndsItsCommandAndSaysSo() throws InterruptedException {
+    startVm();
+    var signal = new CompletableFuture<StopSignal>();
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          if (request.path().endsWith("/exec-status")) {
+            signal.join().ask();
+          }
+          return answer.apply(request);
+        });
+    var sleep = new GuestActionPlanner.Exec(GuestCommand.ofLine("sleep 999999"), false, null);
+
+    try (Manager manager = manager(new Actor.Human("ops@pve"))) {
+      var request = new Request.Act(new TreeSet<>(List.of(101)), sleep);
+      RunResult run = manager.apply(request, List.of(), new Agreeing(signal::complete)).run();
+
+      assertThat(Objects.requireNonNull(run).steps().getLast().message())
+          .isEqualTo("the command was stopped");
+    }
+  }
+
+  private void startVm() {
+    simulation
+        .cluster()
+        .change(all -> {
+          Guest vm = Objects.requireNonNull(all.findGuest(101));
+          vm.config().put("agent", "1");
+          vm.started(all.time().millis() - 60_000, 4101);
+        });
   }
 
   /** The command waits for its input, as {@code tail -f} waits for lines. */

@@ -81,8 +81,10 @@ class CommandJourneyTest extends Journey {
     try (Running terminal = laptop.start(endless, "script", "-qec", endless, "/dev/null")) {
       terminal.await("begun");
       terminal.send("\u0003");
-      assertThat(terminal.ended().code()).isEqualTo(130);
+      var ended = terminal.ended();
+      assertThat(ended.code()).isEqualTo(130);
+      assertThat(ended.out()).contains("the command was stopped");
     }
-    Await.until("the command has ended", () -> wiki.attempt("pgrep -x sleep").code() != 0);
+    assertThat(wiki.attempt("pgrep -x sleep").code()).isEqualTo(1);
   }
 }

@@ -141,7 +141,7 @@ public record BackupText(DateText dates) {
 
   /** Returns a guest's name, or its VMID if it has none. */
   public static String name(GuestBackup one) {
-    return one.guest().name().isEmpty() ? Integer.toString(one.guest().vmid()) : one.guest().name();
+    return one.guest().nameOrVmid();
   }
 
   /**

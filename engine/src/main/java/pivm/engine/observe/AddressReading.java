@@ -40,7 +40,7 @@ final class AddressReading {
     for (ObservedGuest guest : inventory.guests().values()) {
       HaResource resource = guest.ha();
       if (resource != null) {
-        var place = new GuestLocation(guest.type(), guest.vmid(), guest.node());
+        var place = GuestLocation.of(guest);
         services.put(place.serviceId(), resource);
       }
     }

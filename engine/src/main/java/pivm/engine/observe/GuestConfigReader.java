@@ -168,7 +168,7 @@ final class GuestConfigReader {
   }
 
   private ObservedGuest read(ObservedGuest guest) {
-    var location = new GuestLocation(guest.type(), guest.vmid(), guest.node());
+    var location = GuestLocation.of(guest);
     ObservedGuest seen = GuestFacts.with(guest, config(proxmox, location, rawLines));
     if (guest.power() != PowerState.UNKNOWN) {
       return seen;

@@ -200,7 +200,7 @@ final class InventoryDetails {
     for (ObservedGuest guest : guests) {
       Json.Obj row = byId.get((long) guest.vmid());
       if (row == null) {
-        power(guest, new GuestLocation(guest.type(), guest.vmid(), guest.node()).path());
+        power(guest, guest.path());
       } else {
         replace(guest.vmid(), now -> GuestFacts.withStatus(now, row));
       }

@@ -86,7 +86,7 @@ public final class LoadReader {
     if (!guest.running() || guest.config() == null || !GuestAgent.on(guest.config())) {
       return List.of();
     }
-    String path = new GuestLocation(guest.type(), guest.vmid(), guest.node()).path();
+    String path = guest.path();
     List<FileSystemUse> found =
         ClusterAnswers.tolerate(
             proxmox,
@@ -102,7 +102,7 @@ public final class LoadReader {
    * be read.
    */
   public @Nullable LoadSeries week(ObservedGuest guest) {
-    return week(new GuestLocation(guest.type(), guest.vmid(), guest.node()).path());
+    return week(guest.path());
   }
 
   /** The same for a node. */
@@ -232,12 +232,7 @@ public final class LoadReader {
     ParallelReads.mapSlow(
             guests,
             guest ->
-                Map.entry(
-                    guest.vmid(),
-                    weeks(
-                        new GuestLocation(guest.type(), guest.vmid(), guest.node()).path(),
-                        LoadFigure.MEMORY,
-                        guest.maxMemory())))
+                Map.entry(guest.vmid(), weeks(guest.path(), LoadFigure.MEMORY, guest.maxMemory())))
         .forEach(one -> all.put(one.getKey(), one.getValue()));
     return all;
   }

@@ -100,7 +100,7 @@ final class UsesReading {
 
   private Result found(ObservedGuest listed) {
     String subject = listed.subject();
-    @Nullable GuestLocation place = new GuestLocation(listed.type(), listed.vmid(), listed.node());
+    @Nullable GuestLocation place = GuestLocation.of(listed);
     String reason = "it keeps changing";
     for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
       String obstacle = obstacle(place.node());

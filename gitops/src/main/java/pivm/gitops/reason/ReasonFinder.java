@@ -151,7 +151,7 @@ public final class ReasonFinder {
       }
       reasons.add(reason(one, declared, last));
     }
-    String name = guest.name().isEmpty() ? String.valueOf(guest.vmid()) : guest.name();
+    String name = guest.nameOrVmid();
     return new GuestReasons(
         guest.vmid(), name, reasons, List.copyOf(unknown), manifest.isUnreadable());
   }

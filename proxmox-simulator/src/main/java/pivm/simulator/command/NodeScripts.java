@@ -56,7 +56,7 @@ final class NodeScripts {
         case "pivm-host" -> host(cluster, node, verb, terminal);
         case "pivm-network" -> network(cluster, node, verb, terminal);
         case "pivm-firewall" -> firewall(cluster, verb, terminal);
-        case "pivm-try-upgrade" -> upgrade(cluster, verb, terminal);
+        case "pivm-download" -> download(cluster, verb);
         case "pivm-kit" -> new PrivateFiles(cluster).run(node, verb, terminal);
         case "pivm-register" -> register(cluster, node, verb.getFirst(), terminal);
         case "pivm-bridge" -> bridge(cluster, node, verb, terminal);
@@ -99,21 +99,14 @@ final class NodeScripts {
   }
 
   /** {@code COPY ORIGINAL}. */
-  private static int upgrade(Cluster cluster, List<String> words, Terminal terminal) {
+  private static int download(Cluster cluster, List<String> words) {
     ContainerSystem system =
         Objects.requireNonNull(cluster.findGuest(Integer.parseInt(words.getFirst()))).system();
-    if (!Objects.requireNonNull(cluster.findGuest(Integer.parseInt(words.get(1)))).isRunning()
-        || !system.manager().equals("apt")
-        || system.trouble() == ContainerSystem.Trouble.NO_NETWORK) {
-      return 3;
-    }
-    if (system.trouble() == ContainerSystem.Trouble.FAILS) {
-      terminal.out("E: Sub-process /usr/bin/dpkg returned an error code (1)\n");
-      return 1;
-    }
-    terminal.out(system.newer().size() + "\n");
-    system.install();
-    return 0;
+    boolean works =
+        Objects.requireNonNull(cluster.findGuest(Integer.parseInt(words.get(1)))).isRunning()
+            && system.manager().equals("apt")
+            && system.trouble() != ContainerSystem.Trouble.NO_NETWORK;
+    return works ? 0 : 1;
   }
 
   /** {@code open NAME} and {@code drop PREFIX}. */

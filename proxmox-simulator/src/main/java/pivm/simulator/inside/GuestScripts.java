@@ -36,6 +36,7 @@ final class GuestScripts {
       case "pivm-inside" -> () -> print(inside(words) + "\n");
 
       case LookScript.NAME -> () -> print(new LookScript(process.cluster(), guest).run(words));
+      case "pivm-try-upgrade" -> this::tryUpgrade;
       case "pivm-health" -> () -> system.isHealthy() && !guest.isUnhealthy() ? 0 : 1;
       case "pivm-partitions" -> () -> print(partitions());
       case "pivm-grow" -> () -> grow(text);
@@ -45,6 +46,7 @@ final class GuestScripts {
       case "pivm-script" -> ShellScript.onInput(process, words);
       case "pivm-restart" ->
           Programs.of(process, List.of("systemctl", "restart", words.getFirst()));
+      case "pivm-spool" -> Programs.of(process, words.subList(2, words.size()));
       case "pivm-staged" -> staged(words);
       default -> null;
     };
@@ -82,6 +84,16 @@ final class GuestScripts {
       }
     }
     return "ok";
+  }
+
+  private int tryUpgrade() {
+    if (system.trouble() == ContainerSystem.Trouble.FAILS) {
+      process.out("E: Sub-process /usr/bin/dpkg returned an error code (1)\n");
+      return 1;
+    }
+    process.out(system.newer().size() + "\n");
+    system.install();
+    return 0;
   }
 
   private String partitions() {

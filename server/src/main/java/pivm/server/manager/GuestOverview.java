@@ -211,7 +211,7 @@ public record GuestOverview(
     return new GuestLine(
         guest.vmid(),
         guest.type().manifestName(),
-        guest.name().isEmpty() ? String.valueOf(guest.vmid()) : guest.name(),
+        guest.nameOrVmid(),
         guest.node(),
         guest.maxMemory(),
         guest.running(),

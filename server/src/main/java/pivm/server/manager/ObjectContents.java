@@ -87,11 +87,7 @@ record ObjectContents(ClusterCache.View view, AccessRights rights) {
   private static Members counted(List<ObservedGuest> guests, String search) {
     return new Members(
         guests.size(),
-        NameList.some(
-            guests.stream()
-                .map(one -> one.name().isEmpty() ? Integer.toString(one.vmid()) : one.name())
-                .toList(),
-            MOST_NAMES),
+        NameList.some(guests.stream().map(ObservedGuest::nameOrVmid).toList(), MOST_NAMES),
         guests.stream().mapToLong(ObservedGuest::maxMemory).sum(),
         search);
   }

@@ -322,7 +322,15 @@ public sealed interface GuestActionPlanner {
     default ChangeAction steps(ActionSteps plan) {
       String shown = command().shown();
       var run =
-          new CommandRun(plan.type, plan.vmid, shown, command().digest(), snapshot(), false, null);
+          new CommandRun(
+              plan.type,
+              plan.vmid,
+              shown,
+              command().digest(),
+              this instanceof RestartUnit,
+              snapshot(),
+              false,
+              null);
       plan.add("command", run, NONE);
       plan.fields.add(FieldChange.ofCommand(shown));
       return ChangeAction.CHANGE;
@@ -338,11 +346,9 @@ public sealed interface GuestActionPlanner {
 
     @Override
     default @Nullable String problem(ObservedGuest guest, Inventory inventory) {
-      if (!inventory.online(guest.node())) {
-        return "its node " + guest.node() + " is offline";
-      }
-      if (!guest.running()) {
-        return guest.template() ? "it is a template" : "it is " + guest.power().word();
+      String absence = inventory.whyNotRunning(guest);
+      if (absence != null) {
+        return absence;
       }
       return guest.type() == GuestType.QEMU
               && guest.config() != null

@@ -204,6 +204,16 @@ public record Inventory(
     return node != null && node.online();
   }
 
+  /** Returns why nothing can run in a guest now; null if it can. */
+  public @Nullable String whyNotRunning(ObservedGuest guest) {
+    if (!online(guest.node())) {
+      return "its node " + guest.node() + " is offline";
+    }
+    return guest.running()
+        ? null
+        : guest.template() ? "it is a template" : "it is " + guest.power().word();
+  }
+
   public List<String> onlineNodes() {
     return nodes.keySet().stream().filter(this::online).toList();
   }

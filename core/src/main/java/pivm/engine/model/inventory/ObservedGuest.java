@@ -132,6 +132,10 @@ public record ObservedGuest(
     return asSubject().text();
   }
 
+  public String nameOrVmid() {
+    return name.isEmpty() ? Integer.toString(vmid) : name;
+  }
+
   public Subject asSubject() {
     return Subject.guest(type, vmid, name);
   }

@@ -16,6 +16,7 @@ import pivm.proxmox.GuestType;
  * Runs a {@link GuestCommand}, at most once. Its worker has the command from the request.
  *
  * @param command the command as {@linkplain GuestCommand#shown shown}
+ * @param restart true if it only restarts a service
  * @param snapshot true if the guest needs a safety copy first
  * @param watched true to find out what the command breaks
  * @param health the check that the guest's entry declares; null if there is none, or nothing is
@@ -27,6 +28,7 @@ public record CommandRun(
     int vmid,
     String command,
     String digest,
+    boolean restart,
     boolean snapshot,
     boolean watched,
     @Nullable GuestHealth health)
@@ -36,7 +38,7 @@ public record CommandRun(
 
   /** Returns a copy that finds out what the command breaks. */
   public CommandRun watching(@Nullable GuestHealth check) {
-    return new CommandRun(type, vmid, command, digest, snapshot, true, check);
+    return new CommandRun(type, vmid, command, digest, restart, snapshot, true, check);
   }
 
   @Override
@@ -58,13 +60,23 @@ public record CommandRun(
   }
 
   /** The root shell on the node must not give anybody more than Proxmox would. */
+  public static String privilege(GuestType type) {
+    return type == GuestType.LXC ? "VM.Console" : "VM.GuestAgent.Unrestricted";
+  }
+
+  /** Without a root shell of one's own, a container's console only shows a login. */
   @Override
   public List<RequiredPrivileges> privileges(String node, boolean byCommit) {
+    String path = "/vms/" + vmid;
+    var always = RequiredPrivileges.on(path, "run commands in it", privilege(type));
+    if (!byCommit || type != GuestType.LXC) {
+      return List.of(always);
+    }
     return List.of(
-        RequiredPrivileges.on(
-            "/vms/" + vmid,
-            "run commands in it",
-            type == GuestType.LXC ? "VM.Console" : "VM.GuestAgent.Unrestricted"));
+        always,
+        restart
+            ? RequiredPrivileges.on(path, "restart its services", "VM.PowerMgmt")
+            : RequiredPrivileges.on(path, "act as root in it", "VM.Config.Options"));
   }
 
   @Override

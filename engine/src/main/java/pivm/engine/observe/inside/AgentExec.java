@@ -28,10 +28,18 @@ import pivm.proxmox.json.Json;
 
 /**
  * Runs commands in VMs, through their guest agents. An agent has no time limit, can't end a
- * process, and takes little input, so further commands make up for that.
+ * process, and passes little input and output, so further commands make up for that.
  */
 record AgentExec(Proxmox proxmox, NodeShell nodes, TimeSource time) {
   private static final int MOST_INPUT = 64 << 20;
+  private static final int MOST_OUTPUT = 16 << 20;
+
+  /**
+   * Proxmox's time for an answer grows with the square of its size, and it gives up after 5 s
+   * (qemu-server, src/PVE/QMPClient.pm).
+   */
+  private static final int PIECE = 128 << 10;
+
   private static final Duration SHORTEST_PAUSE = Duration.ofMillis(20);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
@@ -60,36 +68,76 @@ record AgentExec(Proxmox proxmox, NodeShell nodes, TimeSource time) {
     if (input.length > MOST_INPUT) {
       throw new Unavailable("a VM's guest agent gets at most 64 MiB of input");
     }
-    Json.Obj end = run(guest, command, input);
-    out.write(bytes(end.text("out-data", "")));
-    out.flush();
-    err.write(bytes(end.text("err-data", "")));
-    err.flush();
-    return new Result(
-        exitCode(end), "", "", end.flag("out-truncated") || end.flag("err-truncated"));
-  }
-
-  /** The API is faster. But qm takes more input, hides it from other users, and needs no right. */
-  private Json.Obj run(GuestLocation guest, Command command, byte[] input)
-      throws IOException, InterruptedException {
+    // The API is faster. But qm takes more input, hides it from other users, and needs no right.
     boolean hasRoot = nodes.reaches(guest.node());
     if (!hasRoot || input.length == 0) {
       try {
-        return run(new AgentCalls.Api(proxmox, guest), command, input);
+        return run(new AgentCalls.Api(proxmox, guest), command, input, out, err);
       } catch (Unavailable refused) {
         if (!hasRoot || !(refused.getCause() instanceof ProxmoxException.Forbidden)) {
           throw refused;
         }
       }
     }
-    return run(new AgentCalls.Qm(nodes, guest), command, input);
+    return run(new AgentCalls.Qm(nodes, guest), command, input, out, err);
   }
 
-  private Json.Obj run(AgentCalls agent, Command command, byte[] input)
+  private Result run(
+      AgentCalls agent, Command command, byte[] input, OutputStream out, OutputStream err)
       throws IOException, InterruptedException {
+    String spool = "/dev/shm/pivm-output-" + UUID.randomUUID();
+    Json.Obj end = runToEnd(agent, command, input, spool);
+    byte[] output = bytes(end, "out");
+    byte[] errors = bytes(end, "err");
+    try {
+      boolean outputCut = passOn(agent, output, spool + "/out", out);
+      boolean errorsCut = passOn(agent, errors, spool + "/err", err);
+      boolean flagged = end.flag("out-truncated") || end.flag("err-truncated");
+      return new Result(exitCode(end), "", "", outputCut || errorsCut || flagged);
+    } finally {
+      if (output.length == PIECE || errors.length == PIECE) {
+        var _ = succeeds(agent, List.of("rm", "-rf", spool));
+      }
+    }
+  }
+
+  /**
+   * Passes on a stream's first piece, and fetches the rest. Returns true if it is cut off; older
+   * agents don't say so themselves (QEMU, qga/commands.c).
+   */
+  private boolean passOn(AgentCalls agent, byte[] first, String file, OutputStream to)
+      throws IOException, InterruptedException {
+    int passed = 0;
+    for (byte[] piece = first; piece != null; piece = piece(agent, file, passed / PIECE)) {
+      to.write(piece);
+      to.flush();
+      passed += piece.length;
+      if (piece.length != PIECE || passed >= MOST_OUTPUT) {
+        return passed >= MOST_OUTPUT;
+      }
+    }
+    return true;
+  }
+
+  /** Returns null if it can't be read. */
+  private byte @Nullable [] piece(AgentCalls agent, String file, int number)
+      throws InterruptedException {
+    var read = List.of("dd", "if=" + file, "bs=" + PIECE, "skip=" + number, "count=1");
+    Json.Obj end = succeeded(agent, read, FOR_A_PIECE);
+    return end == null ? null : bytes(end, "out");
+  }
+
+  private Json.Obj runToEnd(AgentCalls agent, Command command, byte[] input, String spool)
+      throws IOException, InterruptedException {
+    var words = new ArrayList<>(command.words());
+    // A look writes nothing, and limits its own output.
+    if (!command.confined()) {
+      String text = PackagedText.of(AgentExec.class, "spool.sh");
+      words.addAll(0, script("pivm-spool", text, spool, Integer.toString(PIECE)));
+    }
     long pid;
     try {
-      pid = startInShell(agent, command.words(), input);
+      pid = startInShell(agent, words, input);
     } catch (Unavailable refused) {
       if (!String.valueOf(refused.getMessage()).contains(NO_PROGRAM)) {
         throw refused;
@@ -184,8 +232,7 @@ record AgentExec(Proxmox proxmox, NodeShell nodes, TimeSource time) {
     try {
       end = await(agent, pid, limit, command.hasty() ? Duration.ZERO : SILENCE);
     } catch (InterruptedException interrupted) {
-      var _ = stop(agent, pid);
-      throw interrupted;
+      throw stop(agent, pid) ? new GuestShell.Stopped() : interrupted;
     }
     if (end == null) {
       throw Unanswered.late(limit == null ? Duration.ZERO : limit, stop(agent, pid));
@@ -205,11 +252,17 @@ record AgentExec(Proxmox proxmox, NodeShell nodes, TimeSource time) {
   }
 
   private boolean succeeds(AgentCalls agent, List<String> words) throws InterruptedException {
+    return succeeded(agent, words, FOR_STOPPING) != null;
+  }
+
+  /** Returns the agent's report of the end; null unless the command has succeeded. */
+  private Json.@Nullable Obj succeeded(AgentCalls agent, List<String> words, Duration limit)
+      throws InterruptedException {
     try {
-      Json.Obj end = await(agent, startInShell(agent, words, new byte[0]), FOR_STOPPING, SILENCE);
-      return end != null && exitCode(end) == 0;
+      Json.Obj end = await(agent, startInShell(agent, words, new byte[0]), limit, SILENCE);
+      return end != null && exitCode(end) == 0 ? end : null;
     } catch (IOException silent) {
-      return false;
+      return null;
     }
   }
 
@@ -267,8 +320,8 @@ record AgentExec(Proxmox proxmox, NodeShell nodes, TimeSource time) {
     }
   }
 
-  private static List<String> script(String name, String text, String argument) {
-    return List.of(GuestShell.SH, "-c", text, name, argument);
+  private static List<String> script(String name, String text, String... arguments) {
+    return Command.script(name, text, null, arguments).words();
   }
 
   /** For a process that was killed, the agent has a signal; on Windows, an exception's code. */
@@ -279,7 +332,8 @@ record AgentExec(Proxmox proxmox, NodeShell nodes, TimeSource time) {
   }
 
   /** Proxmox reports each byte as one character. */
-  private static byte[] bytes(String reported) {
+  private static byte[] bytes(Json.Obj end, String stream) {
+    String reported = end.text(stream + "-data", "");
     return reported.getBytes(reported.chars().allMatch(one -> one < 256) ? ISO_8859_1 : UTF_8);
   }
 }

@@ -26,6 +26,12 @@ record ContainerAttach(NodeShell nodes) {
   /** For the way to the node and back, and for ending a command that is late. */
   private static final Duration MARGIN = Duration.ofSeconds(10);
 
+  /** Succeeds once a session has no process left. */
+  private static final String AWAIT_END =
+      "while kill -0 $1 || pgrep --session $1; do sleep 0.1; done >/dev/null 2>&1";
+
+  private static final Duration FOR_THE_END = Duration.ofSeconds(4);
+
   /** Read on first use, since most of PIVM's commands enter no guest. */
   private static final class Script {
     static final String TEXT = PackagedText.of(ContainerAttach.class, "attach.pl");
@@ -49,6 +55,8 @@ record ContainerAttach(NodeShell nodes) {
       throw Unanswered.lost(String.valueOf(lost.getMessage()), lost);
     } catch (IOException away) {
       throw new Unavailable(String.valueOf(away.getMessage()), false, away);
+    } catch (InterruptedException interrupted) {
+      throw ends(guest.node(), report.session) ? new GuestShell.Stopped() : interrupted;
     }
     String[] end = report.end.split(" ", 2);
     return switch (end[0]) {
@@ -59,6 +67,16 @@ record ContainerAttach(NodeShell nodes) {
       case "late" -> throw Unanswered.late(limit == null ? Duration.ZERO : limit, true);
       default -> throw withoutEnd(guest.node(), code, report);
     };
+  }
+
+  /** The script ends the command when its caller hangs up, and then has no way to say so. */
+  private boolean ends(String node, String session) throws InterruptedException {
+    var wait = NodeShell.Task.of("sh", "-c", AWAIT_END, "pivm-ended", session);
+    try {
+      return session.matches("\\d+") && nodes.run(node, wait.within(FOR_THE_END)).ok();
+    } catch (IOException unknown) {
+      return false;
+    }
   }
 
   private static NodeShell.Task task(GuestLocation guest, Command command) {
@@ -95,6 +113,7 @@ record ContainerAttach(NodeShell nodes) {
     private final OutputStream errors;
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
     private volatile boolean begun;
+    private volatile String session = "";
     private volatile String end = "";
 
     /** The last words of ssh or the node's shell. */
@@ -116,6 +135,8 @@ record ContainerAttach(NodeShell nodes) {
         passOn(text.substring(text.lastIndexOf(' ') + 1));
       } else if (text.equals(PREFIX + "begun")) {
         begun = true;
+      } else if (text.startsWith(PREFIX + "session ")) {
+        session = text.substring(text.lastIndexOf(' ') + 1);
       } else if (text.startsWith(PREFIX)) {
         end = text.substring(PREFIX.length());
       } else if (!text.isEmpty()) {

@@ -79,7 +79,8 @@ public final class GuestShell {
      *
      * @param name shown in the guest's process list
      */
-    public static Command script(String name, String text, Duration limit, String... arguments) {
+    public static Command script(
+        String name, String text, @Nullable Duration limit, String... arguments) {
       return new Command(
           Stream.concat(Stream.of(SH, "-c", text, name), Stream.of(arguments)).toList(),
           null,
@@ -158,16 +159,14 @@ public final class GuestShell {
   /** The command may have run, or still runs: it took too long, or its answer was lost. */
   public static final class Unanswered extends IOException {
     private final boolean late;
-    private final boolean stopped;
 
-    private Unanswered(String message, boolean late, boolean stopped, @Nullable Throwable cause) {
+    private Unanswered(String message, boolean late, @Nullable Throwable cause) {
       super(message, cause);
       this.late = late;
-      this.stopped = stopped;
     }
 
     static Unanswered lost(String reason, @Nullable Throwable cause) {
-      return new Unanswered(reason, false, false, cause);
+      return new Unanswered(reason, false, cause);
     }
 
     static Unanswered late(Duration limit, boolean stopped) {
@@ -176,7 +175,6 @@ public final class GuestShell {
               + seconds(limit)
               + (stopped ? " s, and was stopped" : " s, and may still run"),
           true,
-          stopped,
           null);
     }
 
@@ -184,23 +182,33 @@ public final class GuestShell {
     public boolean isLate() {
       return late;
     }
-
-    /** True if it is known to run no more. What it has detached, such as a service, goes on. */
-    public boolean isStopped() {
-      return stopped;
-    }
   }
+
+  /**
+   * The thread was interrupted, and the command is known to run no more. What it has detached, such
+   * as a service, goes on.
+   */
+  public static final class Stopped extends InterruptedException {}
 
   /**
    * Runs a command, and keeps the first 4 MiB of its output and of its errors.
    *
    * @throws IOException only {@link Unavailable} and {@link Unanswered}
-   * @throws InterruptedException if the thread is interrupted; the command is ended if possible
+   * @throws InterruptedException if the thread is interrupted; {@link Stopped} if that has ended
+   *     the command
    */
   public Result run(GuestLocation guest, Command command) throws IOException, InterruptedException {
+    return run(guest, command, null);
+  }
+
+  /**
+   * @param in replaces the command's input, as for {@link #stream}
+   */
+  public Result run(GuestLocation guest, Command command, @Nullable InputStream in)
+      throws IOException, InterruptedException {
     var output = new KeptBytes(KEPT);
     var errors = new KeptBytes(KEPT);
-    Result end = stream(guest, command, null, output, errors);
+    Result end = stream(guest, command, in, output, errors);
     return new Result(
         end.exitCode(),
         output.text(),
@@ -210,14 +218,15 @@ public final class GuestShell {
 
   /**
    * Runs a command with bytes, which stay unchanged. A container's flow as they come, without a
-   * limit. A VM's agent takes the whole input first, at most 64 MiB, and answers at the end with
-   * the first 16 MiB of each stream.
+   * limit. A VM's agent takes the whole input first, at most 64 MiB, and the first 16 MiB of each
+   * stream follow at the end.
    *
    * @param in replaces the command's input. A thread may go on waiting for it after the end
    * @return the end, with empty texts
    * @throws IOException {@link Unavailable}, {@link Unanswered}, or the failure of one of the given
    *     streams, which ends the command
-   * @throws InterruptedException if the thread is interrupted; the command is ended if possible
+   * @throws InterruptedException if the thread is interrupted; {@link Stopped} if that has ended
+   *     the command
    */
   public Result stream(
       GuestLocation guest,

@@ -6,13 +6,13 @@ import java.io.OutputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.observe.GuestLocation;
@@ -53,7 +53,7 @@ public record InsideFile(GuestShell shell, String path, String name) {
    * @throws IOException with a fragment that may hold the guest's own words
    */
   public @Nullable Facts facts(GuestLocation guest) throws IOException, InterruptedException {
-    GuestShell.Result result = shell.run(guest, new Command(words("facts"), null, FOR_FACTS));
+    GuestShell.Result result = shell.run(guest, command(FOR_FACTS, "facts"));
     check(result.exitCode(), result.errors());
     if (result.output().isEmpty()) {
       return null;
@@ -80,11 +80,11 @@ public record InsideFile(GuestShell shell, String path, String name) {
     MessageDigest digest = TextDigest.sha256();
     var announced = new Announced(new DigestOutputStream(to, digest), facts.size());
     if (guest.type() == GuestType.LXC) {
-      read(guest, words("read", facts.size()), announced);
+      read(guest, command(null, "read", facts.size()), announced);
     } else {
       for (long first = 0; announced.left > 0; first += MIBS_AT_ONCE) {
         long before = announced.left;
-        read(guest, words("read", before, first, MIBS_AT_ONCE), announced);
+        read(guest, command(null, "read", before, first, MIBS_AT_ONCE), announced);
         if (before - announced.left < MIBS_AT_ONCE << 20) {
           break;
         }
@@ -95,10 +95,10 @@ public record InsideFile(GuestShell shell, String path, String name) {
     }
   }
 
-  private void read(GuestLocation guest, List<String> words, OutputStream to)
+  private void read(GuestLocation guest, Command command, OutputStream to)
       throws IOException, InterruptedException {
     var errors = new KeptBytes(KEPT_ERRORS);
-    int code = shell.stream(guest, new Command(words, null, null), null, to, errors).exitCode();
+    int code = shell.stream(guest, command, null, to, errors).exitCode();
     check(code, errors.text());
   }
 
@@ -109,22 +109,25 @@ public record InsideFile(GuestShell shell, String path, String name) {
    * @param expected the checksums of which the present file must have one
    */
   public List<String> writing(String checksum, int mode, Collection<String> expected) {
-    return words(
-        "write",
-        checksum,
-        Integer.toOctalString(mode),
-        expected.stream()
-            .map(one -> one.substring(0, Math.min(12, one.length())))
-            .distinct()
-            .collect(Collectors.joining(",")));
+    return command(
+            null,
+            "write",
+            checksum,
+            Integer.toOctalString(mode),
+            expected.stream()
+                .map(one -> one.substring(0, Math.min(12, one.length())))
+                .distinct()
+                .collect(Collectors.joining(",")))
+        .words();
   }
 
-  private List<String> words(String verb, Object... more) {
-    String script = PackagedText.of(InsideFile.class, "file.sh");
-    var words =
-        new ArrayList<>(List.of(GuestShell.SH, "-c", script, "pivm-file", verb, path, name));
-    List.of(more).forEach(word -> words.add(word.toString()));
-    return words;
+  private Command command(@Nullable Duration limit, String verb, Object... more) {
+    return Command.script(
+        "pivm-file",
+        PackagedText.of(InsideFile.class, "file.sh"),
+        limit,
+        Stream.concat(Stream.of(verb, path, name), Stream.of(more).map(Object::toString))
+            .toArray(String[]::new));
   }
 
   private static void check(int code, String errors) throws IOException {

@@ -4,11 +4,11 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /** Keeps the beginning of a stream that may be endless. */
-public final class KeptBytes extends ByteArrayOutputStream {
+final class KeptBytes extends ByteArrayOutputStream {
   private final int most;
   private boolean cut;
 
-  public KeptBytes(int most) {
+  KeptBytes(int most) {
     this.most = most;
   }
 
@@ -24,11 +24,11 @@ public final class KeptBytes extends ByteArrayOutputStream {
     cut |= kept < length;
   }
 
-  public synchronized boolean isCut() {
+  synchronized boolean isCut() {
     return cut;
   }
 
-  public String text() {
+  String text() {
     return toString(StandardCharsets.UTF_8);
   }
 }

@@ -212,9 +212,7 @@ public final class PreflightReader {
   private Services services(ObservedGuest guest) throws InterruptedException {
     GuestInside inside;
     try {
-      inside =
-          InsideProbe.RUNNING.read(
-              shell, new GuestLocation(guest.type(), guest.vmid(), guest.node()), time.now());
+      inside = InsideProbe.RUNNING.read(shell, GuestLocation.of(guest), time.now());
     } catch (IOException failed) {
       String message = failed.getMessage();
       return Services.unreadable(guest, message == null ? "no reason given" : message);

@@ -29,6 +29,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.operation.GuestCommand;
+import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.ParallelReads;
 import pivm.engine.observe.inside.InsideFile;
 import pivm.engine.orders.edit.FileDiffs;
@@ -133,7 +134,7 @@ public record FileDelivery(
       if (obstacle != null) {
         throw new IOException(obstacle);
       }
-      InsideFile.Facts facts = files.facts(InsideAccess.location(guest));
+      InsideFile.Facts facts = files.facts(GuestLocation.of(guest));
       String size = SpelledNumbers.size(own.size());
       if (facts == null) {
         String summary = "a new file of %s, for root, with the mode %o".formatted(size, own.mode());
@@ -146,7 +147,7 @@ public record FileDelivery(
       List<String> lines = List.of();
       if (own.text() != null && facts.size() <= LARGEST_SHOWN) {
         var present = new ByteArrayOutputStream();
-        files.read(InsideAccess.location(guest), facts, present);
+        files.read(GuestLocation.of(guest), facts, present);
         lines = lines(text(present.toByteArray()), own.text());
       }
       String summary =

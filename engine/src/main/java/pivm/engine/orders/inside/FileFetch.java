@@ -99,7 +99,7 @@ public record FileFetch(
 
   private Fetched fetch(ClusterSession cluster, InsideFile files, ObservedGuest guest, String name)
       throws IOException, InterruptedException {
-    GuestLocation location = InsideAccess.location(guest);
+    GuestLocation location = GuestLocation.of(guest);
     InsideFile.Facts facts;
     try {
       String obstacle = InsideAccess.obstacle(guest, seen);
@@ -131,6 +131,9 @@ public record FileFetch(
 
   /** This only needs VM.GuestAgent.FileRead, and works on Windows. */
   private byte[] withoutCommands(ClusterSession cluster, GuestLocation vm) throws IOException {
+    if (!path.matches("[ -~]+")) {
+      throw new IOException("without commands, its agent only takes ASCII in a path");
+    }
     try {
       Json.Obj read =
           cluster

@@ -7,6 +7,7 @@ import pivm.engine.answers.Query;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.observe.GuestLocation;
 import pivm.engine.plan.ClusterSession;
 import pivm.proxmox.GuestType;
 
@@ -39,10 +40,7 @@ public record GuestTerminal(ObservedGuest guest, Inventory seen)
     String terminal = cluster.workspace().environment().getOrDefault("TERM", "linux");
     try {
       return new End.Left(
-          cluster
-              .connection()
-              .guests(cluster.time())
-              .enter(InsideAccess.location(guest), terminal));
+          cluster.connection().guests(cluster.time()).enter(GuestLocation.of(guest), terminal));
     } catch (IOException failed) {
       return new End.Closed(String.valueOf(failed.getMessage()), "");
     }
@@ -50,7 +48,7 @@ public record GuestTerminal(ObservedGuest guest, Inventory seen)
 
   private End.@Nullable Closed obstacle(ClusterSession cluster) {
     int vmid = guest.vmid();
-    String absence = InsideAccess.absence(guest, seen);
+    String absence = seen.whyNotRunning(guest);
     if (absence != null) {
       return new End.Closed(
           absence, absence.endsWith("stopped") ? "To start it: pivm guest start " + vmid : "");
@@ -69,7 +67,7 @@ public record GuestTerminal(ObservedGuest guest, Inventory seen)
     String lacking =
         cluster.connection().node() != null
             ? null
-            : InsideAccess.lackingRight(guest, seen, InsideAccess.CONSOLE);
+            : InsideAccess.lackingRight(guest, seen, "VM.Console");
     return lacking == null ? null : new End.Closed(lacking, "");
   }
 }

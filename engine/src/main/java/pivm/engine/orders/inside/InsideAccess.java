@@ -7,15 +7,13 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.observe.GuestLocation;
+import pivm.engine.model.operation.CommandRun;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.edit.NamedGuest;
 import pivm.engine.rails.Actor;
-import pivm.proxmox.GuestType;
 
 /** Decides who gets into a guest without a plan. */
 final class InsideAccess {
-  static final String CONSOLE = "VM.Console";
 
   private InsideAccess() {}
 
@@ -32,16 +30,6 @@ final class InsideAccess {
     return vmids.stream().map(vmid -> NamedGuest.in(seen, vmid)).toList();
   }
 
-  /** Returns why nothing can run in the guest now; null if it can. */
-  static @Nullable String absence(ObservedGuest guest, Inventory seen) {
-    if (!seen.online(guest.node())) {
-      return "its node " + guest.node() + " is offline";
-    }
-    return guest.running()
-        ? null
-        : guest.template() ? "it is a template" : "it is " + guest.power().word();
-  }
-
   /** A root shell on the node mustn't give anybody more than Proxmox would. */
   static @Nullable String lackingRight(ObservedGuest guest, Inventory seen, String privilege) {
     String path = "/vms/" + guest.vmid();
@@ -50,14 +38,9 @@ final class InsideAccess {
 
   /** Returns why the caller's commands can't run in the guest; null if they can. */
   static @Nullable String obstacle(ObservedGuest guest, Inventory seen) {
-    String absence = absence(guest, seen);
+    String absence = seen.whyNotRunning(guest);
     return absence != null
         ? absence
-        : lackingRight(
-            guest, seen, guest.type() == GuestType.LXC ? CONSOLE : "VM.GuestAgent.Unrestricted");
-  }
-
-  static GuestLocation location(ObservedGuest guest) {
-    return new GuestLocation(guest.type(), guest.vmid(), guest.node());
+        : lackingRight(guest, seen, CommandRun.privilege(guest.type()));
   }
 }

@@ -95,7 +95,7 @@ final class ContainerProbe {
       place.acquire();
       try {
         String[] words = lists ? new String[] {"probe", "pending"} : new String[] {"probe"};
-        var location = new GuestLocation(guest.type(), guest.vmid(), guest.node());
+        var location = GuestLocation.of(guest);
         if (guests.isWindows(location)) {
           return new ProbeResult.Windows();
         }

@@ -374,9 +374,7 @@ public final class NodeDrain {
       ObservedGuest guest =
           running.contains(listed.vmid())
               ? null
-              : node.context()
-                  .observer()
-                  .guest(new GuestLocation(listed.type(), listed.vmid(), listed.node()));
+              : node.context().observer().guest(GuestLocation.of(listed));
       if (guest != null
           && guest.node().equals(node.name())
           && !guest.byHa()

@@ -12,7 +12,6 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Plan;
-import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.Observer;
 import pivm.engine.procedures.node.CephCluster;
 import pivm.engine.request.ShutdownOptions;
@@ -146,7 +145,7 @@ public record ClusterPower(
 
   /** A booting node appears online in the cluster some time before its API is up. */
   private boolean nodeAnswers(ObservedGuest guest) {
-    String path = new GuestLocation(guest.type(), guest.vmid(), guest.node()).path();
+    String path = guest.path();
     try {
       proxmox.call(ApiCall.get(path + "/status/current"));
       return true;

@@ -11,6 +11,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.observe.GuestLocation;
+import pivm.engine.observe.inside.GuestShell;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.workers.health.HealthDiagnosis;
@@ -22,10 +23,10 @@ import pivm.proxmox.config.GuestConfig;
 /** Applies a trial's changes to a running copy, and then leaves the copy stopped. */
 record CopyChange(NodeShell shell, WorkContext context, CopyNetwork network, GuestLocation copy) {
 
+  private static final String DOWNLOAD = InsideCheck.script("download.sh");
   private static final String UPGRADE = InsideCheck.script("upgrade.sh");
   private static final Duration LONGEST = Duration.ofHours(1);
   private static final int SHUTDOWN_SECONDS = 60;
-  private static final int NOT_TRIED = 3;
 
   /**
    * @return whether the changes were made; the result's reason holds the number of packages
@@ -73,29 +74,26 @@ record CopyChange(NodeShell shell, WorkContext context, CopyNetwork network, Gue
   }
 
   private InsideCheck.Result upgrade(int original) throws IOException, InterruptedException {
-    var command =
-        List.of(
-            "sh",
-            "-c",
-            UPGRADE,
-            "pivm-try-upgrade",
-            Integer.toString(copy.vmid()),
-            Integer.toString(original));
-    NodeShell.Result result =
-        shell.run(
-            copy.node(), new NodeShell.Task(command, null, LONGEST).needing(WriteAccess.SYSTEM));
-    List<String> lines =
-        (result.ok() ? result.output() : result.output() + result.errors()).lines().toList();
-    String last = lines.isEmpty() ? "" : lines.getLast();
-    if (result.ok() && last.matches("\\d{1,6}")) {
+    var download =
+        NodeShell.Task.of("sh", "-c", DOWNLOAD, "pivm-download", "" + copy.vmid(), "" + original);
+    NodeShell.Result fetched =
+        shell.run(copy.node(), download.within(LONGEST).needing(WriteAccess.SYSTEM));
+    if (!fetched.ok()) {
       return new InsideCheck.Result(
-          HealthDiagnosis.State.WORKS,
-          CountedNouns.of(Integer.parseInt(last), "package") + " upgraded",
-          List.of());
+          HealthDiagnosis.State.UNKNOWN,
+          "its upgrades couldn't be downloaded",
+          (fetched.output() + fetched.errors()).lines().toList());
     }
-    return result.exitCode() == NOT_TRIED || result.exitCode() == NodeShell.Result.NO_SSH
+    GuestShell.Result result =
+        new GuestShell(context.proxmox(), shell, context.time())
+            .run(copy, GuestShell.Command.script("pivm-try-upgrade", UPGRADE, LONGEST));
+    List<String> lines = result.output().lines().toList();
+    String last = lines.isEmpty() ? "" : lines.getLast();
+    return result.ok() && last.matches("\\d{1,6}")
         ? new InsideCheck.Result(
-            HealthDiagnosis.State.UNKNOWN, "its upgrades couldn't be downloaded", lines)
+            HealthDiagnosis.State.WORKS,
+            CountedNouns.of(Integer.parseInt(last), "package") + " upgraded",
+            List.of())
         : new InsideCheck.Result(HealthDiagnosis.State.FAILS, "its upgrade fails", lines);
   }
 }

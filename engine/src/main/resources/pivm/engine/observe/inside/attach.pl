@@ -60,6 +60,7 @@ sub attach {
         die "setsid: $!\n";
     }
     close $_ for $to_output, $to_errors;
+    report('session', $pid);
     my ($status, $rounds);
     my @open = ($output, $errors);
     while ($rounds < 3 && (@open || !defined $status)) {

@@ -23,6 +23,8 @@ case $verb in
   facts)
     [ -e "$path" ] || exit 0
     facts=$(stat -L -c '%s %u %g %a' "$path") || exit 1
+    [ "${facts%% *}" != 0 ] || [ "$(head -c 1 "$path" | wc -c)" = 0 ] ||
+      fail "$path has no size, like the files of /proc; read it with: pivm guest exec GUEST -- cat"
     # A log may grow meanwhile.
     echo "$facts $(head -c "${facts%% *}" "$path" | checksum)"
     ;;

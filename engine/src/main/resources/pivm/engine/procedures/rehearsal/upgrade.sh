@@ -1,24 +1,7 @@
-# Upgrades the packages of a copy, on its node. Exits with 3 if that can't be tried.
-# COPY ORIGINAL
+# Installs the downloaded upgrades, in a copy. The last line is their number.
 
-copy=$(lxc-info -n "$1" -p -H) && original=$(lxc-info -n "$2" -p -H) && [ -n "$original" ] || {
-  echo "$2 doesn't run on this node, so packages can't be downloaded"
-  exit 3
-}
-
-# The copy has no network. Only its download borrows the original's, with its address and its
-# firewall rules; services that the upgrade restarts stay apart. The user namespace confines it.
-nsenter --net="/proc/$original/ns/net" --target "$copy" --user --mount --pid --uts --ipc \
-  /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin /bin/sh -c '
-  command -v apt-get >/dev/null || { echo "only upgrades by apt can be tried"; exit 1; }
-  apt-get -qq -o APT::Update::Error-Mode=any update &&
-    apt-get -qq -y -o DPkg::Lock::Timeout=300 --download-only --with-new-pkgs upgrade
-' </dev/null 2>&1 || exit 3
-
-# shellcheck disable=SC2016 # expanded in the copy
-pct exec "$1" -- /bin/sh -c '
-  count=$(apt-get -s --with-new-pkgs upgrade | grep -c "^Inst ")
-  DEBIAN_FRONTEND=noninteractive LC_ALL=C apt-get -q -y --no-download -o Dpkg::Use-Pty=0 \
-    -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold \
-    -o DPkg::Lock::Timeout=300 --with-new-pkgs upgrade && echo "$count"
-' </dev/null 2>&1 || exit 1
+exec 2>&1
+count=$(apt-get -s --with-new-pkgs upgrade | grep -c '^Inst ')
+DEBIAN_FRONTEND=noninteractive LC_ALL=C apt-get -q -y --no-download -o Dpkg::Use-Pty=0 \
+  -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold \
+  -o DPkg::Lock::Timeout=300 --with-new-pkgs upgrade && echo "$count"

@@ -31,6 +31,8 @@ final class LocalGuests implements NodeShell, Proxmox {
   private final Path folder;
   private final Map<Long, Process> processes = new ConcurrentHashMap<>();
 
+  private volatile long largestAnswer = 1 << 20;
+
   LocalGuests(Path folder) throws IOException, InterruptedException {
     this.folder = folder;
     Files.createDirectories(folder.resolve("lxc"));
@@ -42,6 +44,10 @@ final class LocalGuests implements NodeShell, Proxmox {
   void attach(String script) throws IOException, InterruptedException {
     String write = "printf '#!/bin/sh\\n%s\\n' \"$1\" >\"$0\"; chmod +x \"$0\"";
     new ProcessBuilder("sh", "-c", write, folder + "/lxc-attach", script).start().waitFor();
+  }
+
+  void allowLargeAnswers() {
+    largestAnswer = Long.MAX_VALUE;
   }
 
   static GuestLocation guest(GuestType type) {
@@ -101,6 +107,7 @@ final class LocalGuests implements NodeShell, Proxmox {
       return Json.object().put("exited", 0).build();
     }
     processes.remove(pid);
+    assertThat(Files.size(folder.resolve("agent-" + pid + "/out"))).isLessThan(largestAnswer);
     return Json.object()
         .put("exited", 1)
         .put("exitcode", process.exitValue())

@@ -122,7 +122,7 @@ class RealGuestShellTest {
         .hasMessage("Stream closed");
     assertThat(runs("child")).isFalse();
     assertThatThrownBy(() -> guests.shell().stream(CONTAINER, command, null, interrupting, closed))
-        .isInstanceOf(InterruptedException.class);
+        .isInstanceOf(GuestShell.Stopped.class);
     assertThat(runs("child")).isFalse();
   }
 
@@ -146,10 +146,22 @@ class RealGuestShellTest {
     assertThat(flood.cut()).isTrue();
     assertThat(flood.output()).hasSize(4 << 20);
 
-    assertThat(run(CONTAINER, "sleep 600 & echo $! >child; echo done").output())
-        .isEqualTo("done\n");
-    assertThat(runs("child")).isTrue();
-    assertThat(run(CONTAINER, "kill $(cat child)").ok()).isTrue();
+    for (GuestType type : GuestType.values()) {
+      assertThat(run(guest(type), "sleep 600 & echo $! >child; echo done").output())
+          .isEqualTo("done\n");
+      assertThat(runs("child")).isTrue();
+      assertThat(run(guest(type), "kill $(cat child)").ok()).isTrue();
+    }
+  }
+
+  @Test
+  void anOutputThatFillsTheAgentsBufferCountsAsCutWithoutItsFlag() throws Exception {
+    var flood = Command.script("test", "yes | head -c 16777216", LONG).inSandbox();
+    guests.allowLargeAnswers();
+    OutputStream none = OutputStream.nullOutputStream();
+
+    assertThat(guests.shell().stream(guest(GuestType.QEMU), flood, null, none, none).cut())
+        .isTrue();
   }
 
   @Test

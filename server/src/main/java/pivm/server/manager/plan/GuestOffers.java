@@ -64,9 +64,9 @@ public record GuestOffers(ClusterCache.View view, AccessRights rights) {
 
   /** The user needs the privilege for the guest's type, and PIVM a way in. */
   private boolean runsCommands(ObservedGuest guest) {
-    var command = new CommandRun(guest.type(), guest.vmid(), "", "", false, false, null);
+    var command = new CommandRun(guest.type(), guest.vmid(), "", "", true, false, false, null);
     Predicate<AccessRights> may =
-        held -> command.privileges(guest.node(), false).stream().allMatch(one -> one.holds(held));
+        held -> command.privileges(guest.node(), true).stream().allMatch(one -> one.holds(held));
     return may.test(rights)
         && (view.hasRoot()
             || (!command.needsShell() && may.test(view.planned().inventory().rights())));

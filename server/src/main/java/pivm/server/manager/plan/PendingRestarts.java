@@ -38,7 +38,7 @@ public final class PendingRestarts {
     }
     return new RestartOffer(
         vmid,
-        guest.name().isEmpty() ? Integer.toString(vmid) : guest.name(),
+        guest.nameOrVmid(),
         PendingRestart.isReboot(vmid, seen) ? restart : new PageRequest(Action.APPLY, vmid));
   }
 }

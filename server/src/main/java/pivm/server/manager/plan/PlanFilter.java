@@ -218,7 +218,7 @@ public final class PlanFilter {
     boolean mayRun =
         !commands.isEmpty()
             && commands.stream()
-                .flatMap(step -> ((Work) step.operation()).privileges(step.node(), false).stream())
+                .flatMap(step -> ((Work) step.operation()).privileges(step.node(), true).stream())
                 .allMatch(needed -> needed.holds(rights));
     return rights.everything() || mayRun ? planned.rootEffects(true) : List.of();
   }

@@ -32,6 +32,8 @@ public record CommandResult(
     SKIPPED,
     /** It has exceeded its limit. The reason says whether it still runs. */
     TIMED_OUT,
+    /** It was ended because its run was stopped. */
+    STOPPED,
     /** It may have run, or may still be running. */
     UNKNOWN
   }
@@ -60,7 +62,7 @@ public record CommandResult(
     return switch (state) {
       case ENDED -> "exit code " + exitCode;
       case SKIPPED -> "not run: " + reason;
-      case TIMED_OUT -> reason;
+      case TIMED_OUT, STOPPED -> reason;
       case UNKNOWN -> "result unknown: " + reason;
     };
   }

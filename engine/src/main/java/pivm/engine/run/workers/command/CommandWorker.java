@@ -6,10 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +15,8 @@ import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.GuestCommand;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.GuestLocation;
+import pivm.engine.observe.ParallelReads;
 import pivm.engine.observe.inside.GuestShell;
-import pivm.engine.observe.inside.KeptBytes;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.OthersText;
 import pivm.engine.report.PrintableText;
@@ -96,20 +93,17 @@ public record CommandWorker(
       throws InterruptedException {
     var task = new FutureTask<>(() -> send(guest, asked));
     Thread thread = WorkThreads.start("command in " + guest.vmid(), task);
-    while (true) {
-      try {
-        return task.get(POLL.toMillis(), TimeUnit.MILLISECONDS);
-      } catch (TimeoutException running) {
-        if (context.stopping()) {
-          thread.interrupt();
+    try {
+      while (!context.stopping()) {
+        if (thread.join(POLL)) {
+          return ParallelReads.result(task);
         }
-      } catch (ExecutionException failed) {
-        throw new IllegalStateException("a command's thread broke", failed.getCause());
-      } catch (InterruptedException interrupted) {
-        thread.interrupt();
-        throw interrupted;
       }
+    } finally {
+      // Only once, since a second interruption would cut off the ending of the command.
+      thread.interrupt();
     }
+    return ParallelReads.result(task);
   }
 
   private CommandResult send(GuestLocation guest, GuestActionPlanner.Commanding asked) {
@@ -129,12 +123,13 @@ public record CommandWorker(
       return CommandResult.without(vmid, State.SKIPPED, command.file() + " can't be read");
     }
     try (file) {
+      var sent = new GuestShell.Command(command.program(), command.script(), limit);
+      InputStream in =
+          streams == null || file != null || sent.input() != null ? file : streams.in();
       GuestShell.Result ran =
-          send(
-              guest,
-              new GuestShell.Command(command.program(), command.script(), limit),
-              file,
-              streams);
+          streams == null
+              ? shell.run(guest, sent, in)
+              : shell.stream(guest, sent, in, streams.out(), streams.err());
       boolean masks = assistant || client == null;
       return new CommandResult(
           vmid,
@@ -154,30 +149,12 @@ public record CommandWorker(
       return CommandResult.without(vmid, state, String.valueOf(silent.getMessage()));
     } catch (IOException lost) {
       return CommandResult.without(vmid, State.UNKNOWN, String.valueOf(lost.getMessage()));
+    } catch (GuestShell.Stopped ended) {
+      return CommandResult.without(vmid, State.STOPPED, "the command was stopped");
     } catch (InterruptedException stopped) {
       return CommandResult.without(
           vmid, State.UNKNOWN, "the run was stopped, and the command may still be running");
     }
-  }
-
-  private GuestShell.Result send(
-      GuestLocation guest,
-      GuestShell.Command command,
-      @Nullable InputStream file,
-      CommandClient.@Nullable Streams streams)
-      throws IOException, InterruptedException {
-    if (streams != null) {
-      InputStream in = file != null || command.input() != null ? file : streams.in();
-      return shell.stream(guest, command, in, streams.out(), streams.err());
-    }
-    if (file == null) {
-      return shell.run(guest, command);
-    }
-    var out = new KeptBytes(MOST_KEPT);
-    var err = new KeptBytes(MOST_KEPT);
-    GuestShell.Result ran = shell.stream(guest, command, file, out, err);
-    return new GuestShell.Result(
-        ran.exitCode(), out.text(), err.text(), ran.cut() || out.isCut() || err.isCut());
   }
 
   /** What is read from the journal later is marked then. */
