@@ -324,7 +324,8 @@ class GuestExecTest extends AssistantScene {
         .cluster()
         .change(all -> {
           all.access().addUser("ops@pve").tokens().put("t", new User.Token(secret, false, 0, null));
-          all.access().grant(new Access.Entry("/", "user", "ops@pve", "PVEAuditor", true));
+          all.access().grant(new Access.Entry("/", "user", "ops@pve", "PVEAuditor", false));
+          all.access().grant(new Access.Entry("/vms/100", "user", "ops@pve", "PVEAuditor", true));
           all.access().grant(new Access.Entry("/vms/104", "user", "ops@pve", "PVEVMUser", true));
         });
     var variables = new HashMap<>(as("human").environment());

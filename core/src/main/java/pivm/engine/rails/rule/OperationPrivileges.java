@@ -91,7 +91,8 @@ final class OperationPrivileges {
         replaceRoot(work, container.state(), all);
       }
     }
-    if (!step.onGuest()) {
+    // A command concerns no other guest.
+    if (!step.onGuest() || step.isCommand()) {
       return all;
     }
     judging(step, before, all);
