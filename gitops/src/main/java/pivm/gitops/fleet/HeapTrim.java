@@ -1,13 +1,20 @@
 package pivm.gitops.fleet;
 
+import java.time.Duration;
+
 /**
  * Keeps the heap near what is in use. The serial collector enlarges the old generation rather than
  * collecting it, and plans that run side by side fill it with garbage: 400 MiB for 45 MiB of live
  * objects.
  */
 public final class HeapTrim implements Runnable {
+  /** A collection during a plan finds several times what the process keeps, so it is repeated. */
+  private static final Duration REPEAT_AFTER = Duration.ofSeconds(30);
+
   private final long leastGrowth;
   private long live = used();
+  private long liveAtRest = live;
+  private long collectedAt = System.nanoTime();
 
   /** For a manager, whose young generation has 24 MiB. */
   public HeapTrim() {
@@ -23,9 +30,15 @@ public final class HeapTrim implements Runnable {
 
   @Override
   public void run() {
-    if (used() > live + Math.max(leastGrowth, live / 2)) {
+    boolean grown = used() > live + Math.max(leastGrowth, live / 2);
+    boolean repeat =
+        live > liveAtRest + leastGrowth / 2
+            && System.nanoTime() - collectedAt > REPEAT_AFTER.toNanos();
+    if (grown || repeat) {
       System.gc();
       live = used();
+      liveAtRest = grown ? Math.min(liveAtRest, live) : live;
+      collectedAt = System.nanoTime();
     }
   }
 
