@@ -36,6 +36,7 @@ import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.testing.Longest;
 import pivm.proxmox.json.Json;
 import pivm.server.service.EntryEditRequest;
 import pivm.server.service.ObjectView;
@@ -134,6 +135,7 @@ class OneContractTest {
   }
 
   @ParameterizedTest
+  @Longest
   @MethodSource("samples")
   void forEveryKind(Sample sample) throws Exception {
     begin(Map.of("ceph-pools", "ceph", "replication-jobs", "zfs").get(sample.toString()));

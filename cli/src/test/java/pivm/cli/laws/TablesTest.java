@@ -7,13 +7,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.action.Action;
 import pivm.engine.request.Request;
+import pivm.engine.testing.Longest;
 
 /** The search's tables are complete, and their lines work. */
 class TablesTest {
@@ -54,16 +57,19 @@ class TablesTest {
         });
   }
 
-  @Test
-  @Tag("long")
-  void eachTraitCanBeSetUp(@TempDir Path folder) throws IOException {
+  static Stream<Named<Block>> traits() {
+    return Tables.ALL.traits().stream().map(trait -> Named.of(trait.name(), trait));
+  }
+
+  @ParameterizedTest
+  @Longest
+  @MethodSource("traits")
+  void eachTraitCanBeSetUp(Block trait, @TempDir Path folder) throws IOException {
     var tally = new Tally();
-    for (Block trait : Tables.ALL.traits()) {
-      for (Target target : Target.values()) {
-        if (trait.suits(target)) {
-          new Walk(List.of(new Walk.Trait(trait, target)), List.of())
-              .take(Search.SIMULATED, Files.createTempDirectory(folder, "w"), tally);
-        }
+    for (Target target : Target.values()) {
+      if (trait.suits(target)) {
+        new Walk(List.of(new Walk.Trait(trait, target)), List.of())
+            .take(Search.SIMULATED, Files.createTempDirectory(folder, "w"), tally);
       }
     }
     assertThat(tally.reasons()).isEmpty();

@@ -9,16 +9,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.cli.InProcess;
 import pivm.cli.terminal.Terminal;
+import pivm.engine.testing.Longest;
 import pivm.simulator.api.call.SimResponse;
 
 /** Each read of a report fails in turn. The answer stays the same, or says what isn't known. */
-@Tag("long")
+@Longest
 class UnreadTest {
   private static final String ADMITS =
       "(?i).*(got timeout|n't be (read|listed|checked)|not (be )?(checked|read|compared|known|seen)|unknown|not everything could be read).*";
