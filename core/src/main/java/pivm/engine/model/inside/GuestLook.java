@@ -55,6 +55,11 @@ public record GuestLook(
         guest, inside, checks, outside, change, access, updateCommand, forAssistant);
   }
 
+  /** Only such a name goes into a suggested command. */
+  public boolean isPlain(String name) {
+    return name.matches("\\w[\\w@.:-]*") && shown(name).equals(name);
+  }
+
   /** Formats a name or path that the guest has chosen. */
   public String shown(String name) {
     if (!forAssistant || name.matches("[\\w@.:+/-]{0,32}")) {

@@ -35,7 +35,14 @@ public record LogCause(Kind kind, String path, int line, int port) {
   public enum Kind {
     NO_SPACE(
         "No space left on device", "no space left|ENOSPC|disk is full|disk full|quota exceeded"),
-    READ_ONLY("a read-only file system", "read-only file ?system|EROFS|readonly database"),
+    // look.sh writes the lines of these three, and that of LEFT_LOCK.
+    PROGRAM_MISSING("its program is missing", "^PIVM: its program is missing"),
+    NOT_EXECUTABLE("its program isn't executable", "^PIVM: its program is not executable"),
+    NO_PID_FOLDER("the folder for its PID file is missing", "^PIVM: no folder for its PID"),
+    READ_ONLY("a read-only file system", "read-only file ?system|EROFS"),
+    DATABASE(
+        "it may not write to its database file or its folder; check their owner",
+        "readonly database|SQLITE_READONLY"),
     OUT_OF_MEMORY(
         "out of memory", "out of memory|OutOfMemory|MemoryError|cannot allocate memory|oom.kill"),
     PORT_TAKEN(
@@ -99,7 +106,8 @@ public record LogCause(Kind kind, String path, int line, int port) {
         "no such file|ENOENT|does not exist|FileNotFound|: not found|executable file not found"),
     CRASH("its program has crashed", "segfault|segmentation fault|code=dumped|status=11/SEGV"),
     /** This and the following ones only count if no line says more. */
-    NO_PROGRAM("its program can't be run", "status=203/"),
+    NO_PROGRAM("its program can't be run", "status=203/|daemon.{0,12} failed to exec"),
+    LEFT_LOCK("a lock file is left, which may be in the way", "^PIVM: a lock was left"),
     DEPENDENCY("a unit that it needs has failed", "dependency failed"),
     TIMEOUT("it didn't start in time", "start(-pre)? operation timed out"),
     TEST(
@@ -136,7 +144,10 @@ public record LogCause(Kind kind, String path, int line, int port) {
       if (cause != null && !cause.kind.isVague()) {
         return cause;
       }
-      vague = cause == null || (vague != null && cause.path.isEmpty()) ? vague : cause;
+      boolean saysMore =
+          cause != null
+              && (vague == null || (!cause.path.isEmpty() && cause.kind != Kind.LEFT_LOCK));
+      vague = saysMore ? cause : vague;
     }
     return vague;
   }

@@ -10,6 +10,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,11 +25,15 @@ import pivm.engine.model.inside.ProbeLines.Row;
 /** Reads the answer of the probe, {@code look.sh}. No answer makes it throw. */
 public final class ProbeAnswer {
   private static final int MOST = 500;
-  private static final int MOST_LOG_LINES = 40;
+  private static final int MOST_LOG_LINES = 100;
   private static final int UNSUPPORTED = 64;
   private static final int CRASH_LOOP = 3;
   private static final Duration LATELY = Duration.ofMinutes(1);
   private static final Duration WRONG_CLOCK = Duration.ofSeconds(90);
+
+  /** How applications mark an error; the word alone is in too many harmless lines. */
+  private static final Pattern SEVERE =
+      Pattern.compile("\\b(ERROR|FATAL|CRITICAL)\\b|Fatal error|Uncaught|\\[(error|crit|emerg)]");
 
   /** The community scripts ask questions, unless they are told not to. */
   private static final String COMMUNITY_UPDATE = "TERM=xterm PHS_SILENT=1 update";
@@ -305,7 +310,7 @@ public final class ProbeAnswer {
     lines
         .rows("recent", "line")
         .limit(MOST)
-        .filter(row -> LogCause.in(row.from(1)) != null)
+        .filter(row -> LogCause.in(row.from(1)) != null || SEVERE.matcher(row.from(1)).find())
         .forEach(row -> found.add(new Defect(Defect.Kind.COMPLAINT, row.word(0), row.from(1))));
     return found;
   }

@@ -144,7 +144,7 @@ public final class Diagnosis {
             "The service " + look.shown(name) + what + why(cause, service.result()),
             service.since(),
             stopped && cause == null ? List.of() : lines(service.lastLines()),
-            !isPlain(name)
+            !look.isPlain(name)
                 ? null
                 : stopped && cause == null ? new Next.Run(start) : new Next.ReadLog(name)));
   }
@@ -187,7 +187,7 @@ public final class Diagnosis {
                 + (stopped ? "" : why(killed ? null : container.cause(), result)),
             container.state().equals("running") ? null : container.since(),
             stopped ? List.of() : lines(container.lastLines()),
-            !isPlain(name)
+            !look.isPlain(name)
                 ? null
                 : stopped ? new Next.Run("docker start " + name) : new Next.ReadLog(name)));
   }
@@ -299,10 +299,5 @@ public final class Diagnosis {
 
   private String since(@Nullable Instant at) {
     return at == null ? "" : " (since " + dates.since(at) + ")";
-  }
-
-  /** Only such a name goes into a suggested command. */
-  private boolean isPlain(String name) {
-    return name.matches("\\w[\\w@.:-]*") && look.shown(name).equals(name);
   }
 }

@@ -60,7 +60,12 @@ public record LookText(GuestLook look, DateText dates, List<Finding> findings) {
         || (inside.unread().size() == Part.values().length && inside.fileSystems().isEmpty())) {
       return "not looked at";
     }
-    return isWhole() ? "no fault found" : "only partly looked at";
+    if (!isWhole()) {
+      return "only partly looked at";
+    }
+    return findings.isEmpty()
+        ? "no fault found"
+        : "nothing is plainly broken, but see the " + (findings.size() == 1 ? "note" : "notes");
   }
 
   /** Returns a sentence for each reason, and one on what would help. */

@@ -2,6 +2,7 @@ package pivm.engine.report.inside;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -203,21 +204,27 @@ record SystemFindings(GuestLook look, GuestInside inside) {
             .flatMap(service -> Stream.ofNullable(service.cause()))
             .map(LogCause::kind)
             .toList();
-    for (Defect line : defects(Defect.Kind.COMPLAINT).toList().reversed()) {
+    // Those with a known cause come first, and then the newest.
+    List<Defect> lines = new ArrayList<>(defects(Defect.Kind.COMPLAINT).toList().reversed());
+    lines.sort(Comparator.comparing(line -> LogCause.in(line.detail()) == null));
+    for (Defect line : lines) {
       LogCause cause = LogCause.in(line.detail());
-      if (cause != null
-          && !down.contains(line.subject())
-          && !explained.contains(cause.kind())
+      String writer = line.subject();
+      if (!down.contains(writer)
+          && (cause == null || !explained.contains(cause.kind()))
           && newest.size() < MOST_COMPLAINTS) {
         newest.putIfAbsent(
-            line.subject() + " " + cause.kind(),
+            writer + " " + (cause == null ? "" : cause.kind()),
             new Finding(
                 Level.NOTE,
                 "complaint",
                 "Lately, "
-                    + look.shown(line.subject())
-                    + " has logged: "
-                    + cause.words(look::shown)));
+                    + look.shown(writer)
+                    + " has logged"
+                    + (cause == null ? " an error" : ": " + cause.words(look::shown)),
+                null,
+                look.forAssistant() ? List.of() : List.of(line.detail()),
+                look.isPlain(writer) ? new Next.ReadLog(writer) : null));
       }
     }
     return List.copyOf(newest.values());

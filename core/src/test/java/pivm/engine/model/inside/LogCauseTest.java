@@ -21,6 +21,8 @@ class LogCauseTest {
           OSError: [Errno 28] No space left on device: '/var/cache/a' | No space left on device (/var/cache/a)
           FATAL: data directory "/var/lib/pg" has invalid permissions | permission denied (/var/lib/pg)
           connect() failed (111: Connection refused), client: 10.0.0.2, upstream: "http://127.0.0.1:8000/", host: "a:81" | a service that it needs doesn't answer (port 8000)
+          General error: 8 attempt to write a readonly database | it may not write to its database file or its folder; check their owner
+          start-stop-daemon: failed to exec `/opt/musicd/musicd': Success | its program can't be run (/opt/musicd/musicd)
           GET https://example.org/var/secret: permission denied | permission denied
           app.service: Main process exited, code=exited, status=217/USER | its user or group doesn't exist
           """)

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -133,6 +134,29 @@ class ProbeAnswerTest {
             "note The service old.service has failed (since 1 Nov 2026 00:00): exit code 2",
             "note Its own firewall seems to block these ports, on which it listens: 80",
             "note Lately, apache2 has logged: too many open files");
+  }
+
+  @Test
+  void aNoteThatMayBeTheFaultIsNotHeadedByNoFault() {
+    String well = "clock 1799409600\nmounts end 0\nservices end 0\ncontainers end 0\n";
+    Function<String, LookText> look =
+        answer ->
+            new LookText(
+                new GuestLook(
+                    ObservedGuest.blank(GuestType.LXC, 100, "web", "pve-1"),
+                    read(answer),
+                    List.of(),
+                    List.of(),
+                    null,
+                    "",
+                    "",
+                    false),
+                new DateText(ZoneOffset.UTC, NOW, false));
+
+    assertThat(look.apply(well).verdict()).isEqualTo("no fault found");
+    LookText noted = look.apply(well + "recent line wiki production.ERROR: no such view\n");
+    assertThat(noted.verdict()).isEqualTo("nothing is plainly broken, but see the note");
+    assertThat(noted.findings().getFirst().text()).isEqualTo("Lately, wiki has logged an error");
   }
 
   @Test

@@ -23,7 +23,6 @@ public record LogReader(GuestShell shell) {
 
   /**
    * @param name only reaches the script as an argument; empty for the whole system
-   * @param most for each of the places that the log is in
    */
   public Excerpt read(GuestLocation guest, String name, Duration since, int most)
       throws IOException, InterruptedException {
@@ -45,7 +44,8 @@ public record LogReader(GuestShell shell) {
         switch (lines.isEmpty() ? "" : lines.getFirst()) {
           case "journal" -> "the journal";
           case "docker" -> "Docker";
-          case "files" -> "its files in /var/log";
+          case "files" -> "its log files";
+          case "both" -> "the journal and its log files";
           case "unknown", "none" -> throw new NoSuchLog();
           default -> throw InsideProbe.notRun(result);
         };

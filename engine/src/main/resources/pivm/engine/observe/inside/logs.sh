@@ -27,9 +27,10 @@ has_docker() { has docker && grep -qsx dockerd /proc/[0-9]*/comm; }
 # SECONDS
 ago() { date -d "@$(($(date +%s) - $1))" '+%Y-%m-%d %H:%M:%S'; }
 
-# SECONDS: drops older lines. A line without a time belongs to the one before it.
+# SECONDS [TIME]: drops older lines. A line without a time belongs to the one before it.
+# With TIME, which counts until a line has one, each line gets its time in front, in 20 characters.
 younger() {
-  awk -v since="$(ago "$1")" -v now="$(ago -86400)" '
+  awk -v since="$(ago "$1")" -v now="$(ago -86400)" -v stamp="${2-}" '
     {
       at = ""
       if (match($0, /^[A-Z][a-z][a-z] [ 0-9][0-9] [0-9][0-9]:[0-9][0-9]:[0-9][0-9]/)) {
@@ -41,16 +42,45 @@ younger() {
         sub("T", " ", at)
       }
       if (at != "") old = at < since
+      if (at != "" && stamp != "") stamp = at
     }
-    !old'
+    !old {print (stamp == "" ? "" : stamp " ") substr($0, 1, 2000)}'
 }
+
+# In a list of files, such a name could pass for another file's.
+torn='*
+*'
 
 # SECONDS PATH...: the files that were written lately. A link may lead to a secret, so it doesn't count.
 written() {
   minutes=$(($1 / 60 + 1))
   shift
   find "$@" -maxdepth 1 -type f -mmin "-$minutes" \( -name '*log' -o -name '*.err' -o -name messages \) \
-    ! -name '*access*' | head -n 4
+    ! -name '*access*' ! -name "$torn" | head -n 4
+}
+
+# SECONDS FOLDER...: the logs that applications have written there lately. It leaves out the system's
+# own, and those of databases such as 000003.log.
+applications_files() {
+  minutes=$(($1 / 60 + 1))
+  shift
+  for folder; do
+    [ ! -d "$folder" ] || limited 3 find "$folder" -xdev -maxdepth 6 \
+      \( -name "$torn" -o -name node_modules -o -name vendor -o -name .git -o -name site-packages \) -prune -o \
+      -type f -name '*.log' -mmin "-$minutes" ! -name '*access*' ! -name '0*' -print |
+      grep -vE '/var/log/(apt/|installer/|unattended|audit/|cloud-init|dnf|(dpkg|apk|alternatives|auth|kern|user|daemon|cron|mail|boot|bootstrap)[.]log)' |
+      head -n 8 &
+  done
+  wait
+}
+
+# SECONDS
+all_files() { applications_files "$1" /var/log /opt /srv /var/www; }
+
+# NAME VARIABLE: the first word of a value in an OpenRC service's script or settings, which aren't run
+openrc_value() {
+  grep -hs "^[[:space:]]*$2=" "/etc/init.d/$1" "/etc/conf.d/$1" | tail -n 1 | tr -d "\"'" |
+    name=$1 awk '{sub(/^[^=]*=/, ""); gsub(/[$][{]?(RC_)?SVCNAME[}]?/, ENVIRON["name"])} !/[$`]/ {print $1}'
 }
 
 # SECONDS LINES, with the files' names as input
@@ -60,12 +90,19 @@ file_ends() {
   done
 }
 
-# SECONDS LINES NAME: the files that a service writes by itself
+# SECONDS NAME: the files that a service or an application writes by itself
 own_files() {
-  short=${3%.service}
+  short=${2%.service}
   short=${short%@*}
   short=${short%-server}
-  written "$1" "/var/log/$short" "/var/log/$short.log" "/var/log/$short.err" | file_ends "$1" "$2"
+  {
+    written "$1" "/var/log/$short" "/var/log/$short.log" "/var/log/$short.err"
+    applications_files "$1" "/var/log/$short" "/opt/$short" "/srv/$short" "/var/www/$short"
+    [ $init != openrc ] || for stream in output_log error_log; do
+      file=$(openrc_value "$2" $stream)
+      case $file in /*) written "$1" "$file" ;; esac
+    done
+  } | awk '!seen[$0]++' | head -n 8
 }
 
 # SECONDS LINES [NAME]
@@ -82,34 +119,45 @@ journal() {
   limited 20 journalctl -q --no-pager -n "$lines" "$@" | younger "$since"
 }
 
+# SOURCE SECONDS LINES FILES: adds the files' lines to those of the input, in the order of their times.
+joined() {
+  others=$(
+    printf '%s\n' "$4" | grep . | while IFS= read -r file; do
+      tail -c 2000000 "$file" | younger "$2" "$(date -r "$file" '+%Y-%m-%d %H:%M:%S')" | tail -n "$3" |
+        path=$file awk '{print substr($0, 1, 20) ENVIRON["path"] ": " substr($0, 21)}'
+    done
+  )
+  if [ -z "$others" ]; then echo "$1"; elif [ "$1" = journal ]; then echo both; else echo files; fi
+  {
+    younger "$2" "$(ago 0)"
+    [ -z "$others" ] || printf '%s\n' "$others"
+  } | sort -s -k 1,2 | tail -n "$3" | cut -c 21-
+}
+
 # SECONDS LINES [NAME]: the first line says where the others are from.
 logs() {
   name=${3-}
   if [ -z "$name" ] && [ $init = systemd ]; then
-    echo journal
-    journal "$1" "$2" -o short-iso
+    journal "$1" "$2" -o short-iso | joined journal "$1" "$2" "$(all_files "$1")"
   elif [ -z "$name" ]; then
-    if [ -f /var/log/messages ] || [ -f /var/log/syslog ]; then echo files; else echo none; fi
-    syslog "$1" "$2"
+    if [ -f /var/log/messages ] || [ -f /var/log/syslog ]; then from=files; else from=none; fi
+    syslog "$1" "$2" | joined $from "$1" "$2" "$(all_files "$1")"
   elif [ $init = systemd ] && [ "$name" = kernel ]; then
     echo journal
     journal "$1" "$2" -o short-iso _TRANSPORT=kernel
   elif [ $init = systemd ] && limited 10 systemctl cat -- "$name" >/dev/null; then
-    echo journal
-    # Its own files get up to half of the lines.
-    found=$(own_files "$1" "$2" "$name" | tail -n "$(($2 / 2))")
-    [ -z "$found" ] || printf '%s\n' "$found"
-    journal "$1" "$(($2 - $(printf %s "$found" | grep -c '')))" -o short-iso -u "$name"
+    journal "$1" "$2" -o short-iso -u "$name" | joined journal "$1" "$2" "$(own_files "$1" "$name")"
   elif has_docker && limited 10 docker container inspect -- "${name#docker:}" >/dev/null; then
     echo docker
     limited 20 docker logs --timestamps --since "${1}s" --tail "$2" -- "${name#docker:}" 2>&1
   else
     # A program needn't be a service to have a log.
-    found=$(
-      own_files "$1" "$2" "$name"
-      if [ $init = systemd ]; then journal "$1" "$2" -o short-iso -t "$name"; else syslog "$1" "$2" "$name"; fi
-    )
-    if [ -n "$found" ] || [ -e "/etc/init.d/$name" ]; then echo files; else echo unknown; fi
-    [ -z "$found" ] || printf '%s\n' "$found"
+    if [ $init = systemd ]; then
+      from=journal found=$(journal "$1" "$2" -o short-iso -t "$name")
+    else
+      from=files found=$(syslog "$1" "$2" "$name")
+    fi
+    [ -n "$found" ] || [ -e "/etc/init.d/$name" ] || from=unknown
+    printf '%s\n' "$found" | grep . | joined $from "$1" "$2" "$(own_files "$1" "$name")"
   fi
 }

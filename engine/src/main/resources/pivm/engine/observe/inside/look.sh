@@ -138,7 +138,7 @@ systemd_units() {
     echo '*.service *.socket'
     printf '%s\n' "$failed" | awk '$1 !~ /[.](service|socket|scope)$/ && NR <= 50 {print $1}'
   } | tr ' ' '\n' | grep . | tr '\n' '\0' | (
-    limited "$seconds" env TZ=UTC xargs -0 systemctl show --all -p Id,ActiveState,SubState,Result,Type,UnitFileState,WantedBy,TriggeredBy,Restart,RemainAfterExit,NRestarts,ConditionResult,ConditionTimestampMonotonic,ExecMainCode,ExecMainStatus,ExecMainStartTimestampMonotonic,ExecMainExitTimestampMonotonic,StateChangeTimestamp -- &&
+    limited "$seconds" env TZ=UTC xargs -0 systemctl show --all -p Id,LoadState,ActiveState,SubState,Result,Type,UnitFileState,WantedBy,TriggeredBy,Restart,RemainAfterExit,NRestarts,ConditionResult,ConditionTimestampMonotonic,ExecMainCode,ExecMainStatus,ExecMainStartTimestampMonotonic,ExecMainExitTimestampMonotonic,StateChangeTimestamp -- &&
       printf '\nwhole\n'
   ) | awk -v lately="$(export TZ=UTC && ago 60)" '
     /=/ {at = index($0, "="); is[substr($0, 1, at - 1)] = substr($0, at + 1); next}
@@ -152,7 +152,9 @@ systemd_units() {
         (is["Type"] ~ /^(simple|exec|idle)$/ && is["Restart"] == "no" && is["ExecMainCode"] == 1 && ran < 60000000)
       skipped = is["ConditionResult"] == "no" && is["ConditionTimestampMonotonic"] + 0 > 0
       state = ""
-      if (is["ActiveState"] == "failed") state = "failed"
+      # What was masked or removed is off on purpose, although systemd may remember a failure.
+      if (is["LoadState"] ~ /^(masked|not-found)$/ && is["ActiveState"] != "active") state = ""
+      else if (is["ActiveState"] == "failed") state = "failed"
       else if (id !~ /[.]service$/) state = ""
       else if (is["SubState"] ~ /^auto-restart/ || (is["NRestarts"] + 0 >= 3 && is["ActiveState"] != "inactive" && since > lately)) state = "restarting"
       else if (is["SubState"] ~ /^(running|reload)/) state = "running"
@@ -172,11 +174,13 @@ systemd_units() {
 
 openrc_units() {
   all=$(limited "$seconds" rc-status --nocolor --all)
-  [ -n "$all" ] && printf '%s\n' "$all" | awk '
+  # OpenRC doesn't start these in a container, even if they are enabled.
+  skipped=$([ "$kind" != lxc ] || grep -lsE '^[[:space:]]*keyword .*-(lxc|containers)' /etc/init.d/* | sed 's|.*/||' | tr '\n' ' ')
+  [ -n "$all" ] && printf '%s\n' "$all" | skipped=" $skipped" awk '
     /Runlevel:/ {level = $NF}
     /\[ *started/ {print "unit running", $1}
     /\[ *(crashed|failed|unsupervised)/ {print "unit failed", $1, "crashed"}
-    /\[ *stopped/ && level == "default" {print "unit stopped", $1}' | sort -u
+    /\[ *stopped/ && level == "default" && !index(ENVIRON["skipped"], " " $1 " ") {print "unit stopped", $1}' | sort -u
 }
 
 # s6-rc only knows what it has started; the supervisors know what runs.
@@ -198,10 +202,36 @@ none_units() { return 64; }
 
 services() { "${init}_units"; }
 
-# NAME
+# NAME: a service's log, with lines of PIVM's own about its files. LogCause knows their words, and
+# prefers the later line, so the guesses come first.
 last_lines() {
-  own_files 86400 8 "$1"
+  program='' user='' pidfile=''
+  if [ $init = systemd ]; then
+    said=$(limited 3 systemctl show -p ExecStart,User,RootDirectory,RootImage -- "$1")
+    user=$(printf '%s\n' "$said" | sed -n 's/^User=//p')
+    printf '%s\n' "$said" | grep -q '^Root[A-Za-z]*=.' ||
+      program=$(printf '%s\n' "$said" | sed -n '/ignore_errors=yes/d; s/^ExecStart={ path=\([^ ]*\) ;.*/\1/p' | head -n 1)
+  elif [ $init = openrc ]; then
+    program=$(openrc_value "$1" command) user=$(openrc_value "$1" command_user)
+    grep -qsE 'checkpath|mkdir|install -d' "/etc/init.d/$1" || pidfile=$(openrc_value "$1" pidfile)
+  fi
+  # A package manager's lock file is larger than a program's.
+  folder=$(user=${user%:*} awk -F : '$1 == ENVIRON["user"] && $3 != 0 && $6 ~ "^/." {print $6}' /etc/passwd)
+  [ ! -d "$folder" ] || limited 2 find "$folder" -xdev -maxdepth 3 -name "$torn" -prune -o -type f -size -33c \
+    \( -name '*.lock' -o -name '*.pid' -o -name lock \) -print | head -n 1 | sed 's/^/PIVM: a lock was left behind: /'
+  case $pidfile in /*/*) [ -d "${pidfile%/*}" ] || echo "PIVM: no folder for its PID file: ${pidfile%/*}" ;; esac
+
+  own_files 86400 "$1" | file_ends 86400 8 | tail -n 12
   if [ $init = systemd ]; then journal 2592000 25 -o cat -u "$1"; else syslog 86400 12 "$1"; fi
+
+  case $program in /*)
+    if [ ! -e "$program" ]; then
+      echo "PIVM: its program is missing: $program"
+    elif [ ! -x "$program" ]; then
+      echo "PIVM: its program is not executable: $program"
+    fi
+    ;;
+  esac
 }
 
 services_and_logs() {
@@ -337,13 +367,21 @@ certificates() {
 
 # What programs that still run have logged lately.
 recent() {
+  bad='err|fail|denied|refused|fatal|crit|emerg|alert|exception|cannot|unable|too many|no space'
   {
     if [ $init = systemd ]; then journal 900 300 -o short; else syslog 900 300; fi | cut -c 17- |
       sed -E 's/^[^ ]+ ([a-z0-9]+[.][a-z]+ )?([^ :[]+)[^ ]*/\2/'
-    for name in nginx apache2 httpd postgresql mysql redis; do
-      own_files 900 20 $name | sed "s/^/$name /"
+    # An application is named after its folder or file, as logs takes it.
+    {
+      all_files 900
+      written 900 /var/log/httpd /var/log/mysql
+    } | awk '!seen[$0]++' | while IFS= read -r file; do
+      app=$file
+      for top in /var/log /var/www /opt /srv; do app=${app#"$top"/}; done
+      app=$(printf %s "${app%%/*}" | sed 's/[.]log$//' | tr -c 'A-Za-z0-9._-' _)
+      printf '%s\n' "$file" | file_ends 900 200 | grep -iE "$bad" | tail -n 5 | sed "s/^/$app /"
     done
-  } | grep -vE '^(systemd|mount|dhclient|[(])' | grep -iE 'err|fail|denied|refused|fatal|crit|emerg|alert|cannot|unable|too many|no space' | tail -n 60 | cut -c -380 | sed 's/^/line /'
+  } | grep -vE '^(systemd|mount|dhclient|[(])' | grep -iE "$bad" | tail -n 60 | cut -c -380 | sed 's/^/line /'
 }
 
 look() {

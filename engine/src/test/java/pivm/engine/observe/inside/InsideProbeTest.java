@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import pivm.engine.model.inside.GuestInside;
 import pivm.engine.model.inside.GuestInside.Defect;
 import pivm.engine.model.inside.GuestInside.Part;
 import pivm.engine.model.inside.GuestInside.Service;
+import pivm.engine.model.inside.LogCause;
 import pivm.engine.model.inside.ProbeAnswer;
 import pivm.proxmox.GuestType;
 
@@ -51,7 +53,7 @@ class InsideProbeTest {
         words
             .get(2)
             .replaceAll(
-                "/(run/systemd/system|run/openrc|run/service|var/log|proc/self/mountinfo|etc/fstab)",
+                "/(run/systemd/system|run/openrc|run/service|etc/init.d|etc/passwd|var/log|opt|srv|var/www|proc/self/mountinfo|etc/fstab)",
                 folder + "/$1")
             .replace("grep -qsx dockerd /proc/[0-9]*/comm", "[ -f " + folder + "/bin/docker ]"));
     var builder = new ProcessBuilder(words).directory(folder.toFile());
@@ -86,6 +88,7 @@ class InsideProbeTest {
                 "often.service",
                 "ActiveState=active SubState=running NRestarts=12 StateChangeTimestamp=Fri_2999-01-01_00:00:00")
             + unit("nginx.service", off + "Type=forking")
+            + unit("apt-daily.timer", "ActiveState=failed LoadState=masked")
             + unit("job.service", off + "Type=simple Restart=no ExecMainCode=1")
             + unit("once.service", off + "Type=oneshot RemainAfterExit=no")
             + unit("unmet.service", off + "ConditionResult=no ConditionTimestampMonotonic=5")
@@ -117,6 +120,54 @@ class InsideProbeTest {
 
     assertThat(look(4, Set.of(Part.FILE_SYSTEMS), "sizes").defects())
         .contains(new Defect(Defect.Kind.MEMORY_FULL, "/tmp", ""));
+  }
+
+  @Test
+  void anApplicationsOwnLogIsFoundAndJoinedWithTheJournalByTime() throws Exception {
+    var time = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ENGLISH);
+    LocalDateTime now = LocalDateTime.now(ZoneOffset.UTC);
+    file("run/systemd/system/x", "");
+    program("systemctl", "true");
+    program(
+        "journalctl",
+        "echo '%s a wiki: first'; echo '%s a wiki: third'"
+            .formatted(time.format(now.minusMinutes(3)), time.format(now.minusMinutes(1))));
+    file(
+        "opt/wiki/storage/logs/app.log",
+        "[" + time.format(now.minusMinutes(2)) + "] production.ERROR: second\n");
+    file("secret", "ERROR: hunter2\n");
+    Files.createSymbolicLink(folder.resolve("opt/wiki/link.log"), folder.resolve("secret"));
+    file("opt/wiki/a\n" + folder + "/secret\n/b.log", "");
+
+    assertThat(look(20, Set.of(), "recent").defects())
+        .singleElement()
+        .matches(one -> one.subject().equals("wiki") && one.detail().endsWith("second"));
+    for (String name : List.of("", "wiki")) {
+      assertThat(logs(name))
+          .matches("both\n.*first\n.*/opt/wiki/storage/logs/app.log: .*second\n.*third\n");
+    }
+  }
+
+  @Test
+  void theFilesOfAnOpenRcServiceExplainItsEndAndWhatNoContainerRunsIsLeftOut() throws Exception {
+    file("run/openrc/x", "");
+    program(
+        "rc-status",
+        "echo Runlevel: default; printf ' %s [ stopped ]\\n' hwclock music gate; echo ' sync [ crashed ]'");
+    file("etc/init.d/hwclock", "depend() {\n\tkeyword -docker -lxc -uml\n}\n");
+    file("etc/init.d/music", "command=\"" + folder + "/${RC_SVCNAME}d\"\n");
+    file("musicd", "");
+    file("etc/init.d/gate", "command=/bin/sh\npidfile=" + folder + "/gate/gate.pid\n");
+    file("etc/init.d/sync", "command=/bin/sh\ncommand_user=sync:sync\n");
+    file("etc/passwd", "sync:x:100:100::" + folder + "/home:/bin/false\n");
+    file("home/.sync/daemon.lock", "412\n");
+
+    assertThat(look(20, Set.of(Part.SERVICES), "causes").services())
+        .extracting(Service::name, one -> Objects.requireNonNull(one.cause()).kind())
+        .containsExactly(
+            tuple("gate", LogCause.Kind.NO_PID_FOLDER),
+            tuple("music", LogCause.Kind.NOT_EXECUTABLE),
+            tuple("sync", LogCause.Kind.LEFT_LOCK));
   }
 
   @Test
