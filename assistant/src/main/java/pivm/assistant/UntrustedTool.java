@@ -198,10 +198,13 @@ record UntrustedTool(ToolContext context, ManagerCaller caller, UserRights user)
     var text = new ArrayList<String>();
     for (Run.StepRecord step : run.steps()) {
       JournalRecord.Outcome outcome = step.outcome();
-      if (outcome != null) {
-        text.add(step.step() + ": " + outcome.result().word() + " " + outcome.message());
-        text.addAll(outcome.log());
+      if (outcome == null) {
+        continue;
       }
+      String lack = new Visibility(user.rights()).lacksForLog(step.operation());
+      String said = lack == null ? outcome.message() : "(its output isn't shown: " + lack + ")";
+      text.add(step.step() + ": " + outcome.result().word() + " " + said);
+      text.addAll(lack == null ? outcome.log() : List.of());
     }
     return String.join("\n", text);
   }

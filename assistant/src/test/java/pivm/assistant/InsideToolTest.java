@@ -16,6 +16,7 @@ import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.orders.assistant.UserRights;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.Applications;
 
@@ -32,7 +33,7 @@ class InsideToolTest {
             Kind.LXC,
             150,
             "pve-1",
-            "hostname: wiki\nrootfs: local-lvm:vm-150-disk-0,size=4G\n",
+            "hostname: wiki\nunprivileged: 1\nrootfs: local-lvm:vm-150-disk-0,size=4G\n",
             true);
     place
         .simulation
@@ -79,18 +80,48 @@ class InsideToolTest {
     }
   }
 
+  private static CallerRights auditor() {
+    var audits = new TreeSet<>(Set.of("VM.Audit", "Sys.Audit", "Datastore.Audit"));
+    var rights = new AccessRights(false, new TreeMap<>(Map.of("/", audits)));
+    return new CallerRights(new UserRights("ops@pve", rights), "", _ -> {});
+  }
+
+  private static String approvedCommand(Place place, String line) throws InterruptedException {
+    String plan =
+        Place.plan(
+            place.call(
+                "plan_task", "{'task': 'exec', 'targets': ['150'], 'command': '" + line + "'}"));
+    assertThat(place.approve(plan)).isTrue();
+    return plan;
+  }
+
+  @Test
+  void anApprovedCommandRunsAfterAnotherAndOnlyThoseWhoMayEnterReadItsOutput() throws Exception {
+    try (var place = new Place(folder, true);
+        var tools = new AssistantTools(place.workspace(), "test", TimeSource.system())) {
+      plant(place);
+      String reading = approvedCommand(place, "cat /patients");
+      assertThat(place.apply(approvedCommand(place, "echo Jane Roe >/patients")).text())
+          .contains("done");
+      place.simulation.mirror();
+
+      assertThat(place.apply(reading).text()).contains("done");
+
+      Json.Obj output = Json.object().put("source", "output").put("id", reading).build();
+      assertThat(place.callJson("read_untrusted", JsonText.write(output)).text()).contains("Jane");
+      assertThat(tools.call("client", "read_untrusted", output, auditor()).text())
+          .contains("you lack VM.Console on /vms/150")
+          .doesNotContain("Jane");
+    }
+  }
+
   @Test
   void aUserWithoutTheConsoleSeesNoMoreThanProxmoxShows() throws Exception {
     try (var place = new Place(folder, true);
         var tools = new AssistantTools(place.workspace(), "test", TimeSource.system())) {
       plant(place);
       place.person(store -> AssistantPolicy.allowGuestLogs(store, true));
-      var auditor =
-          new AccessRights(
-              false,
-              new TreeMap<>(
-                  Map.of("/", new TreeSet<>(Set.of("VM.Audit", "Sys.Audit", "Datastore.Audit")))));
-      var user = new CallerRights(new UserRights("ops@pve", auditor), "", _ -> {});
+      CallerRights user = auditor();
       // The looks of somebody with more rights leave a stored trouble.
       nginx(place, all -> all.mend("nginx"));
       place.call("show_guest", "{'name': 'wiki'}");

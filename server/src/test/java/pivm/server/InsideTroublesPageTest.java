@@ -27,6 +27,23 @@ class InsideTroublesPageTest {
   }
 
   @Test
+  void whatACommandHasPrintedIsOnlyShownToThoseWhoMayEnterItsGuest() throws Exception {
+    try (var site = new Site(folder, "")) {
+      site.simulation
+          .cluster()
+          .addGuest(
+              Kind.QEMU, 150, "pve-1", "agent: 1\nscsi0: local-lvm:vm-150-disk-0,size=4G\n", true);
+      site.simulation.cluster().advance(Duration.ofMinutes(2));
+      site.command(150, "cat /etc/salaries");
+
+      assertThat(site.root().get("/run").body()).contains("No such file");
+      assertThat(site.user("mara", "/", "PVEAuditor").get("/run").body())
+          .contains("exit code 1")
+          .doesNotContain("No such file");
+    }
+  }
+
+  @Test
   void aFailedServiceIsOnlyNamedAndRestartedForThoseWhoMayEnterItsGuest() throws Exception {
     try (var site = new Site(folder, "")) {
       site.simulation

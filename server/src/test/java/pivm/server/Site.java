@@ -24,8 +24,10 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.InsideWatch;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.connect.ConfiguredEndpoints;
+import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.memory.JournalRecord;
+import pivm.engine.model.operation.GuestCommand;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
@@ -441,9 +443,19 @@ final class Site implements AutoCloseable {
 
   /** Applies the changes that need no approval, as the git agent does. */
   void applyUnattended(Actor by, Integer... only) throws InterruptedException {
+    run(by, Request.Reconcile.usual().on(new TreeSet<>(List.of(only))));
+  }
+
+  /** Runs a command whose output the history keeps. */
+  void command(int vmid, String line) throws InterruptedException {
+    var exec = new GuestActionPlanner.Exec(GuestCommand.ofLine(line), false, null);
+    run(new Actor.Human("root@pam"), new Request.Act(new TreeSet<>(List.of(vmid)), exec));
+  }
+
+  private void run(Actor by, Request request) throws InterruptedException {
     try (ClusterManager manager = ClusterManager.of(managers.open(by))) {
       manager.apply(
-          Request.Reconcile.usual().on(new TreeSet<>(List.of(only))),
+          request,
           List.of(),
           new ApplyClient() {
             @Override

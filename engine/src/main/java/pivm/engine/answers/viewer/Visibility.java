@@ -17,6 +17,11 @@ import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.VolumeName;
+import pivm.engine.model.operation.CommandRun;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.model.operation.SetupOperation;
+import pivm.engine.model.operation.Work;
 import pivm.engine.rails.Question;
 import pivm.proxmox.GuestType;
 
@@ -83,8 +88,12 @@ public record Visibility(AccessRights rights) {
    * VM's console only shows its screen, so they must be allowed to read its files too.
    */
   public @Nullable String lacksToEnter(ObservedGuest guest) {
-    String path = "/vms/" + guest.vmid();
-    boolean vm = guest.type() == GuestType.QEMU;
+    return lacksToEnter(guest.type(), guest.vmid());
+  }
+
+  private @Nullable String lacksToEnter(GuestType type, int vmid) {
+    String path = "/vms/" + vmid;
+    boolean vm = type == GuestType.QEMU;
     if (vm && rights.has(path, "VM.GuestAgent.Unrestricted")) {
       return null;
     }
@@ -94,6 +103,20 @@ public record Visibility(AccessRights rights) {
             .map(privilege -> "you lack " + privilege + " on " + path)
             .findFirst()
             .orElse(null);
+  }
+
+  /**
+   * Says what the reader lacks to see a step's log; null if nothing. What somebody's command has
+   * printed in a guest can be anything that is in there.
+   */
+  public @Nullable String lacksForLog(@Nullable Operation operation) {
+    boolean isCommand =
+        operation instanceof CommandRun
+            || operation instanceof SetupOperation
+            || (operation instanceof PatchOperation.Upgrading one && one.terms().app() != null);
+    return isCommand && operation instanceof Work work
+        ? lacksToEnter(work.type(), work.vmid())
+        : null;
   }
 
   /** True if the reader may ask for a change to a guest's entry. */

@@ -33,6 +33,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.Rail;
+import pivm.engine.rails.Verdict;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.request.Request;
 
@@ -133,10 +134,10 @@ public record ApprovalNeed(Needs needs, String why, Cause cause) {
       }
     }
     if (plan.approved()) {
-      return asks
+      return asks && prepared != null
           ? new ApprovalNeed(
               Needs.PERSON,
-              "The plan would now stop or destroy more than when it was approved.",
+              "Its approval no longer covers the plan." + uncovered(prepared),
               Cause.MORE_THAN_APPROVED)
           : new ApprovalNeed(Needs.NOTHING, "");
     }
@@ -149,6 +150,15 @@ public record ApprovalNeed(Needs needs, String why, Cause cause) {
     return questions || why != null
         ? new ApprovalNeed(Needs.PERSON, why == null ? "" : why)
         : new ApprovalNeed(Needs.NOTHING, "");
+  }
+
+  /** The verdict of an open question says why an earlier answer doesn't count. */
+  private static String uncovered(PreparedPlan prepared) {
+    return reviewed(prepared).verdicts().stream()
+        .filter(one -> one.result() == Verdict.Result.CONFIRM)
+        .map(one -> " " + one.message() + ".")
+        .findFirst()
+        .orElse("");
   }
 
   private static boolean isBeingHandedOver(

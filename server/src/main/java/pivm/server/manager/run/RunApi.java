@@ -3,6 +3,7 @@ package pivm.server.manager.run;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.records.RunQueries;
 import pivm.engine.answers.records.UndoScope;
@@ -85,8 +86,8 @@ public record RunApi(
     String shown = id.isEmpty() ? now.id() : id;
     RunView view = now;
     Set<Address> objects = tracker.objects();
-    if (!shown.isEmpty()) {
-      Run run = PastRuns.find(cache.view().records(), shown);
+    Run run = shown.isEmpty() ? null : PastRuns.find(cache.view().records(), shown);
+    if (run != null) {
       objects = current ? objects : UndoScope.objects(run);
       view =
           (current ? now : PastRuns.view(run, index::name))
@@ -94,7 +95,7 @@ public record RunApi(
                   start(run, rights),
                   current && now.running() ? List.of() : PastRuns.notes(run, index::name));
     }
-    RunView theirs = visible(view, objects, rights, current && starter.began(visitor));
+    RunView theirs = visible(view, run, objects, rights, current && starter.began(visitor));
     // A past run's title names all its objects.
     if (current
         ? theirs.steps().isEmpty() && !view.steps().isEmpty()
@@ -124,19 +125,28 @@ public record RunApi(
     if (run != null && run.started() != null) {
       now = now.with(start(run, rights), List.of());
     }
-    RunView theirs = visible(now, tracker.objects(), rights, false);
+    RunView theirs = visible(now, run, tracker.objects(), rights, false);
     return theirs.steps().stream().allMatch(step -> step.node().isEmpty()) ? null : theirs;
   }
 
   /**
    * Returns the part of a run that the user may see.
    *
+   * @param journal null if it wasn't read
    * @param own true if the user started it
    */
-  private RunView visible(RunView run, Set<Address> objects, AccessRights rights, boolean own) {
+  private RunView visible(
+      RunView run, @Nullable Run journal, Set<Address> objects, AccessRights rights, boolean own) {
     var visibility = new Visibility(rights);
     boolean whole = objects.stream().allMatch(visibility::sees);
-    if (whole && visibility.seesEverything()) {
+    Set<Integer> closed =
+        journal == null
+            ? Set.of()
+            : journal.steps().stream()
+                .filter(step -> visibility.lacksForLog(step.operation()) != null)
+                .map(Run.StepRecord::vmid)
+                .collect(Collectors.toSet());
+    if (whole && visibility.seesEverything() && closed.isEmpty()) {
       return run;
     }
     var filter = new PlanFilter(cache.view().planned(), rights);
@@ -159,7 +169,8 @@ public record RunApi(
             .map(step ->
                 step.withTexts(
                     filter.text(step.detail()),
-                    step.vmid() == 0 && !visibility.seesAllGuests()
+                    (step.vmid() == 0 && !visibility.seesAllGuests())
+                            || closed.contains(step.vmid())
                         ? List.of()
                         : filter.texts(step.log())))
             .toList(),
