@@ -212,6 +212,11 @@ class ValuesInsideTest {
         .contains("waits for a restart")
         .endsWith("exit PARTLY_DONE");
     String config = scene.config(vmid);
+    // Simulating their runs would take most of the time.
+    scene
+        .simulation
+        .cluster()
+        .change(all -> all.replication().jobs().forEach(job -> all.replication().remove(job.id())));
     scene.simulation.cluster().advance(Duration.ofDays(40));
 
     assertThat(scene.run("plan"))

@@ -9,6 +9,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,9 @@ public final class CalendarEvent {
           "yearly", "1-1",
           "annually", "1-1");
 
+  /** Each job is asked for its schedule in every simulated minute. */
+  private static final Map<String, CalendarEvent> KNOWN = new ConcurrentHashMap<>();
+
   private BitSet weekdays = values("*", 0, 6);
   private BitSet years = values("*", 1970, LAST_YEAR);
   private BitSet months = values("*", 1, 12);
@@ -50,6 +54,10 @@ public final class CalendarEvent {
 
   /** Returns null if the text isn't a schedule. */
   public static @Nullable CalendarEvent parse(String text) {
+    return KNOWN.computeIfAbsent(text, CalendarEvent::read);
+  }
+
+  private static @Nullable CalendarEvent read(String text) {
     var event = new CalendarEvent();
     event.utc = text.strip().endsWith("UTC");
     String rest = text.strip().replaceFirst(" *UTC$", "");
