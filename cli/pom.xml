@@ -162,6 +162,18 @@
     </plugins>
   </build>
   <profiles>
+    <!-- With the slow tests, this module's run long enough to repay the optimizing compiler. -->
+    <profile>
+      <id>long</id>
+      <activation>
+        <property>
+          <name>env.PIVM_TEST_LONG</name>
+        </property>
+      </activation>
+      <properties>
+        <test.jitLevel>4</test.jitLevel>
+      </properties>
+    </profile>
     <!-- A build without tests has no test jar to depend on. -->
     <profile>
       <id>tests</id>

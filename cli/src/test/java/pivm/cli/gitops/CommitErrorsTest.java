@@ -15,6 +15,7 @@ import pivm.cli.fixture.FollowedScene;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.testing.Longest;
 
 /** If any manifest in a commit has an error, nothing of the commit is applied. */
 @Tag("long")
@@ -34,6 +35,7 @@ class CommitErrorsTest extends FollowedScene {
    * shows.
    */
   @ParameterizedTest
+  @Longest
   @ValueSource(
       strings = {
         "\"memory\": \"viel\"",
@@ -54,6 +56,7 @@ class CommitErrorsTest extends FollowedScene {
   }
 
   @ParameterizedTest
+  @Longest
   @FieldSource("OTHERS")
   void soDoesAnErrorInAnyOtherManifest(ResourceKind<?> kind) throws Exception {
     git.write(kind.path(), "{\"no_such_field\": 1}");
