@@ -91,7 +91,10 @@ services() {
   elif has rc-status; then
     rc-status -a 2>/dev/null | awk '/\[ *started/ {print $1}' | sort -u
   elif has s6-rc; then
-    s6-rc -a list 2>/dev/null
+    # s6-rc only knows what it has started; the supervisors know what runs.
+    for folder in /run/service/*; do
+      case $(s6-svstat "$folder" 2>/dev/null) in up*) echo "${folder##*/}" ;; esac
+    done
   fi
   containers "${1-}"
   return 0
