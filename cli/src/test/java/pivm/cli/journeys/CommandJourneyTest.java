@@ -78,7 +78,10 @@ class CommandJourneyTest extends Journey {
     assertThat(laptop.attempt(LOOK + "--timeout 2s -- sleep 4321").code()).isEqualTo(124);
 
     String endless = "exec " + LOOK + "-- sh -c 'echo begun; sleep 4321'";
-    try (Running terminal = laptop.start(endless, "script", "-qec", endless, "/dev/null")) {
+    // Tests that a script has started in the background pass on that Ctrl-C is ignored.
+    try (Running terminal =
+        laptop.start(
+            endless, "env", "--default-signal=INT", "script", "-qec", endless, "/dev/null")) {
       terminal.await("begun");
       terminal.send("\u0003");
       var ended = terminal.ended();

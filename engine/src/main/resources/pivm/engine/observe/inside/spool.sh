@@ -34,7 +34,7 @@ code=$?
 for pause in 0.01 0.02 0.1 1; do
   [ -e "$dir/out.ended" ] && [ -e "$dir/err.ended" ] || sleep $pause
 done
+[ "$(wc -c <"$dir/out")" -ge "$piece" ] || [ "$(wc -c <"$dir/err")" -ge "$piece" ] || trap 'rm -rf "$dir"' EXIT
 head -c "$piece" "$dir/out"
 head -c "$piece" "$dir/err" >&3
-[ "$(wc -c <"$dir/out")" -ge "$piece" ] || [ "$(wc -c <"$dir/err")" -ge "$piece" ] || rm -rf "$dir"
 exit $code

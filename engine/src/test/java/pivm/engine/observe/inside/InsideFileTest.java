@@ -112,6 +112,12 @@ class InsideFileTest {
   }
 
   @Test
+  void aFileOfTheKernelIsNotCopiedAsEmpty() {
+    assertThatThrownBy(() -> at(Path.of("/proc/version")).facts(CONTAINER))
+        .hasMessageContaining("has no size");
+  }
+
+  @Test
   void aGuestCannotSendMoreThanItHasAnnounced() throws Exception {
     InsideFile files = at(Files.writeString(etc.resolve("motd"), "old"));
     InsideFile.Facts facts = Objects.requireNonNull(files.facts(CONTAINER));
