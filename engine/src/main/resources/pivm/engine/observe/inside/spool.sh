@@ -20,14 +20,16 @@ exec 3>&2 2>/dev/null
 
 # Keeps 16 MiB, as the agent would.
 keep() {
+  # For a redirection at its call, the shell would hold on to the agent's pipes.
+  exec <"$dir/$1.pipe" >/dev/null 3>&-
   trap '' XFSZ
   ulimit -f 32768
   cat >"$dir/$1"
   true >"$dir/$1.ended"
   exec cat
 }
-keep out <"$dir/out.pipe" >/dev/null 3>&- &
-keep err <"$dir/err.pipe" >/dev/null 3>&- &
+keep out &
+keep err &
 (exec "$@" >"$dir/out.pipe" 2>"$dir/err.pipe" 3>&-)
 code=$?
 

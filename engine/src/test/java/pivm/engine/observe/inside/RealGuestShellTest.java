@@ -27,6 +27,7 @@ import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.inside.GuestShell.Command;
 import pivm.engine.observe.inside.GuestShell.Result;
 import pivm.engine.run.workers.script.GuestScript;
+import pivm.engine.text.PackagedText;
 import pivm.proxmox.GuestType;
 
 /** What PIVM sends to a node or an agent, run by real shells. */
@@ -162,6 +163,20 @@ class RealGuestShellTest {
 
     assertThat(guests.shell().stream(guest(GuestType.QEMU), flood, null, none, none).cut())
         .isTrue();
+  }
+
+  /** A real agent only reports the end once its pipes are closed, as cat does here. */
+  @Test
+  void aProcessLeftBehindHoldsNoneOfTheAgentsPipes() throws Exception {
+    String piped =
+        "sh -c \"$1\" spool ./spool 99 sh -c 'sleep 600 & echo $! >child; echo done' 2>&1 | cat";
+    String spool = PackagedText.of(AgentExec.class, "spool.sh");
+    var command = Command.script("test", piped, Duration.ofSeconds(15), spool);
+
+    assertThat(guests.shell().run(CONTAINER, command).output()).isEqualTo("done\n");
+
+    assertThat(folder.resolve("spool")).doesNotExist();
+    assertThat(run(CONTAINER, "kill $(cat child)").ok()).isTrue();
   }
 
   @Test
