@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record FillHistory(String path, List<Sample> samples) {
   private static final Duration APART = Duration.ofHours(12);
   private static final Duration KEPT = Duration.ofDays(30);
+  private static final Duration STEADY = Duration.ofDays(3);
   private static final int MOST = 8;
 
   /**
@@ -33,6 +34,13 @@ public record FillHistory(String path, List<Sample> samples) {
     }
     return new FillHistory(
         path, List.copyOf(all.subList(Math.max(0, all.size() - MOST), all.size())));
+  }
+
+  /** True if it has stayed within a hundredth of its size for days, as a recorder's disk does. */
+  boolean isSteady(Sample now, long size) {
+    return !samples.isEmpty()
+        && !samples.getFirst().at.plus(STEADY).isAfter(now.at)
+        && samples.stream().allMatch(one -> Math.abs(one.used - now.used) <= size / 100);
   }
 
   /**

@@ -195,7 +195,8 @@ public final class InsideJudge {
     String words = full(name, percent, files.free(), files.size()) + forecast;
     var space = new InsideTrouble.Space(files.disk(), files.size(), files.used(), percent);
     int inodes = files.inodePercent();
-    if (isFull(percent, Kind.FULL, name)) {
+    boolean keptSo = percent < 99 && !name.equals("/") && history.isSteady(sample, files.size());
+    if (isFull(percent, Kind.FULL, name) && !keptSo) {
       add(Kind.FULL, name, words, null, space);
     } else if (isFull(inodes, Kind.INODES, name)) {
       add(

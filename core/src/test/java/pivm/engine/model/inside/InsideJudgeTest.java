@@ -189,6 +189,14 @@ class InsideJudgeTest {
   }
 
   @Test
+  void aDataDiskThatStaysNearlyFullIsNoStandingAlarm() {
+    assertThat(daily(95, 95, 95)).hasSize(1);
+    assertThat(daily(95, 95)).isEmpty();
+    assertThat(daily(97)).as("it grows again").hasSize(1);
+    assertThat(daily(99, 99, 99, 99, 99, 99, 99, 99, 99, 99)).as("it has no room").hasSize(1);
+  }
+
+  @Test
   void oneLargeDownloadPredictsNothing() {
     assertThat(daily(55, 55, 55, 85)).isEmpty();
     assertThat(daily(85, 85)).isEmpty();
