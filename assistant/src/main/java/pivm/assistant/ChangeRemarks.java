@@ -37,6 +37,7 @@ import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.rails.backup.BackupTerms;
 import pivm.engine.report.DateText;
 import pivm.engine.report.NameList;
+import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.plan.RunOptionNotes;
 import pivm.engine.report.plan.ServicesText;
 import pivm.engine.report.plan.SideText;
@@ -48,7 +49,7 @@ import pivm.proxmox.config.OsType;
  * Builds the remarks below a change in a plan. Of the text that comes from inside a guest, they
  * only contain the names of services.
  */
-record ChangeRemarks(PlanningResult planned) {
+record ChangeRemarks(PlanningResult planned, PlanReport shown) {
   private static final int MOST_KEYS = 3;
   private static final int MOST_GUESTS = 8;
 
@@ -311,6 +312,6 @@ record ChangeRemarks(PlanningResult planned) {
       return List.of();
     }
     List<Step> steps = planned.reviewed().plan().steps().stream().filter(change::includes).toList();
-    return new ServicesText(planned.preflights(), UntrustedText::path).of(change, steps);
+    return new ServicesText(shown.preflights(), UntrustedText::path).of(change, steps);
   }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inside.UnconfirmedValues;
 import pivm.engine.orders.PlanNotes;
 import pivm.engine.orders.UnmetChanges;
@@ -62,7 +63,8 @@ record GitPlans(ToolContext context, ManagerCaller caller, TimeSource time) {
         return PlanTools.right(against + " Nothing was proposed. Tell the user.");
       }
       GitPlanRecords.Proposed proposed = git.propose(asked, resolved);
-      List<String> lines = new ArrayList<>(ToolPlanText.of(proposed));
+      List<String> lines =
+          new ArrayList<>(ToolPlanText.of(proposed, new Visibility(user.rights())));
       lines.addAll(lines.size() - 1, context.schedules().timers(resolved.kinds()));
       PlanningResult result = proposed.planned();
       if (result != null) {

@@ -231,7 +231,7 @@ record GuestTools(ToolContext context, Visibility reader) {
   }
 
   private List<String> preflight(int vmid) throws InterruptedException {
-    Preflight check = context.manager().ask(new PreflightQuery(vmid));
+    Preflight check = context.manager().ask(new PreflightQuery(vmid), reader);
     return PreflightText.lines(check, check.at(), UntrustedText::path).stream()
         .map(line -> UntrustedText.sentence(line, context.seen()))
         .toList();

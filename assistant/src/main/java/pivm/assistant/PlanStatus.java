@@ -7,6 +7,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import pivm.engine.answers.records.PlanQueries;
 import pivm.engine.answers.records.RunQueries;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.action.Action;
@@ -308,6 +309,7 @@ final class PlanStatus {
                 "\n",
                 ToolPlanText.of(
                     draft,
+                    new Visibility(callerRights.user().rights()),
                     storedPlan.id(),
                     verdict,
                     callerRights.link(storedPlan),

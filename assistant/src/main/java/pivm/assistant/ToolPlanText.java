@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.backup.BackupJobMembers;
@@ -58,6 +59,7 @@ final class ToolPlanText {
    */
   static List<String> of(
       PlanDraft draft,
+      Visibility reader,
       String id,
       ApprovalNeed verdict,
       String link,
@@ -85,6 +87,7 @@ final class ToolPlanText {
         lines.addAll(
             changes(
                 prepared,
+                reader,
                 one.order(),
                 one.installs() ? EMPTY : EMPTY + ": this requires PIVM on a node or with ssh"));
       }
@@ -208,7 +211,7 @@ final class ToolPlanText {
   }
 
   /** Variant for a cluster that follows git. */
-  static List<String> of(GitPlanRecords.Proposed proposed) {
+  static List<String> of(GitPlanRecords.Proposed proposed, Visibility reader) {
     List<String> lines = new ArrayList<>();
     lines.add("Plan " + proposed.planRecord().id() + " needs: person");
     PlanningResult planned = proposed.planned();
@@ -216,7 +219,7 @@ final class ToolPlanText {
     lines.addAll(
         planned == null || planned.plan().isEmpty()
             ? settings(FileTexts.without(proposed.lines(), order))
-            : changes(planned, order, EMPTY, List.of()));
+            : changes(planned, reader, order, EMPTY, List.of()));
     lines.addAll(WrittenFiles.lines(order, proposed.planRecord().id()));
     if (planned != null) {
       new UnmetChanges(order, planned)
@@ -247,13 +250,14 @@ final class ToolPlanText {
     return lines;
   }
 
-  private static List<String> changes(PreparedPlan prepared, Order order, String empty) {
+  private static List<String> changes(
+      PreparedPlan prepared, Visibility reader, Order order, String empty) {
     Inventory seen = prepared.planned().inventory();
     List<String> more = new ArrayList<>();
     prepared.settled().forEach(one -> more.add(UntrustedText.sentence(one, seen) + "."));
     more.addAll(leftOut(prepared, seen));
     more.addAll(remains(prepared, seen));
-    return changes(prepared.planned(), order, empty, more);
+    return changes(prepared.planned(), reader, order, empty, more);
   }
 
   /** Lists changes that an undo can't revert, and what a person can do about them. */
@@ -303,12 +307,12 @@ final class ToolPlanText {
    * @param empty the text for a new guest without packages
    */
   private static List<String> changes(
-      PlanningResult planned, Order order, String empty, List<String> more) {
-    PlanReport report = planned.report();
+      PlanningResult planned, Visibility reader, Order order, String empty, List<String> more) {
+    PlanReport report = reader.shown(planned.report());
     Inventory seen = planned.inventory();
     List<String> lines = new ArrayList<>();
     var alike = new AlikeLines();
-    var remarks = new ChangeRemarks(planned);
+    var remarks = new ChangeRemarks(planned, report);
     report.changes().stream()
         .sorted(Comparator.comparing(change -> change.action() != ChangeAction.DESTROY))
         .forEach(change -> {

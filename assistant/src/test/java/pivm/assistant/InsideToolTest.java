@@ -148,6 +148,12 @@ class InsideToolTest {
                   .text())
           .contains("only partly looked at", "you lack VM.Console on /vms/150", "Disks: /")
           .doesNotContain("nginx");
+      nginx(place, all -> all.serve("ledger", 81));
+      Json.Obj preflight = Json.object().put("vmid", 150).put("part", "preflight").build();
+      assertThat(place.callJson("show_guest", JsonText.write(preflight)).text()).contains("ledger");
+      assertThat(tools.call("client", "show_guest", preflight, user).text())
+          .contains("you lack VM.Console")
+          .doesNotContain("ledger", "tcp/81");
       assertThat(
               tools
                   .call(

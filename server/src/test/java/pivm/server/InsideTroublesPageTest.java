@@ -38,8 +38,8 @@ class InsideTroublesPageTest {
 
       assertThat(site.root().get("/run").body()).contains("No such file");
       assertThat(site.user("mara", "/", "PVEAuditor").get("/run").body())
-          .contains("exit code 1")
-          .doesNotContain("No such file");
+          .contains("only those who may enter the guest")
+          .doesNotContain("No such file", "exit code");
     }
   }
 
@@ -73,6 +73,16 @@ class InsideTroublesPageTest {
               .doesNotContain("payroll", "salaries", "hunter2", "restart-unit");
         }
       }
+
+      String reboot = "/plan?do=restart&of=150";
+      inside(site, all -> all.serve("ledger", 81));
+      site.simulation
+          .cluster()
+          .change(all -> all.access().roles().put("Power", Set.of("VM.Audit", "VM.PowerMgmt")));
+      assertThat(root.get(reboot).body()).contains("ledger");
+      assertThat(site.user("ines", "/vms/150", "Power").get(reboot).body())
+          .contains("you lack VM.Console")
+          .doesNotContain("ledger");
 
       assertThat(root.get(RESTART).body())
           .contains("command=restart payroll.service")

@@ -170,6 +170,24 @@ public record Preflight(
       GuestRole does,
       @Nullable RehearsalResult last,
       Reading<List<String>> removedObjects) {
+    return with(down, does, last, removedObjects, services, ports);
+  }
+
+  /** Leaves out what was read inside the guest. */
+  public Preflight withoutInside(String why) {
+    Reading<List<String>> hidden = Reading.unreadable("the services", subject(), why);
+    return power == PowerState.STOPPED
+        ? this
+        : with(lastDown, duty, rehearsal, goesToo, hidden, hidden);
+  }
+
+  private Preflight with(
+      @Nullable Duration down,
+      GuestRole does,
+      @Nullable RehearsalResult last,
+      Reading<List<String>> removedObjects,
+      Reading<List<String>> running,
+      Reading<List<String>> open) {
     return new Preflight(
         type,
         vmid,
@@ -182,8 +200,8 @@ public record Preflight(
         memoryUsed,
         memory,
         addresses,
-        services,
-        ports,
+        running,
+        open,
         disks,
         snapshots,
         backup,

@@ -21,9 +21,10 @@ public record PreflightQuery(int vmid) implements Query<Preflight> {
     Inventory seen = InventoryQuery.of(wanted).answer(cluster, viewer);
     ObservedGuest guest = NamedGuest.in(seen, vmid, cluster.connection().place());
     seen = observer.withUses(observer.details(seen, PlanningNeeds.forReview(wanted, seen)));
-    return cluster
-        .context()
-        .preflights()
-        .of(Objects.requireNonNullElse(seen.guest(vmid), guest), seen);
+    return viewer.shown(
+        cluster
+            .context()
+            .preflights()
+            .of(Objects.requireNonNullElse(seen.guest(vmid), guest), seen));
   }
 }

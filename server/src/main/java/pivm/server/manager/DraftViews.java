@@ -4,6 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.report.ConnectionPicture;
@@ -36,7 +37,7 @@ record DraftViews(ClusterCache.View view, AccessRights rights) {
     return new DraftView(
         List.of(),
         lines,
-        filter.masked(PlanGroup.of(visible.report(), view.dates())),
+        filter.masked(PlanGroup.of(new Visibility(rights).shown(visible.report()), view.dates())),
         filter.consequences(visible),
         PlanPicture.of(visible, rights));
   }
@@ -54,6 +55,8 @@ record DraftViews(ClusterCache.View view, AccessRights rights) {
       return "Nothing is applied when it is merged. Any changed settings affect later runs.";
     }
     var filter = new PlanFilter(planned, rights);
-    return filter.text(PlanComment.answer(filter.of(planned).report(), view.dates()));
+    return filter.text(
+        PlanComment.answer(
+            new Visibility(rights).shown(filter.of(planned).report()), view.dates()));
   }
 }

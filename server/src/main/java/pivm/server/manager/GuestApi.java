@@ -47,7 +47,6 @@ import pivm.engine.report.GuestState;
 import pivm.engine.report.OutputMedium;
 import pivm.engine.report.ScreenStyle;
 import pivm.engine.report.plan.PlanDetails;
-import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanReport;
 import pivm.gitops.agent.Following;
 import pivm.proxmox.GuestType;
@@ -300,7 +299,7 @@ final class GuestApi implements GuestService {
       notes.add(next.title() + ", in the maintenance window.");
     }
     new PlanFilter(view.planned(), rights)
-        .of(PlanGroup.of(report(view, vmid), view.dates())).stream()
+        .groups(report(view, vmid), view.dates()).stream()
             .flatMap(group -> group.lines().stream())
             .filter(line -> line.vmids().contains(vmid))
             .forEach(line -> notes.addAll(line.notes()));

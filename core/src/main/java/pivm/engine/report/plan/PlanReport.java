@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
@@ -249,15 +250,25 @@ public record PlanReport(
 
   /** Returns the report for a view that shows {@link #grant} instead of the individual commands. */
   PlanReport withOneGrant() {
+    return with(verdicts.stream().map(this::shown).toList(), preflights);
+  }
+
+  public PlanReport withPreflights(UnaryOperator<Preflight> change) {
+    var changed = new TreeMap<>(preflights);
+    changed.replaceAll((_, one) -> change.apply(one));
+    return with(verdicts, changed);
+  }
+
+  private PlanReport with(List<Verdict> shown, SortedMap<Integer, Preflight> checks) {
     return new PlanReport(
         id,
         summary,
         changes,
         steps,
         obstacles,
-        verdicts.stream().map(this::shown).toList(),
+        shown,
         confirmations,
-        preflights,
+        checks,
         foreign,
         unknown,
         coverage,

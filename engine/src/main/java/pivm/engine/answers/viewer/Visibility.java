@@ -22,7 +22,9 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.operation.Work;
+import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Question;
+import pivm.engine.report.plan.PlanReport;
 import pivm.proxmox.GuestType;
 
 /**
@@ -103,6 +105,16 @@ public record Visibility(AccessRights rights) {
             .map(privilege -> "you lack " + privilege + " on " + path)
             .findFirst()
             .orElse(null);
+  }
+
+  /** Leaves out a guest's services and ports, unless the reader may enter it. */
+  public Preflight shown(Preflight check) {
+    String lack = lacksToEnter(check.type(), check.vmid());
+    return lack == null ? check : check.withoutInside(lack);
+  }
+
+  public PlanReport shown(PlanReport report) {
+    return report.withPreflights(this::shown);
   }
 
   /**

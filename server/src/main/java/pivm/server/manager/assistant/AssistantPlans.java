@@ -175,7 +175,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
         var dates = new DateText(ZoneId.systemDefault(), manager.time().now(), false);
         // The requested change may require moving other guests.
         var filter = new PlanFilter(planned, person.rights());
-        groups.addAll(filter.of(PlanGroup.of(planned.report(), dates)));
+        groups.addAll(filter.groups(planned.report(), dates));
         consequences.addAll(filter.consequences(planned));
         asRoot.addAll(filter.rootEffects(planned));
         planned.questions().forEach(one -> questions.add(filter.text(one.question())));

@@ -32,8 +32,10 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.review.Rails;
+import pivm.engine.report.DateText;
 import pivm.engine.report.plan.ConsequenceLine;
 import pivm.engine.report.plan.PlanGroup;
+import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.root.RootEffect;
 import pivm.server.service.AccessRefused;
 
@@ -147,9 +149,9 @@ public final class PlanFilter {
   }
 
   /** Filters the groups of a whole plan, including all of their text. */
-  public List<PlanGroup> of(List<PlanGroup> groups) {
+  public List<PlanGroup> groups(PlanReport whole, DateText dates) {
     return masked(
-        groups.stream()
+        PlanGroup.of(visibility.shown(whole), dates).stream()
             .map(group ->
                 new PlanGroup(group.category(), group.lines().stream().filter(this::sees).toList()))
             .filter(group -> !group.lines().isEmpty())

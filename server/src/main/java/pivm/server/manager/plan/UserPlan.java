@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.TextDigest;
@@ -81,9 +82,12 @@ public final class UserPlan {
       filter.checkBackups(planned.plan(), PageRequests.vmid(request));
     }
     this.report =
-        planned.plan().equals(view.next().planned().plan()) && planned.inventory().access() == null
-            ? view.next().report()
-            : planned.report();
+        new Visibility(rights)
+            .shown(
+                planned.plan().equals(view.next().planned().plan())
+                        && planned.inventory().access() == null
+                    ? view.next().report()
+                    : planned.report());
     this.permissionCheck = PermissionCheck.of(planned.request(), rights);
     build();
   }

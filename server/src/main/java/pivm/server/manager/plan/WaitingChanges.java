@@ -64,8 +64,7 @@ public record WaitingChanges(GuestOverview overview, AccessRights rights, List<P
   private static List<PlanGroup> groups(ClusterCache.View view, AccessRights rights) {
     return view.scheduled()
         .splitScheduled(
-            new PlanFilter(view.planned(), rights)
-                .of(PlanGroup.of(view.next().report(), view.dates())));
+            new PlanFilter(view.planned(), rights).groups(view.next().report(), view.dates()));
   }
 
   public List<Wait> all(List<Proposals.OpenProposal> proposals) {

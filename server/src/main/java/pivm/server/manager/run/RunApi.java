@@ -13,6 +13,7 @@ import pivm.engine.memory.Run;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.engine.run.display.CompletedWork;
@@ -168,7 +169,10 @@ public record RunApi(
             // The log of a step on a node tells of all its guests.
             .map(step ->
                 step.withTexts(
-                    filter.text(step.detail()),
+                    // It may name the services that a command has broken.
+                    closed.contains(step.vmid()) && step.status() == StepStatus.FAILED
+                        ? "only those who may enter the guest can see why"
+                        : filter.text(step.detail()),
                     (step.vmid() == 0 && !visibility.seesAllGuests())
                             || closed.contains(step.vmid())
                         ? List.of()
