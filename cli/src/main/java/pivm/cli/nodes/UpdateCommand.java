@@ -114,7 +114,7 @@ record UpdateCommand(@Nullable Part part) implements Command {
         }
       }
       Request request = request(call, manager, resume);
-      if (request instanceof Request.UpdateVms(var named)
+      if (request instanceof Request.UpdateVms(var named, _)
           && named.isEmpty()
           && manager.declared().of(ResourceKinds.CONTAINER_UPDATES).vms().isEmpty()) {
         return withoutVms(call);

@@ -20,6 +20,7 @@ import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.simulator.Simulation;
+import pivm.simulator.state.ContainerSystem;
 
 /** An entry's {@code update}, and who may run it. */
 class AppUpdateTest {
@@ -119,6 +120,60 @@ class AppUpdateTest {
     assertThat(failed.exit()).as(failed.toString()).isEqualTo(ExitCode.FAILED);
     assertThat(by("human").run("update", "containers", "--last").out().replaceAll("\\s+", " "))
         .contains("its update command ended with 1; rolled back");
+  }
+
+  private ContainerSystem system(int vmid) {
+    return simulation.cluster().with(all -> Objects.requireNonNull(all.findGuest(vmid)).system());
+  }
+
+  private static String text(InProcess.Result result) {
+    return (result.out() + result.err()).replaceAll("\\s+", " ");
+  }
+
+  @Test
+  void aResumeRepeatsNoFailedCommandAndOnlyUpdatesWhatWasLeft() throws IOException {
+    write(ResourceKinds.CONTAINER_UPDATES.path(), "{}");
+    declare("false");
+    system(104).trouble(ContainerSystem.Trouble.LOCKED);
+    InProcess.Result failed = by("human").run("update", "containers", "100", "104", "--yes");
+    assertThat(text(failed)).contains("to go back: pivm rollback 100");
+    system(104).trouble(ContainerSystem.Trouble.NONE);
+
+    InProcess.Result resumed = by("human").run("resume", "--yes");
+    assertThat(ran(100)).containsExactly("false");
+    assertThat(ran(104)).hasSize(2);
+    assertThat(resumed.exit()).as(resumed.toString()).isEqualTo(ExitCode.PARTLY_DONE);
+    assertThat(text(resumed)).contains("update of guest 100 failed", "pivm update containers 100");
+    assertThat(by("human").run("resume", "--yes").exit()).isEqualTo(ExitCode.DONE);
+    assertThat(ran(100)).containsExactly("false");
+  }
+
+  @Test
+  void aResumeLeavesAloneWhatWaitedForAFailedUpdate() throws IOException {
+    write(ResourceKinds.CONTAINER_UPDATES.path(), "{\"groups\": [\"ct*\"]}");
+    declare("false");
+    by("human").run("update", "containers", "100", "104", "--yes");
+    InProcess.Result resumed = by("human").run("resume", "--yes");
+    assertThat(resumed.exit()).as(resumed.toString()).isEqualTo(ExitCode.PARTLY_DONE);
+    assertThat(ran(100)).containsExactly("false");
+    assertThat(ran(104)).isEmpty();
+    assertThat(text(resumed)).contains("104 is left out: the update of 100 in the same group");
+  }
+
+  @Test
+  void theWayBackFromAnUpdateThatBrokeAServiceStaysAndIsNamed() throws IOException {
+    write(ResourceKinds.CONTAINER_UPDATES.path(), "{}");
+    system(100).trouble(ContainerSystem.Trouble.LOSES_SERVICE);
+    by("human").run("update", "containers", "100", "--yes");
+    for (int again = 0; again < 2; again++) {
+      simulation.cluster().advance(Duration.ofMinutes(1));
+      InProcess.Result later = by("human").run("update", "containers", "100", "--yes");
+      assertThat(later.exit()).as(later.toString()).isEqualTo(ExitCode.FAILED);
+      assertThat(text(later))
+          .contains(
+              "still down since an earlier update: ssh",
+              "pivm rollback 100 --to pre_automation_backup ");
+    }
   }
 
   @Test

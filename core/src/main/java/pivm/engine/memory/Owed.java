@@ -20,6 +20,7 @@ import pivm.engine.model.operation.GuestFileOperation;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.operation.ReplicationRun;
 import pivm.engine.model.operation.VolumeDeletion;
 import pivm.engine.model.plan.FieldSelection;
@@ -27,6 +28,7 @@ import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.StepId;
+import pivm.engine.request.EndedUpdates;
 import pivm.engine.request.Request;
 import pivm.engine.request.RequestParts;
 
@@ -79,6 +81,10 @@ public record Owed(OpenRequest open, Run run) {
     SortedSet<Integer> guests = unfinishedGuests();
     return switch (open.request()) {
       case Request.UpdateAll _, Request.UpdateHosts _ -> open.request().continuing();
+      case Request.UpdateContainers _ ->
+          guests.isEmpty() ? null : new Request.UpdateContainers(guests, endedUpdates(guests));
+      case Request.UpdateVms _ ->
+          guests.isEmpty() ? null : new Request.UpdateVms(guests, endedUpdates(guests));
       case Request.RebootNode reboot ->
           new Request.RebootNode(
               reboot.node(),
@@ -109,6 +115,42 @@ public record Owed(OpenRequest open, Run run) {
         yield part == null ? other : guests.isEmpty() ? null : part;
       }
     };
+  }
+
+  private EndedUpdates endedUpdates(SortedSet<Integer> unfinished) {
+    var done = new TreeSet<>(run.planned().isEmpty() ? Set.<Integer>of() : unfinished);
+    run.notDone().stream()
+        .filter(step ->
+            step.is(PatchOperation.Upgrade.class) || step.is(PatchOperation.UpgradeVm.class))
+        .forEach(step -> done.remove(step.vmid()));
+    EndedUpdates before =
+        switch (open.request()) {
+          case Request.UpdateContainers update -> update.ended();
+          case Request.UpdateVms update -> update.ended();
+          default -> null;
+        };
+    var failed = new TreeSet<>(guests(Owed::isEndedUpdate));
+    if (before != null) {
+      failed.addAll(before.failed());
+    }
+    return new EndedUpdates(done, failed);
+  }
+
+  /** A second attempt would run the entry's command again, after a snapshot of a broken guest. */
+  private static boolean isEndedUpdate(Run.StepRecord step) {
+    return step.operation() instanceof PatchOperation && step.mayHaveEffect() && !step.done();
+  }
+
+  /** Returns a sentence for each guest whose update went wrong, and so isn't repeated. */
+  public List<String> failedUpdates() {
+    return run.steps().stream()
+        .filter(step -> isEndedUpdate(step) && open.guests().contains(step.vmid()))
+        .map(step ->
+            (step.hasFailed()
+                    ? "The update of guest %d failed, and isn't repeated. To try again: pivm update %s %1$d"
+                    : "The update of guest %d may still be running, and isn't repeated. To get its result later: pivm resume")
+                .formatted(step.vmid(), ((PatchOperation) step.sent().operation()).kind().word()))
+        .toList();
   }
 
   private @Nullable Request rest(Request.Reconcile apply, SortedSet<Integer> guests) {
@@ -161,8 +203,10 @@ public record Owed(OpenRequest open, Run run) {
         .forEach(one -> stopped.add(one.vmid()));
     Set<Integer> off = starts();
     Set<Integer> ofOthers = guests(OwedStart::isLeftToOthers);
+    Set<Integer> ended = guests(Owed::isEndedUpdate);
     return ownSteps()
         .filter(step -> step.vmid() != 0 && open.request().targets(step.vmid()))
+        .filter(step -> !ended.contains(step.vmid()))
         // What only follows the work must not cause the work to be repeated.
         .filter(step ->
             !(step.is(Operation.Start.class) && stopped.contains(step.vmid()))

@@ -18,6 +18,9 @@ public enum CopyPurpose {
   COMMAND("a command", "the command"),
   /** An update that changed no package. */
   EMPTY_UPDATE("the empty update", "the check for updates"),
+  /** An update that has changed the guest, and has failed or has found it still broken. */
+  FAILED_UPDATE("the failed update", "the failed update"),
+
   /** Earlier releases wrote the same words before changes and before updates. */
   UNKNOWN("the changes", "the change or update");
 
@@ -67,7 +70,11 @@ public enum CopyPurpose {
     return event;
   }
 
+  public boolean isUpdate() {
+    return this == UPDATE || this == FAILED_UPDATE;
+  }
+
   public boolean mayBeUpdate() {
-    return this == UPDATE || this == UNKNOWN;
+    return isUpdate() || this == UNKNOWN;
   }
 }

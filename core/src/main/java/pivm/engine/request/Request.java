@@ -387,8 +387,14 @@ public sealed interface Request {
    * Installs updates in containers.
    *
    * @param vmids selected containers; empty for all that the manifest selects
+   * @param ended null unless it finishes an earlier run
    */
-  record UpdateContainers(SortedSet<Integer> vmids) implements Request {
+  record UpdateContainers(SortedSet<Integer> vmids, @Nullable EndedUpdates ended)
+      implements Request {
+    public UpdateContainers(SortedSet<Integer> vmids) {
+      this(vmids, null);
+    }
+
     public UpdateContainers {
       vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
     }
@@ -398,8 +404,13 @@ public sealed interface Request {
    * Installs updates in VMs.
    *
    * @param vmids selected VMs; empty for all that the manifest selects
+   * @param ended null unless it finishes an earlier run
    */
-  record UpdateVms(SortedSet<Integer> vmids) implements Request {
+  record UpdateVms(SortedSet<Integer> vmids, @Nullable EndedUpdates ended) implements Request {
+    public UpdateVms(SortedSet<Integer> vmids) {
+      this(vmids, null);
+    }
+
     public UpdateVms {
       vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
     }

@@ -34,8 +34,8 @@ public final class RequestParts {
       case Request.Act act -> new Request.Act(guests, act.action(), act.manner());
       case Request.Reconcile all -> only(all, all.requested().ofGuests(guests));
       case Request.BackUp backUp -> new Request.BackUp(guests, backUp.storage(), backUp.note());
-      case Request.UpdateContainers _ -> new Request.UpdateContainers(guests);
-      case Request.UpdateVms _ -> new Request.UpdateVms(guests);
+      case Request.UpdateContainers update -> new Request.UpdateContainers(guests, update.ended());
+      case Request.UpdateVms update -> new Request.UpdateVms(guests, update.ended());
       default -> null;
     };
   }

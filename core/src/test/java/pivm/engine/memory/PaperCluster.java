@@ -170,7 +170,7 @@ final class PaperCluster {
                 ? left.finish(guest(vmid), PlanningWorld.read(text).guest(vmid), seen)
                 : restoring(vmid, Objects.requireNonNull(left.options()));
           }
-          case Request.UpdateContainers(var vmids) ->
+          case Request.UpdateContainers(var vmids, _) ->
               Planner.assemble(
                   List.of(),
                   vmids.stream().map(this::upgrade).toList(),

@@ -174,7 +174,12 @@ class WayBackTableTest {
     PaperCluster expected = givenUp ? row.cluster() : row.after(PaperCluster.Fault.NONE, 0);
     resumed.resume();
     assertThat(resumed.state()).as("resume").isEqualTo(expected.state());
-    assertThat(resumed.rewritten()).as("data after the resume").isEqualTo(expected.rewritten());
+    List<String> rewritten = new ArrayList<>(expected.rewritten());
+    if (fault == PaperCluster.Fault.FAILS && row.request instanceof Request.UpdateContainers) {
+      // An update that has failed may have run its command, so it isn't repeated.
+      rewritten.remove(Integer.toString(row.edited().plan(row.request).steps().get(step).vmid()));
+    }
+    assertThat(resumed.rewritten()).as("data after the resume").isEqualTo(rewritten);
     checkUndoOfData(row, resumed);
   }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -46,6 +47,9 @@ public final class Resumption {
   /** The plans of the runs that had nothing left for this command. */
   private final Set<String> passed = new HashSet<>();
 
+  /** Sentences about work that no resume finishes. */
+  private final Set<String> lost = new LinkedHashSet<>();
+
   private final ClusterManager manager;
   private final Workspace here;
   private final ManagerCaller caller;
@@ -72,14 +76,14 @@ public final class Resumption {
 
   public ExitCode run() throws IOException, InterruptedException {
     var plans = new InterruptedPlans(manager);
-    List<String> lost = List.of();
     if (!plans.unfinished().isEmpty()) {
       try (Store.Held _ = turn()) {
-        lost = plans.endUnfinished();
+        lost.addAll(plans.endUnfinished());
       }
     }
     try {
-      return ExitCode.of(List.of(resume(), lost.isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE));
+      ExitCode exit = resume();
+      return ExitCode.of(List.of(exit, lost.isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE));
     } finally {
       lost.forEach(client::warn);
     }
@@ -211,6 +215,7 @@ public final class Resumption {
     owed.run().requireIntact();
     OpenRequest begun = owed.open();
     owed.omissions().stream().filter(warned::add).forEach(one -> client.warn("warning: " + one));
+    lost.addAll(owed.failedUpdates());
     Request rest = owed.rest();
     Request sets = owed.sets();
     SortedSet<Integer> stopped = owed.starts();
@@ -236,6 +241,13 @@ public final class Resumption {
         waits = applied.onlyWaits();
         exit = waits ? ExitCode.DONE : applied.exit();
         outcome = applied.outcome();
+      }
+      if (outcome != null
+          && (rest instanceof Request.UpdateContainers || rest instanceof Request.UpdateVms)) {
+        outcome
+            .prepared()
+            .leftOut()
+            .forEach((vmid, why) -> lost.add("Guest " + vmid + " is left out: " + why + "."));
       }
       List<Finished> finished = List.of();
       if (outcome != null && outcome.accepted()) {

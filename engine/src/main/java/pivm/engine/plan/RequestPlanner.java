@@ -134,9 +134,9 @@ public final class RequestPlanner {
                       answers.with(update.vmids())));
       case Request.Undo undo -> recovery().undo(undo, answers);
       case Request.UpdateContainers update ->
-          updates(answers).guests(update, GuestType.LXC, update.vmids());
+          updates(answers).guests(update, GuestType.LXC, update.vmids(), update.ended());
       case Request.UpdateVms update ->
-          updates(answers).guests(update, GuestType.QEMU, update.vmids());
+          updates(answers).guests(update, GuestType.QEMU, update.vmids(), update.ended());
       case Request.UpdateHosts update -> updates(answers).hosts(update);
       case Request.UpdateAll update -> updates(answers).all(update);
       case Request.ShutDownCluster down ->

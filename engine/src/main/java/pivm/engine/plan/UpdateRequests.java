@@ -24,6 +24,7 @@ import pivm.engine.procedures.guestupdate.ContainerPatching;
 import pivm.engine.procedures.guestupdate.PatchScope;
 import pivm.engine.procedures.hostupdate.HostUpdate;
 import pivm.engine.rails.Actor;
+import pivm.engine.request.EndedUpdates;
 import pivm.engine.request.Request;
 import pivm.proxmox.GuestType;
 
@@ -35,9 +36,11 @@ record UpdateRequests(
     Pipeline pipeline,
     PlanApprovals answers) {
 
-  PreparedPlan guests(Request request, GuestType type, SortedSet<Integer> named)
+  PreparedPlan guests(
+      Request request, GuestType type, SortedSet<Integer> named, @Nullable EndedUpdates ended)
       throws InterruptedException {
-    return guests(request, PatchScope.of(type, named, byTimer()), null);
+    PatchScope scope = PatchScope.of(type, named, byTimer());
+    return guests(request, ended == null ? scope : scope.after(ended.results()), null);
   }
 
   PreparedPlan hosts(Request.UpdateHosts request) throws InterruptedException {

@@ -1,5 +1,6 @@
 package pivm.simulator.inside;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -29,8 +30,7 @@ final class GuestScripts {
    */
   @Nullable IntSupplier of(String name, String text, List<String> words) {
     return switch (name) {
-      case "pivm-patch" ->
-          () -> polls(words) ? GuestProcess.WAITS : upgrade().run(words, process::out);
+      case "pivm-patch" -> () -> polls(words) ? GuestProcess.WAITS : upgrade(words);
       case "pivm-setup" -> () -> polls(words) ? GuestProcess.WAITS : setup().run(words);
       case "pivm-seal" -> () -> print(setup().seal() + "\n");
       case "pivm-inside" -> () -> print(inside(words) + "\n");
@@ -59,6 +59,16 @@ final class GuestScripts {
 
   private UpgradeScript upgrade() {
     return new UpgradeScript(process.cluster(), system, guest.startedMillis());
+  }
+
+  private int upgrade(List<String> words) {
+    if (words.getFirst().equals("begin") && system.trouble() == ContainerSystem.Trouble.FULL_DISK) {
+      process.err(
+          "mkdir: cannot create directory '/var/lib/pivm-patch': No space left on device\n"
+              .getBytes(StandardCharsets.UTF_8));
+      return 1;
+    }
+    return upgrade().run(words, process::out);
   }
 
   private SetupScript setup() {

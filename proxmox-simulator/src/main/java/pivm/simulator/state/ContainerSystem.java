@@ -28,6 +28,8 @@ public final class ContainerSystem {
     NO_NETWORK,
     NO_DNS,
     NO_SPACE,
+    /** Not even the files of an upgrade can be written. */
+    FULL_DISK,
     /** Another process permanently holds the package manager's lock. */
     LOCKED,
     /** The package manager was interrupted and can't be repaired. */
@@ -72,7 +74,11 @@ public final class ContainerSystem {
    * @param before the packages at its start
    */
   public record Upgrade(
-      String name, long beganMillis, Duration takes, SortedMap<String, String> before) {}
+      String name,
+      long beganMillis,
+      Duration takes,
+      SortedMap<String, String> before,
+      List<String> services) {}
 
   /**
    * The first-boot set-up of a system.
@@ -297,7 +303,8 @@ public final class ContainerSystem {
   public void begin(String upgradeName, long nowMillis, Duration takes) {
     begun++;
     fetched = newer();
-    upgrade = new Upgrade(upgradeName, nowMillis, takes, new TreeMap<>(packages));
+    upgrade =
+        new Upgrade(upgradeName, nowMillis, takes, new TreeMap<>(packages), List.copyOf(services));
   }
 
   /** The reason why a restart is recommended; null if no restart is recommended. */

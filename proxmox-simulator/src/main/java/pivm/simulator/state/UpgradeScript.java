@@ -33,6 +33,7 @@ public record UpgradeScript(Cluster cluster, ContainerSystem system, long starte
                   + (words.contains("pending") ? "pending " + system.newer().size() + "\n" : ""));
       case "begin" -> begin(words.get(1), words.size() > 8 ? words.get(8) : "", out);
       case "poll" -> poll(words.get(1), out);
+      case "lost" -> {}
       case "restart" -> out.accept(system.restart() == null ? "" : system.restart() + "\n");
       case "services" -> system.services().forEach(name -> out.accept(name + "\n"));
       case "health" -> {
@@ -145,7 +146,7 @@ public record UpgradeScript(Cluster cluster, ContainerSystem system, long starte
       text.append("= reboot ").append(system.restart()).append('\n');
     }
     if (system.trouble() == ContainerSystem.Trouble.LOSES_SERVICE) {
-      text.append("= down ssh\n");
+      text.append(upgrade.services().contains("ssh") ? "= down ssh\n" : "= still-down ssh\n");
     }
     if (system.trouble() == ContainerSystem.Trouble.STOPS_DOCKER_CONTAINER) {
       text.append("= down docker:wiki:manual\n= service docker:wiki:manual\n");
@@ -175,7 +176,7 @@ public record UpgradeScript(Cluster cluster, ContainerSystem system, long starte
       return "= outcome unhealthy\n= message its health check fails already: not well\n";
     }
     return switch (system.trouble()) {
-      case NONE, LOSES_SERVICE, STOPS_DOCKER_CONTAINER, REMOVES, HANGS -> null;
+      case NONE, LOSES_SERVICE, STOPS_DOCKER_CONTAINER, REMOVES, HANGS, FULL_DISK -> null;
       case NO_NETWORK -> "= outcome no-network\n= message it has no default route, so no network\n";
       case NO_DNS -> "= outcome no-dns\n= message names can't be resolved in it\n";
       case NO_SPACE -> "= outcome no-space\n= message its disk is full\n";

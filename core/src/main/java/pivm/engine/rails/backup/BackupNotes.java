@@ -32,7 +32,7 @@ public record BackupNotes(String guest, String config, CopyPurpose purpose) {
 
   public String text() {
     return MARK
-        + (purpose == CopyPurpose.UPDATE ? " of" : ",")
+        + (purpose.isUpdate() ? " of" : ",")
         + " guest "
         + guest
         + ", config "

@@ -86,11 +86,7 @@ final class OlderBackups {
                 + one.id()
                 + " loses its protection, because its storage allows no more protected backups";
       } else {
-        kept =
-            "; the backup from "
-                + one.moment()
-                + " stays until "
-                + WayBack.time(one.keptUntil(request));
+        kept = "; the backup from " + one.moment() + " " + copies.staysUntil(one, request);
       }
     }
     return unprotected

@@ -14,6 +14,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.rails.CopyPurpose;
+import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.restore.UsableBackups;
 
@@ -96,6 +97,26 @@ public record SafetyCopies(List<SafetyCopy> all, String newestBackup) {
     return only(SafetyCopy::precedesUpdate).latest();
   }
 
+  /**
+   * Returns the copy from before the first of the updates that have failed since the last good one;
+   * null if there is none. The later copies may all be of a broken guest.
+   */
+  public @Nullable SafetyCopy beforeFailedUpdates() {
+    return all.stream()
+        .filter(SafetyCopy::precedesUpdate)
+        .takeWhile(one -> one.purpose() == CopyPurpose.FAILED_UPDATE)
+        .reduce((_, earlier) -> earlier)
+        .orElse(null);
+  }
+
+  /** Says how long a copy stays that a new one doesn't replace. */
+  String staysUntil(SafetyCopy copy, ReviewRequest request) {
+    return "stays until "
+        + (copy.equals(beforeFailedUpdates())
+            ? "an update has succeeded"
+            : WayBack.time(copy.keptUntil(request)));
+  }
+
   /** Returns the copies after this one that were followed by a change, oldest first. */
   public List<SafetyCopy> changesAfter(SafetyCopy copy) {
     return all.subList(0, all.indexOf(copy)).reversed().stream()
@@ -108,7 +129,7 @@ public record SafetyCopies(List<SafetyCopy> all, String newestBackup) {
     SafetyCopy copy = named(id);
     return copy != null
         && Stream.concat(Stream.of(copy), changesAfter(copy).stream())
-            .anyMatch(one -> one.purpose() == CopyPurpose.UPDATE);
+            .anyMatch(one -> one.purpose().isUpdate());
   }
 
   /**
@@ -144,7 +165,10 @@ public record SafetyCopies(List<SafetyCopy> all, String newestBackup) {
    * hold a disk that was deleted, and whatever prevents a snapshot may prevent deleting one.
    */
   List<SafetyCopy> replacedBy(SafetyCopy.Form form, Duration probation, Instant now) {
-    return only(one -> one.form() == form && one.keptUntil(probation, now) == null).all;
+    SafetyCopy lastGood = probation.isPositive() ? beforeFailedUpdates() : null;
+    return only(one ->
+            one.form() == form && !one.equals(lastGood) && one.keptUntil(probation, now) == null)
+        .all;
   }
 
   /** Returns the copies from before a time. A guest's newest backup never expires. */

@@ -132,12 +132,7 @@ final class SnapshotSteps {
       } else if (replaced.contains(one)) {
         obsolete.add(Objects.requireNonNull(SnapshotTree.named(one.id(), all)));
       } else {
-        remarks.add(
-            one.id()
-                + ", from "
-                + one.moment()
-                + ", stays until "
-                + WayBack.time(one.keptUntil(request)));
+        remarks.add(one.id() + ", from " + one.moment() + ", " + copies.staysUntil(one, request));
       }
     }
     String job = SnapshotReplication.awaited(guest, request.inventory());

@@ -26,6 +26,8 @@ class SafetyCopiesTest {
           CopyPurpose.CHANGE,
           'u',
           CopyPurpose.UPDATE,
+          'f',
+          CopyPurpose.FAILED_UPDATE,
           'e',
           CopyPurpose.EMPTY_UPDATE,
           '?',
@@ -72,6 +74,8 @@ class SafetyCopiesTest {
           ?3,       ?3, ?3, -,     -,  -,  -
           u3 u0!,   u3, u3, u0!,   -,  -,  -
           u7,       u7, u7, u7,    -,  -,  -
+          f9 f8 e1, f8, f8, e1 f8, f8 f9, -, -
+          f9 u2,    u2, u2, f9,    f9, -,  -
           """)
   void bothFormsFollowTheSameRules(
       String words,
@@ -120,7 +124,7 @@ class SafetyCopiesTest {
     for (CopyPurpose purpose : CopyPurpose.values()) {
       String text = notes.with(purpose).text();
       assertThat(BackupNotes.parse(text)).isEqualTo(notes.with(purpose));
-      assertThat(text.startsWith(released)).isEqualTo(purpose != CopyPurpose.UPDATE);
+      assertThat(text.startsWith(released)).isEqualTo(!purpose.isUpdate());
     }
   }
 }

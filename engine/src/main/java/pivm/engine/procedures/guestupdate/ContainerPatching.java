@@ -304,7 +304,9 @@ public final class ContainerPatching {
           Integer.toString(result.list("packages").size()),
           result.has("security") ? Integer.toString(result.list("security").size()) : "?",
           result.has("reboot") ? "needed" : result.has("restarted") ? "done" : "",
-          String.join(" ", result.list("down").stream().map(Json::asText).toList()),
+          Stream.concat(result.list("down").stream(), result.list("stillDown").stream())
+              .map(Json::asText)
+              .collect(Collectors.joining(" ")),
           entry.flag("good")
               ? result.text("outcome", "") + (result.has("command") ? ", command ran" : "")
               : entry.text("summary", ""));

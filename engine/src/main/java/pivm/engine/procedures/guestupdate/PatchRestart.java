@@ -3,6 +3,7 @@ package pivm.engine.procedures.guestupdate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.Step;
@@ -56,6 +57,9 @@ final class PatchRestart {
     String healthFailure = null;
     try {
       after = result.afterRestart(failedServices(result.services()));
+      if (!after.down().isEmpty()) {
+        guest.ask(Stream.concat(Stream.of("lost"), after.down().stream()).toArray(String[]::new));
+      }
       healthFailure = healthProblem();
     } catch (GuestSession.NoResponseException silent) {
       healthFailure = "it has not responded since its restart: " + silent.getMessage();
@@ -63,13 +67,20 @@ final class PatchRestart {
     if (healthFailure != null) {
       after = after.with(Outcome.UNHEALTHY, healthFailure);
     }
+    var copy = new UpdateCopy(context, guest, run.start(), since);
+    if (!after.good()) {
+      copy.note(after);
+    }
+    String next = "";
     if (after.rollbackMayHelp() && reboot.terms().rollback()) {
       String rollbackMessage = new PatchUndo(context, guest, run.start(), since).run(true);
       after = after.with(Outcome.UNHEALTHY, after.message() + "; " + rollbackMessage);
+    } else {
+      next = copy.next(after);
     }
     run.keep(after, guest, since, context);
     String done = due ? "restarted for " + result.reboot() : "it has restarted in the meantime";
-    return after.good() ? WorkEnd.done(done) : WorkEnd.failed(done + "; " + after.summary());
+    return after.good() ? WorkEnd.done(done) : WorkEnd.failed(done + "; " + after.summary() + next);
   }
 
   /**

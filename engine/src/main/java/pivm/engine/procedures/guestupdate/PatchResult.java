@@ -26,6 +26,7 @@ import pivm.proxmox.json.Json;
  * @param services services that ran before the upgrade, and Docker's containers as {@code
  *     docker:NAME}, followed by {@code :manual} if they have no restart policy
  * @param down services that were running before the upgrade but have stopped since
+ * @param stillDown services that an earlier update has left down, and that are still meant to run
  * @param command the entry's update command, if it was started
  * @param message a sentence without the final full stop
  */
@@ -44,6 +45,7 @@ public record PatchResult(
     @Nullable String restarted,
     List<String> services,
     List<String> down,
+    List<String> stillDown,
     @Nullable String command) {
 
   private static final String DEAD = "deadSources";
@@ -59,6 +61,7 @@ public record PatchResult(
     security = security == null ? null : List.copyOf(security);
     services = List.copyOf(services);
     down = List.copyOf(down);
+    stillDown = List.copyOf(stillDown);
   }
 
   /**
@@ -101,12 +104,17 @@ public record PatchResult(
 
   /** True if the upgrade succeeded and all services are running. */
   public boolean good() {
-    return isInstalled() && down.isEmpty();
+    return isInstalled() && down.isEmpty() && stillDown.isEmpty();
   }
 
   /** True if it failed, unless only containers are down that a rollback wouldn't start either. */
   boolean rollbackMayHelp() {
     return !isInstalled() || !down.stream().allMatch(PatchResult::isStartedByHand);
+  }
+
+  /** True if it has failed after a change that a rollback would take back. */
+  boolean needsRollback() {
+    return rollbackMayHelp() && touched();
   }
 
   private boolean isInstalled() {
@@ -140,6 +148,11 @@ public record PatchResult(
     return parse(List.of()).with(Outcome.FAILED, message);
   }
 
+  /** Returns the result of an upgrade that had no room to begin. */
+  static PatchResult noSpace(String message) {
+    return failed(message).with(Outcome.NO_SPACE, message);
+  }
+
   /** Returns the preliminary result of a restart that completes an earlier upgrade. */
   static PatchResult restarting(String reason, List<String> services) {
     var known = new Parser();
@@ -151,13 +164,13 @@ public record PatchResult(
   PatchResult with(Outcome other, String words) {
     return new PatchResult(
         other, words, system, manager, before, after, packages, kept, dead, security, reboot,
-        restarted, services, down, command);
+        restarted, services, down, stillDown, command);
   }
 
   PatchResult afterRestart(List<String> missing) {
     return new PatchResult(
         outcome, message, system, manager, before, after, packages, kept, dead, security, null,
-        reboot, services, missing, command);
+        reboot, services, missing, stillDown, command);
   }
 
   /** Parses the lines of a result. */
@@ -183,6 +196,7 @@ public record PatchResult(
     private @Nullable String command;
     private final List<String> services = new ArrayList<>();
     private final List<String> down = new ArrayList<>();
+    private final List<String> stillDown = new ArrayList<>();
 
     void line(String line) {
       int space = line.indexOf(' ');
@@ -204,6 +218,7 @@ public record PatchResult(
         case "command" -> command = rest;
         case "service" -> services.add(rest);
         case "down" -> down.addAll(List.of(rest.split(" +")));
+        case "still-down" -> stillDown.addAll(List.of(rest.split(" +")));
         default -> {}
       }
     }
@@ -238,6 +253,7 @@ public record PatchResult(
           null,
           services,
           down,
+          stillDown,
           command);
     }
   }
@@ -294,6 +310,12 @@ public record PatchResult(
     if (!down.isEmpty()) {
       parts.add("down since: " + String.join(", ", down));
     }
+    if (!stillDown.isEmpty()) {
+      parts.add(
+          "still down since an earlier update: "
+              + String.join(", ", stillDown)
+              + " (updates count as failed until that runs again or is removed)");
+    }
     if (down.stream().anyMatch(PatchResult::isStartedByHand)) {
       parts.add(
           "Docker doesn't restart those marked manual, so start them, and give them the restart policy unless-stopped");
@@ -304,6 +326,7 @@ public record PatchResult(
   /** The result as JSON. */
   public Json.Obj form() {
     Json.Obj form = CODEC.write(this);
+    form = stillDown.isEmpty() ? form.without("stillDown") : form;
     return dead.isEmpty() ? form.without(DEAD) : form;
   }
 }

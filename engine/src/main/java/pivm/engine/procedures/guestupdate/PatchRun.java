@@ -84,11 +84,15 @@ final class PatchRun {
     }
   }
 
-  static WorkEnd end(PatchResult result) {
+  /**
+   * @param next what a failure's message ends with
+   */
+  static WorkEnd end(PatchResult result, String next) {
     return switch (result.outcome()) {
       case UNSUPPORTED, REFUSED -> WorkEnd.refused(result.summary());
       case LOCKED -> WorkEnd.skipped(result.summary() + "; run again later");
-      default -> result.good() ? WorkEnd.done(result.summary()) : WorkEnd.failed(result.summary());
+      default ->
+          result.good() ? WorkEnd.done(result.summary()) : WorkEnd.failed(result.summary() + next);
     };
   }
 }

@@ -54,6 +54,11 @@ public record PatchScope(
     return new PatchScope(Set.of(type), named, spare, Stage.ALONE, new TreeMap<>(), false);
   }
 
+  /** Returns the scope that finishes a run with these {@link #earlier} results. */
+  public PatchScope after(SortedMap<Integer, Boolean> results) {
+    return new PatchScope(types, named, spare, stage, results, allVms);
+  }
+
   /** Returns the selected guests, including those to be skipped. */
   List<ObservedGuest> selectedGuests(ContainerUpdates manifest, Inventory inventory) {
     return inventory.guests().values().stream()

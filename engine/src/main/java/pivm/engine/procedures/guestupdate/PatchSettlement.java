@@ -71,10 +71,10 @@ final class PatchSettlement {
   }
 
   private CallSettlement ended(PatchResult result) {
-    new UpdateCopy(context, guest, cutOff.runBegan(), cutOff.begun()).note(result);
     if (!result.good()) {
       return failed(result);
     }
+    copy().note(result);
     keep(result);
     return new CallSettlement.Done(result.summary(), guest.log());
   }
@@ -88,15 +88,19 @@ final class PatchSettlement {
    * Handles a failed upgrade, including the rollback, just as if the run hadn't been interrupted.
    */
   private CallSettlement failed(PatchResult result) {
-    return recordFailure(
-        upgrade.terms().rollback() && result.rollbackMayHelp() && result.touched()
-            ? afterRollback(result)
-            : result);
+    copy().note(result);
+    return upgrade.terms().rollback() && result.needsRollback()
+        ? recordFailure(afterRollback(result), "")
+        : recordFailure(result, copy().next(result));
   }
 
-  private CallSettlement recordFailure(PatchResult result) {
+  private UpdateCopy copy() {
+    return new UpdateCopy(context, guest, cutOff.runBegan(), cutOff.begun());
+  }
+
+  private CallSettlement recordFailure(PatchResult result, String next) {
     keep(result);
-    return new CallSettlement.Failed(result.summary(), result.outcome().word(), guest.log());
+    return new CallSettlement.Failed(result.summary() + next, result.outcome().word(), guest.log());
   }
 
   /** After a long time, a rollback would also discard changes unrelated to the upgrade. */
@@ -122,7 +126,7 @@ final class PatchSettlement {
     CallSettlement settled =
         begun == null
             ? failed(result)
-            : recordFailure(PatchUndo.withRollback(result, undo.ended(context.follow(begun))));
+            : recordFailure(PatchUndo.withRollback(result, undo.ended(context.follow(begun))), "");
     if (cutOff.marks().contains(PatchUndo.STOPPING) && !upgrade.starts()) {
       guest.start();
     }

@@ -57,6 +57,8 @@ final class PatchUpgrade {
                 "another upgrade (" + busy + ") is running in this guest; try again later"));
       }
       result = followed(id, deadline());
+    } catch (GuestSession.DiskFullException full) {
+      result = PatchResult.noSpace(String.valueOf(full.getMessage()));
     } catch (GuestSession.NoResponseException silent) {
       result = interrupted(silent);
       if (result == null) {
@@ -64,10 +66,12 @@ final class PatchUpgrade {
             silent.getMessage() + "; its upgrade may still be running: check with `pivm resume`");
       }
     }
-    new UpdateCopy(context, guest, run.start(), since).note(result);
+    var copy = new UpdateCopy(context, guest, run.start(), since);
+    copy.note(result);
+    String next = upgrade.terms().rollback() && result.needsRollback() ? "" : copy.next(result);
     result = rolledBack(result);
     run.keep(result, guest, since, context);
-    return stopIfStarted(PatchRun.end(result));
+    return stopIfStarted(PatchRun.end(result, next));
   }
 
   private Instant deadline() {
@@ -104,8 +108,7 @@ final class PatchUpgrade {
   }
 
   private PatchResult rolledBack(PatchResult result) {
-    boolean may = upgrade.terms().rollback() && result.rollbackMayHelp() && result.touched();
-    if (!may) {
+    if (!upgrade.terms().rollback() || !result.needsRollback()) {
       return result;
     }
     String rollbackMessage =

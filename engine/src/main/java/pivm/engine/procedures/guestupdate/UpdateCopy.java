@@ -2,8 +2,15 @@ package pivm.engine.procedures.guestupdate;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.observe.Observer;
 import pivm.engine.observe.SnapshotList;
 import pivm.engine.rails.CopyPurpose;
 import pivm.engine.rails.backup.BackupNotes;
@@ -45,11 +52,14 @@ record UpdateCopy(WorkContext context, GuestSession guest, Instant runBegan, Ins
 
   /**
    * Notes in the copy if no package was changed, so that a rollback passes over it and the next
-   * change replaces it.
+   * change replaces it; or if the update has failed, so that the copy stays.
    */
   void note(PatchResult result) {
     try {
-      ApiCall relabel = result.changedNothing() ? asEmpty() : null;
+      ApiCall relabel =
+          result.changedNothing()
+              ? labelled(CopyPurpose.EMPTY_UPDATE)
+              : result.good() ? null : labelled(CopyPurpose.FAILED_UPDATE);
       if (relabel != null) {
         context.proxmox().call(relabel);
       }
@@ -58,20 +68,64 @@ record UpdateCopy(WorkContext context, GuestSession guest, Instant runBegan, Ins
     }
   }
 
-  private @Nullable ApiCall asEmpty() {
+  /** Returns the commands that end the message of a failure. Call {@link #note} first. */
+  String next(PatchResult result) {
+    int vmid = guest.vmid();
+    if (result.outcome() == PatchResult.Outcome.NO_SPACE) {
+      return "; free some space or enlarge the disk, then run: pivm update "
+          + PatchOperation.kind(guest.type()).word()
+          + " "
+          + vmid;
+    }
+    if (result.good() || (result.changedNothing() && result.stillDown().isEmpty())) {
+      return "";
+    }
+    SafetyCopies copies;
+    try {
+      copies = copies();
+    } catch (ProxmoxException unread) {
+      return "; its safety copies can't be read; to look for a way back: pivm rollback " + vmid;
+    }
+    SafetyCopy latest = copies.wayBack();
+    boolean own =
+        latest != null
+            && !result.changedNothing()
+            && (context.backupOf(vmid) != null
+                || isFromThisRun(latest)
+                || result.outcome() == PatchResult.Outcome.RESTARTED);
+    SafetyCopy first = copies.beforeFailedUpdates();
+    return (own ? "; to go back: pivm rollback " + vmid : "")
+        + (first == null || (own && first.equals(latest))
+            ? ""
+            : "; to go back to %s: pivm rollback %d --to %s"
+                .formatted(first.moment(), vmid, first.id()));
+  }
+
+  private SafetyCopies copies() {
+    var vmids = new TreeSet<>(Set.of(guest.vmid()));
+    Observer observer = context.observer();
+    Inventory seen = observer.details(observer.observe(vmids), PlanningNeeds.snapshotsOf(vmids));
+    if (context.backupOf(guest.vmid()) != null) {
+      seen =
+          observer.details(
+              seen, PlanningNeeds.backupsOn(List.of(guest.node()), seen).ofGuests(vmids));
+    }
+    return SafetyCopies.of(guest.vmid(), seen);
+  }
+
+  private @Nullable ApiCall labelled(CopyPurpose purpose) {
     CreatedBackup created = context.backupOf(guest.vmid());
     if (created != null && created.operation() instanceof Operation.Backup backup) {
       BackupNotes notes = BackupNotes.parse(backup.notes());
       String content = "/nodes/" + guest.node() + "/storage/" + backup.storage() + "/content/";
       return notes == null || created.named() == null
           ? null
-          : ApiCall.put(content + created.named())
-              .with("notes", notes.with(CopyPurpose.EMPTY_UPDATE).text());
+          : ApiCall.put(content + created.named()).with("notes", notes.with(purpose).text());
     }
     SafetyCopy snapshot = latestSnapshot();
     return snapshot == null || !isFromThisRun(snapshot)
         ? null
         : ApiCall.put(guest.path() + "/snapshot/" + snapshot.id() + "/config")
-            .with("description", snapshot.label().with(CopyPurpose.EMPTY_UPDATE).description());
+            .with("description", snapshot.label().with(purpose).description());
   }
 }

@@ -17,6 +17,7 @@ import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.GuestCommand;
 import pivm.engine.rails.move.StayingGuests;
+import pivm.engine.request.EndedUpdates;
 import pivm.engine.request.Request;
 import pivm.engine.request.ShutdownOptions;
 import pivm.engine.testing.StoredText;
@@ -62,6 +63,7 @@ class RequestFormTest {
           new Request.Undo("run-1", GUESTS),
           new Request.UpdateContainers(GUESTS),
           new Request.UpdateVms(GUESTS),
+          new Request.UpdateVms(GUESTS, new EndedUpdates(GUESTS, GUESTS)),
           new Request.UpdateAll(true, null, null),
           new Request.ShutDownCluster(new ShutdownOptions(60, true)),
           new Request.StartCluster(false),

@@ -159,6 +159,19 @@ class PatchingTest {
   }
 
   @Test
+  void aFullDiskFailsAtOnceAndIsAmongTheResults() throws InterruptedException {
+    var world = new PatchingWorld(folder, 202);
+    world.system(202, system -> system.trouble(ContainerSystem.Trouble.FULL_DISK));
+    StepResult upgrade = step(world.patch("{}"), "202/upgrade");
+    assertThat(upgrade.status()).isEqualTo(StepStatus.FAILED);
+    assertThat(upgrade.took().toSeconds()).isLessThan(5);
+    assertThat(upgrade.message())
+        .contains("its disk is full", "nothing was started", "pivm update containers 202")
+        .doesNotContain("rollback");
+    assertThat(world.last().getFirst().text("summary", "")).contains("its disk is full");
+  }
+
+  @Test
   void aLockedPackageManagerIsLeftForLater() throws InterruptedException {
     var world = new PatchingWorld(folder, 202);
     world.system(202, system -> system.trouble(ContainerSystem.Trouble.LOCKED));

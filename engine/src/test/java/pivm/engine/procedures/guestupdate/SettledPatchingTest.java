@@ -5,15 +5,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.memory.Duty;
+import pivm.engine.memory.OpenRequest;
+import pivm.engine.memory.Owed;
+import pivm.engine.memory.Run;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.result.PlanningResult;
+import pivm.engine.request.EndedUpdates;
+import pivm.engine.request.Request;
 import pivm.engine.run.RunResumer;
+import pivm.engine.run.history.History;
 import pivm.engine.run.lock.ClusterLock;
 import pivm.engine.run.progress.RunResult;
 import pivm.proxmox.ApiCall;
@@ -101,6 +112,26 @@ class SettledPatchingTest {
     world.system(201, system -> assertThat(system.begun()).isEqualTo(1));
     assertThat(world.last().getFirst().text("summary", "")).isEqualTo("restarted for libc6");
     assertThat(world.plan("{\"reboot\": \"if-required\"}").plan().steps()).isEmpty();
+  }
+
+  @Test
+  void aResumeOnlyRestartsAGuestWhoseUpgradeHasEnded() throws InterruptedException {
+    String manifest = "{\"reboot\": \"if-required\"}";
+    var world = new PatchingWorld(folder, 201);
+    killed(world, manifest);
+    world.settle();
+    var guests = new TreeSet<>(List.of(201));
+    var open =
+        new OpenRequest(
+            "plan",
+            Instant.EPOCH,
+            Instant.MAX,
+            new Request.UpdateContainers(guests),
+            OpenRequest.Folder.ANY,
+            List.of(new Duty.Changes(List.of(Address.guest(201)), null, Map.of())));
+    Run run = new History(world.context().store()).before(null).findFirst().orElseThrow();
+    assertThat(new Owed(open, run).rest())
+        .isEqualTo(new Request.UpdateContainers(guests, new EndedUpdates(guests, new TreeSet<>())));
   }
 
   @Test

@@ -178,6 +178,8 @@ public final class SetupWorker implements OperationWorker {
       due.begun(setup.vmid());
       String failure = SetupEnd.failure(guest.follow(id, began.plus(LONGEST)), id, setup);
       return failure == null ? WorkEnd.done(SetupEnd.done(setup)) : WorkEnd.failed(failure);
+    } catch (GuestSession.DiskFullException full) {
+      return WorkEnd.failed(full.getMessage() + "; free some space" + SetupEnd.again(setup));
     } catch (GuestSession.NoResponseException silent) {
       if (guest.running()) {
         return WorkEnd.unsettled(

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.AppUpdate;
 import pivm.engine.model.operation.Operation;
@@ -41,6 +42,8 @@ public final class GuestSession {
 
   private static final Duration BETWEEN_WAITS = Duration.ofSeconds(1);
 
+  private static final Pattern FULL = Pattern.compile("(?i)no space left|quota exceeded");
+
   private final GuestScript script;
   private final GuestShell shell;
   private final WorkContext context;
@@ -62,11 +65,20 @@ public final class GuestSession {
   }
 
   /** Thrown if neither the guest nor its node responds, so that the state is not known. */
-  public static final class NoResponseException extends Exception {
+  public static sealed class NoResponseException extends Exception {
     private static final long serialVersionUID = 1L;
 
     NoResponseException(String message) {
       super(message);
+    }
+  }
+
+  /** Thrown instead of further attempts if work can't begin, because the guest's disk is full. */
+  public static final class DiskFullException extends NoResponseException {
+    private static final long serialVersionUID = 1L;
+
+    DiskFullException() {
+      super("its disk is full, so nothing was started");
     }
   }
 
@@ -119,6 +131,8 @@ public final class GuestSession {
   public String askWith(@Nullable String input, String... words)
       throws NoResponseException, InterruptedException {
     String[] output = {""};
+    // After an attempt whose answer was lost, the work may be running.
+    boolean[] unbegun = {words[0].equals("begin")};
     String silence =
         context.await(
             Wait.upTo(SILENCE).every(PAUSE),
@@ -134,6 +148,10 @@ public final class GuestSession {
                 return null;
               } catch (IOException failed) {
                 String reason = String.valueOf(failed.getMessage());
+                if (unbegun[0] && FULL.matcher(reason).find()) {
+                  throw new DiskFullException();
+                }
+                unbegun[0] &= failed instanceof GuestShell.Unavailable;
                 if (!running()) {
                   throw new NoResponseException(
                       type.manifestName() + " " + vmid + " is no longer running (" + reason + ")");

@@ -14,6 +14,7 @@
 #   poll ID LINES [SECONDS]     how far it is: its state, its log from that line on, its result;
 #                               it waits so long for the end before it answers
 #   services                    the services and Docker containers that run
+#   lost SERVICE...             notes that an upgrade has left these down
 #   restart                     why it should be restarted; nothing when it should not
 #   health COMMAND              what a health check says
 #
@@ -181,14 +182,16 @@ begin() {
   shift
   mkdir -p "$home" || exit 1
   # Only one caller makes the folder, so that nothing is started twice.
-  if mkdir "$home/$id" 2>/dev/null; then
+  if said=$(mkdir "$home/$id" 2>&1); then
     take_turn
-    : >"$home/$id/log"
-    prepare "$@" || {
+    { true >"$home/$id/log" && prepare "$@"; } || {
       rm -rf "${home:?}/$id"
       exit 1
     }
     launch "$home/$id/patch.sh" "$id"
+  elif [ ! -d "$home/$id" ]; then
+    echo "$said" >&2
+    exit 1
   fi
   echo "begun $id"
 }

@@ -1,8 +1,17 @@
 
 # The upgrade itself.
 
+# Without room for its log and its result, nobody would learn how it has ended. Only writing tells:
+# df knows neither of quotas nor of root's reserve, and zeros may be compressed.
+room() {
+  said=$(dd if=/dev/urandom of="$home/$id/room" bs=65536 count=4 2>&1)
+  rm -f "$home/$id/room"
+  ! echo "$said" | grep -m 1 -iE 'no space left|quota exceeded' >&2
+}
+
 # WAIT HEALTH TEXT [MODE [SPACE [HELD [COMMAND SECONDS]]]]
 prepare() {
+  room || return 1
   printf '%s' "$1" >"$home/$id/wait"
   printf '%s' "$2" >"$home/$id/health"
   printf '%s' "${4:-upgrade}" >"$home/$id/mode"
@@ -100,6 +109,55 @@ down() {
   [ -z "$missing" ] || echo "down $missing"
 }
 
+# Adds what earlier upgrades of a guest have left down, and notes both for the next one.
+carry_over() {
+  [ "$mode" = upgrade ] || return 0
+  earlier=$(still_down | tr '\n' ' ')
+  [ -z "$earlier" ] || echo "still-down $earlier"
+  rm -f "$home/down"
+  # shellcheck disable=SC2086 # a list of names
+  lost $earlier $missing
+}
+
+# The note is in the guest, so that every machine finds it, and a rollback takes it back.
+lost() { for one in "$@"; do printf '%s\n' "${one%:manual}" >>"$home/down"; done; }
+
+# What earlier upgrades have left down, and nobody has started or removed since.
+still_down() {
+  sort -u "$home/down" 2>/dev/null | while read -r one; do
+    grep -qxF -e "$one" -e "$one:manual" "$dir/services.before" "$dir/services.after" ||
+      ! wanted "$one" </dev/null >/dev/null 2>&1 || printf '%s\n' "$one"
+  done
+}
+
+# Whether a service that doesn't run is meant to.
+wanted() (
+  case $1 in
+    docker:*)
+      # shellcheck disable=SC2030,SC2031 # only Docker needs it
+      PATH=$PATH:/snap/bin
+      limit=''
+      ! has timeout || limit='timeout 20'
+      # Asking would start a daemon that is off.
+      grep -qsx dockerd /proc/[0-9]*/comm && $limit docker container inspect "${1#docker:}"
+      ;;
+    *)
+      if [ -d /run/systemd/system ]; then
+        case $(systemctl is-active "$1.service") in
+          failed | activating) ;;
+          active) false ;;
+          *)
+            [ "$(systemctl is-enabled "$1.service")" = enabled ] &&
+              ! systemctl show -p TriggeredBy "$1.service" | grep -q '=.'
+            ;;
+        esac
+      else
+        ls /etc/runlevels/*/"$1" || [ -e "/run/service/$1" ]
+      fi
+      ;;
+  esac
+)
+
 healthy() {
   [ -n "$check" ] || return 0
   tries=0
@@ -150,6 +208,7 @@ run() {
   {
     reboot
     down
+    carry_over
     sed 's/^/service /' "$dir/services.before"
   } >>"$dir/result.new"
   [ -z "$failure" ] || finish failed "$failure"

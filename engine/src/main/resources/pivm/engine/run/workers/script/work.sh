@@ -70,6 +70,9 @@ failed() {
     [ -n "$said" ] || said=$(line 'lock')
     finish locked "another process has held the package manager's lock for $wait s: $said$(own stale)"
   elif said=$(line "$full") && [ -n "$said" ]; then
+    # Packages have changed, and there is no room to find out which.
+    [ "$1" != upgrade ] || [ -z "$(line '^(unpacking|setting up|dpkg: error processing) ')" ] ||
+      finish failed "its disk is full: $said"
     finish no-space "its disk is full: $said"
   elif said=$(line "$unresolved") && [ -n "$said" ]; then
     routed || finish no-network "it has no default route, so no network: $said"

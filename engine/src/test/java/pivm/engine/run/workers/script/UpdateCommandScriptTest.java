@@ -19,6 +19,10 @@ class UpdateCommandScriptTest {
 
   /** The file {@code services} stands for what runs. */
   private Process start(String name, String command, int seconds) throws IOException {
+    return start(name, "one", command, seconds);
+  }
+
+  private Process start(String name, String id, String command, int seconds) throws IOException {
     Path own = Files.createDirectories(folder.resolve(name));
     String text =
         GuestScript.upgradeText()
@@ -27,12 +31,13 @@ class UpdateCommandScriptTest {
             .replace("sleep 5", ":")
             .replace(
                 "\nverb=$1",
-                "\nmanager() { echo none; }\nnoted() { :; }\nservices() { cat %s/services 2>/dev/null; }\nverb=$1"
+                "\nmanager() { echo none; }\nnoted() { :; }\nservices() { cat %s/services 2>/dev/null; }\nwanted() { [ $1 != removed ]; }\nverb=$1"
                     .formatted(own));
-    String twice = "\"$0\" \"$@\" >/dev/null; \"$0\" \"$@\" >/dev/null; \"$0\" \"$1\" poll one 0";
+    String twice =
+        "\"$0\" \"$@\" >/dev/null; \"$0\" \"$@\" >/dev/null; \"$0\" \"$1\" poll \"$3\" 0";
     Path script = Files.writeString(own.resolve("script.sh"), text);
     var line = new ArrayList<>(List.of("sh", "-c", twice, "sh", script.toString()));
-    line.addAll(List.of("begin", "one", "1", "", text, "upgrade", "0", "", command, "" + seconds));
+    line.addAll(List.of("begin", id, "1", "", text, "upgrade", "0", "", command, "" + seconds));
     var builder = new ProcessBuilder(line).redirectErrorStream(true);
     builder.environment().put("PIVM_WAITS", "yes");
     return builder.start();
@@ -84,6 +89,20 @@ class UpdateCommandScriptTest {
         .isEqualTo("its update command waits for input, and was ended: Go on?");
     assertThat(result(terminal).summary()).startsWith("its update command waits for input");
     assertThat(result(closed).good()).isTrue();
+  }
+
+  @Test
+  void whatAnEarlierUpdateBrokeIsReportedUntilItRunsOrIsRemoved() throws IOException {
+    Files.createDirectories(folder.resolve("later"));
+    Files.writeString(folder.resolve("later/services"), "app\ncron\nremoved\n");
+    assertThat(result(start("later", "one", "echo cron >services", 60)).down())
+        .containsExactly("app", "removed");
+    PatchResult still = result(start("later", "two", "true", 60));
+    assertThat(still.good()).isFalse();
+    assertThat(still.summary()).contains("still down since an earlier update: app (");
+    assertThat(result(start("later", "three", "echo app >>services", 60)).good()).isTrue();
+    Files.writeString(folder.resolve("later/services"), "cron\n");
+    assertThat(result(start("later", "four", "true", 60)).good()).isTrue();
   }
 
   @Test
