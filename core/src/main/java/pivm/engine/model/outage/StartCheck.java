@@ -47,7 +47,12 @@ public record StartCheck(List<Finding> findings, @Nullable Instant dataFrom) {
    * @param reason {@code pve-2 has no bridge vmbr9}
    * @param remedy what the user can do; empty if a fact could not be read
    */
-  public record Finding(Answer answer, Cause cause, String key, String reason, String remedy) {}
+  public record Finding(Answer answer, Cause cause, String key, String reason, String remedy) {
+    /** True if a running guest has all that it needs, since it serves the storage itself. */
+    public boolean concernsOnlyStart() {
+      return remedy.equals(StartAttempt.MOVE_FILE);
+    }
+  }
 
   /**
    * Checks a guest whose disks stay where they are. On another node than its own, as after a node

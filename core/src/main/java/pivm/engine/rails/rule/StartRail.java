@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.VolumeName;
+import pivm.engine.model.manifest.FileRole;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.outage.GuestOutcome;
@@ -45,6 +46,7 @@ public final class StartRail implements RailRule {
       case Operation.Create _ when step.restoresLive() -> starting(step, before);
       case Operation.Configure change -> attaching(step, change.type(), change.set(), before);
       case Operation.Backup _ -> backingUp(step, before);
+      case Operation.RegenerateCloudInit _ -> writingCloudInit(step, before);
       default -> starting(step, before);
     };
   }
@@ -100,6 +102,22 @@ public final class StartRail implements RailRule {
             before
                 .blocked(Rail.PLAN, step, "can't get its " + one.key() + ": " + one.reason())
                 .advising("put the file there, or name another one"))
+        .toList();
+  }
+
+  /** Proxmox reads the files in {@code cicustom} whenever it writes the drive. */
+  private static List<Verdict> writingCloudInit(Step step, ProjectedCluster before) {
+    ObservedGuest guest = before.predicted(step.vmid());
+    if (guest == null) {
+      return List.of();
+    }
+    // The plan itself may provide the file.
+    return StartCheck.on(before.outcome(), guest, guest.node()).with(StartCheck.Answer.NO).stream()
+        .filter(one -> one.key().equals(FileRole.CLOUD_INIT_KEY) && !one.concernsOnlyStart())
+        .map(one ->
+            before
+                .blocked(Rail.PLAN, step, "can't get a new cloud-init drive: " + one.reason())
+                .advising(one.remedy()))
         .toList();
   }
 
