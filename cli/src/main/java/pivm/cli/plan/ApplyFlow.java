@@ -370,7 +370,7 @@ public final class ApplyFlow implements ApplyClient {
     if (!new Prompt(call).present()
         && planned.request().actor() instanceof Actor.Human
         && !planned.reviewed().openConfirmations().isEmpty()) {
-      PlanningResult backedUp = PlanPrinter.withBackups(planned);
+      PlanningResult backedUp = planned.withBackups();
       ReviewedPlan rest = backedUp.reviewed();
       // No id is given out for what its impossible backup would then block.
       if (rest.blocked() && rest.runnable().isEmpty() && rest.openConfirmations().isEmpty()) {

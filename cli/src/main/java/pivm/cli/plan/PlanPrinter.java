@@ -22,11 +22,9 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Coverage;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
-import pivm.engine.rails.Answer;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Verdict;
-import pivm.engine.rails.backup.BackupFirst;
 import pivm.engine.rails.review.PreflightText;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.rails.rule.RightsRail;
@@ -71,19 +69,10 @@ public final class PlanPrinter {
                 : PlanText.of(report, output.screen(), applied);
         output.text(text.isEmpty() ? NO_EFFECT + "\n" : text);
         if (call.parsed().has("--commands") && !report.steps().isEmpty()) {
-          output.text("\nEquivalent commands:\n" + NodeScript.of(withBackups(planned).report()));
+          output.text("\nEquivalent commands:\n" + NodeScript.of(planned.withBackups().report()));
         }
       }
     }
-  }
-
-  /** Returns the plan with the backups that it only gets with its approval. */
-  static PlanningResult withBackups(PlanningResult planned) {
-    return planned.answering(
-        planned.reviewed().openConfirmations().stream()
-            .filter(question -> BackupFirst.offer(question, planned.request()) != null)
-            .map(Answer::byId)
-            .toList());
   }
 
   /** Only {@code --markdown} is meant for comments, so {@code --output markdown} stays whole. */

@@ -80,10 +80,6 @@ record ReviewFacts(PipelineContext context) {
       request = request.with(draft -> draft.made = lastMade);
       reviewed = Rails.review(request);
     }
-    if (reviewed.notPermitted()) {
-      request = request.with(draft -> draft.owner = owner());
-      reviewed = Rails.review(request);
-    }
     SortedMap<Integer, Duration> times = BackupTimes.of(reviewed.plan(), context.proxmox());
     if (!times.isEmpty()) {
       request = request.with(draft -> draft.backupTimes = times);
@@ -94,14 +90,20 @@ record ReviewFacts(PipelineContext context) {
       request = request.withSecretMarks(marks);
       reviewed = Rails.review(request);
     }
-    return new PlanningResult(
-        desired,
-        inventory,
-        request,
-        reviewed,
-        withStopped(preflights, reviewed.plan(), inventory),
-        took,
-        Map.of());
+    var planned =
+        new PlanningResult(
+            desired,
+            inventory,
+            request,
+            reviewed,
+            withStopped(preflights, reviewed.plan(), inventory),
+            took,
+            Map.of());
+    if (!planned.lacksPrivileges()) {
+      return planned;
+    }
+    request = request.with(draft -> draft.owner = owner());
+    return planned.withReview(request, Rails.review(request));
   }
 
   Map<SecretReference, String> secretMarks(ReviewedPlan reviewed) {

@@ -17,6 +17,7 @@ import pivm.engine.rails.Answer;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.backup.BackupFirst;
 import pivm.engine.rails.consequence.ConnectionComparison;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
@@ -115,6 +116,26 @@ public record PlanningResult(
             .withActor(actor)
             .withGiven(Stream.concat(request.given().stream(), more.stream()).toList());
     return withReview(answered, Rails.review(answered));
+  }
+
+  /** Returns the plan with the backups that it only gets with its approval. */
+  public PlanningResult withBackups() {
+    return answering(offeringBackups());
+  }
+
+  /** True if privileges are missing, if only for a backup that an approval adds. */
+  public boolean lacksPrivileges() {
+    return reviewed.notPermitted()
+        || (!inventory.rights().everything()
+            && !offeringBackups().isEmpty()
+            && withBackups().reviewed().notPermitted());
+  }
+
+  private List<Answer> offeringBackups() {
+    return reviewed.openConfirmations().stream()
+        .filter(question -> BackupFirst.offer(question, request) != null)
+        .map(Answer::byId)
+        .toList();
   }
 
   /** True if all steps that would run are approved, so that no question remains unanswered. */
