@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 import pivm.cli.InProcess;
 import pivm.engine.ExitCode;
 import pivm.engine.manifests.SafeFile;
+import pivm.simulator.api.call.SimRequest;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.config.LxcLines;
 import pivm.simulator.state.Guest;
 
@@ -164,6 +166,41 @@ class RawLinesTest extends GuestFilesScene {
     }
     assertInSync();
     assertThat(said("undo")).contains("they keep root:1000:1 in /etc/subuid");
+  }
+
+  @Test
+  void anInterruptedCreationGetsItsIdMapLater() throws IOException {
+    createWithoutItsMap();
+    done("resume", "--yes");
+    assertThat(lines(210)).hasSize(3);
+    assertThat(guest(210, Guest::isRunning)).isTrue();
+    assertInSync();
+  }
+
+  @Test
+  void aContainerThatHasRunSinceGetsNoIdMap() throws IOException {
+    createWithoutItsMap();
+    for (String verb : List.of("start", "stop")) {
+      simulation
+          .cluster()
+          .complete(SimRequest.of("POST", "/nodes/pve-1/lxc/210/status/" + verb).root());
+    }
+    assertThat(said("resume", "--yes")).contains("lxc.idmap can't be added");
+    assertThat(lines(210)).isEmpty();
+  }
+
+  private void createWithoutItsMap() throws IOException {
+    container(
+        "'lxc': ['lxc.idmap: g 0 100000 65536', 'lxc.idmap: u 0 100000 1000', 'lxc.idmap: u 1000 1000 1']");
+    simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.path().endsWith("/lxc/210/config")
+                ? SimResponse.empty(500, "no answer")
+                : answer.apply(request));
+    assertThat(pivm("apply", "--yes").exit()).isNotEqualTo(ExitCode.DONE);
+    simulation.cluster().intercept((request, answer) -> answer.apply(request));
+    assertThat(lines(210)).isEmpty();
   }
 
   @Test

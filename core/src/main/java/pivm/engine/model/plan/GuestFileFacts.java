@@ -2,6 +2,7 @@ package pivm.engine.model.plan;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.HostingFacts;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -16,15 +17,23 @@ import pivm.proxmox.config.GuestConfig;
  * out of the inventory, whose configs are compared with later readings that lack them.
  *
  * @param snippets PIVM's snippets by name; a listing is missing if nobody asked for it
+ * @param unmapped the containers whose creation was interrupted before they got their {@code
+ *     lxc.idmap}, and that can still get it
  */
 public record GuestFileFacts(
     Map<Integer, Reading<List<String>>> rawLines,
-    Map<HostingFacts.Listing, Reading<Map<String, Copy>>> snippets) {
-  public static final GuestFileFacts NONE = new GuestFileFacts(Map.of(), Map.of());
+    Map<HostingFacts.Listing, Reading<Map<String, Copy>>> snippets,
+    Set<Integer> unmapped) {
+  public static final GuestFileFacts NONE = new GuestFileFacts(Map.of(), Map.of(), Set.of());
 
   public GuestFileFacts {
     rawLines = Map.copyOf(rawLines);
     snippets = Map.copyOf(snippets);
+    unmapped = Set.copyOf(unmapped);
+  }
+
+  public GuestFileFacts withUnmapped(Set<Integer> containers) {
+    return new GuestFileFacts(rawLines, snippets, containers);
   }
 
   /** What is known about a snippet on a node. */

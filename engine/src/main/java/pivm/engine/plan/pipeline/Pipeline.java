@@ -53,6 +53,7 @@ import pivm.engine.rails.consequence.ClusterConsequences;
 import pivm.engine.rails.move.MoveNotes;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
+import pivm.engine.run.history.History;
 import pivm.engine.run.workers.firstboot.DueSetups;
 import pivm.engine.run.workers.guestfile.GuestFileReading;
 import pivm.engine.run.workers.oci.ContainerImages;
@@ -259,9 +260,7 @@ public final class Pipeline {
             .with(matches)
             .with(scope.fields())
             .with(
-                scope.withGuests()
-                    ? files(observed.inventory()).of(desired.guests())
-                    : GuestFileFacts.NONE)
+                scope.withGuests() ? fileFacts(desired, observed.inventory()) : GuestFileFacts.NONE)
             .asking(restarts(desired, scope, input))
             .with(
                 scope.withGuests()
@@ -375,7 +374,7 @@ public final class Pipeline {
                   singleGuest,
                   inventory,
                   WithheldValues.asking(singleGuest.guests(), inventory, options)
-                      .with(files(inventory).of(singleGuest.guests()))
+                      .with(fileFacts(singleGuest, inventory))
                       .with(GuestMatches.own(singleGuest.guests())))
               .asked();
         },
@@ -451,6 +450,13 @@ public final class Pipeline {
 
   public GuestFileReading files(Inventory inventory) {
     return new GuestFileReading(context.proxmox(), context.observer(), context.shell(), inventory);
+  }
+
+  private GuestFileFacts fileFacts(DesiredState entries, Inventory inventory) {
+    GuestFileFacts read = files(inventory).of(entries.guests());
+    return read.withUnmapped(
+        new UnmappedContainers(inventory, context.proxmox(), new History(context.store()))
+            .among(entries, read));
   }
 
   /** Returns the options for a command that applies one guest's entry. */

@@ -3,10 +3,12 @@ package pivm.engine.kinds.guest.change;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.GuestDiff;
 import pivm.engine.kinds.guest.compare.KeyDifference;
+import pivm.engine.kinds.guest.compare.RawLineComparison;
 import pivm.engine.kinds.guest.compare.StepChain;
 import pivm.engine.kinds.guest.compare.WithheldValues;
 import pivm.engine.model.inventory.HaResource;
@@ -172,7 +174,16 @@ public final class GuestChangePlanner {
     boolean keepsValues = (running && !stops()) || observed.power() == PowerState.SUSPENDED;
     List<KeyDifference> found =
         new GuestDiff(desired, config, inventory, options.before(), keepsValues).differences();
-    return found.isEmpty() ? List.of() : found.stream().map(steps::checked).toList();
+    return found.isEmpty()
+        ? List.of()
+        : found.stream().map(this::withFirstMap).map(steps::checked).toList();
+  }
+
+  private KeyDifference withFirstMap(KeyDifference found) {
+    return found.key().equals(GuestConfig.RAW)
+            && options.files().unmapped().contains(desired.vmid())
+        ? Objects.requireNonNullElse(RawLineComparison.ofNew(desired), found)
+        : found;
   }
 
   private boolean isStoppedByHa() {

@@ -59,6 +59,17 @@ public final class NewIdMap {
     return null;
   }
 
+  /** True if giving a disk's files their owners for this map a second time changes nothing. */
+  public static boolean isRepeatable(List<String> map) {
+    return map.stream().allMatch(text -> text.matches(RANGE))
+        && map.stream()
+            .map(Range::of)
+            .allMatch(one ->
+                one.outside == STANDARD + one.inside
+                    || one.outside + one.count <= STANDARD
+                    || one.outside >= STANDARD + 65_536);
+  }
+
   /** Returns what a plan says about {@link #nodeIds}; null if there are none. */
   public static @Nullable String note(List<String> map) {
     String ids = nodeIds(map);

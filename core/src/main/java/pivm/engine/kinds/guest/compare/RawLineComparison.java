@@ -86,32 +86,38 @@ public final class RawLineComparison {
   /**
    * Adds the step that writes the declared lines.
    *
-   * @param present null for a new container
+   * @param present null for a new container; one that gets its id map counts as new too
    */
   public static void write(DesiredGuest entry, @Nullable List<String> present, StepChain chain) {
+    List<String> wanted = Objects.requireNonNull(RawLines.declared(entry));
+    boolean isNew = present == null || !RawLines.idMap(wanted).equals(RawLines.idMap(present));
     chain.add(
         GuestFileOperation.SetRawLines.STEP,
         new GuestFileOperation.SetRawLines(
             entry.vmid(),
-            String.join("\n", Objects.requireNonNull(RawLines.declared(entry))),
-            present == null ? null : RawLines.digest(present)),
+            String.join("\n", wanted),
+            isNew ? null : RawLines.digest(Objects.requireNonNull(present))),
         ChangeEffect.NONE);
+  }
+
+  /** Compares the lines of a container that has none yet, and has never run. */
+  public static @Nullable KeyDifference ofNew(DesiredGuest entry) {
+    KeyDifference difference = of(entry, List.of(), false, true);
+    List<String> map =
+        RawLines.idMap(Objects.requireNonNullElse(RawLines.declared(entry), List.of()));
+    String problem =
+        map.isEmpty() || difference instanceof KeyDifference.Impossible
+            ? null
+            : NewIdMap.problem(map, !Setting.of("0").equals(entry.settings().get("unprivileged")));
+    return problem == null ? difference : new KeyDifference.Impossible(GuestConfig.RAW, problem);
   }
 
   /** Plans the lines of a container that is made from a template file or an image. */
   public static void ofNew(
       DesiredGuest entry, StepChain chain, List<FieldChange> fields, List<Obstacle> obstacles) {
-    KeyDifference difference = of(entry, List.of(), false, true);
-    List<String> map =
-        RawLines.idMap(Objects.requireNonNullElse(RawLines.declared(entry), List.of()));
-    String problem =
-        map.isEmpty()
-            ? null
-            : NewIdMap.problem(map, !Setting.of("0").equals(entry.settings().get("unprivileged")));
+    KeyDifference difference = ofNew(entry);
     if (difference instanceof KeyDifference.Impossible(_, String message)) {
       obstacles.add(new Obstacle(entry.asSubject(), message));
-    } else if (problem != null) {
-      obstacles.add(new Obstacle(entry.asSubject(), problem));
     } else if (difference != null) {
       fields.addAll(difference.fields());
       write(entry, null, chain);

@@ -53,7 +53,8 @@ public record GuestFileReading(
         rawLines(containers).rawLines(),
         ParallelReads.mapSlow(List.copyOf(places), place -> Map.entry(place, snippets(place)))
             .stream()
-            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)),
+        Set.of());
   }
 
   /** Reads the raw lines of those guests that are containers. */
@@ -66,7 +67,8 @@ public record GuestFileReading(
     return new GuestFileFacts(
         ParallelReads.map(containers, one -> Map.entry(one.vmid(), lines(one))).stream()
             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)),
-        Map.of());
+        Map.of(),
+        Set.of());
   }
 
   private Reading<List<String>> lines(ObservedGuest guest) {
