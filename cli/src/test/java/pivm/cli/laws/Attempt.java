@@ -189,7 +189,7 @@ final class Attempt {
     // A running container's clone goes on with two more plans.
     int steps = plan.toString().contains("clone_to_") ? 12 : plan.list("steps").size();
     int calls = random.nextInt(1 + 8 * steps);
-    Result finished = killAt(calls, simulated.cluster());
+    Result finished = killAt(calls, simulated);
     if (finished != null) {
       return ended(true, planOf(shown), finished);
     }
@@ -239,13 +239,14 @@ final class Attempt {
   }
 
   /**
-   * Runs a command as if it were killed: from some call on, nothing reaches Proxmox, and its files
-   * stay as they were then.
+   * Runs a command as if it were killed: from some call on, nothing reaches Proxmox or a node's
+   * shell, and its files stay as they were then.
    *
    * @param calls how many calls after its first change go through
    * @return what it printed if it ended before that call, and otherwise null
    */
-  private @Nullable Result killAt(int calls, SimulatedCluster cluster) {
+  private @Nullable Result killAt(int calls, SimulatedTestbed simulated) {
+    SimulatedCluster cluster = simulated.cluster();
     var files = new AtomicReference<SavedFiles>();
     var passed = new AtomicInteger(-1);
     cluster.intercept((request, answer) -> {
@@ -254,6 +255,8 @@ final class Attempt {
               || (request.isWrite()
                   && !(request.path() + request.parameters()).contains("pivm-lock"));
       if (begun && files.get() == null && passed.incrementAndGet() == calls) {
+        // In this order, the saved journal has each command that a node has got.
+        simulated.closeShells();
         files.set(scene.save());
         scene.note("# killed at " + request.method() + " " + request.path());
       }
@@ -263,6 +266,7 @@ final class Attempt {
     cluster.intercept((request, answer) -> answer.apply(request));
     SavedFiles left = files.get();
     if (left != null) {
+      simulated.openShells();
       left.restore();
       // This process lives on, so its lock wouldn't count as abandoned.
       cluster.change(

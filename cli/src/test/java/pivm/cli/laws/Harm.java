@@ -60,10 +60,7 @@ record Harm(String vmid, Kind kind) {
   }
 
   private boolean isApproved(Run run, String manifests) {
-    String questions =
-        run.approved()
-            ? run.plan().questions(vmid) + run.plan().questions(run.before().guest(vmid, "node"))
-            : "";
+    String questions = run.approved() ? questions(run) : "";
     return switch (kind) {
       case STOPPED ->
           Words.says(questions, STOP + "|" + REPLACED)
@@ -74,9 +71,28 @@ record Harm(String vmid, Kind kind) {
       case SET_UP_AGAIN -> Words.says(questions, "first boot|" + REPLACED);
       // The question may be about the cluster's switch.
       case FILTERED -> run.approved() && run.plan().asks();
-      case UNSAVED -> Words.says(questions, "without (a )?backup");
+      case UNSAVED ->
+          Words.says(questions, "without (a )?backup") || (run.approved() && isAnsweredSo(run));
       case LEFT_OUT, COMMITTED, TOLD -> false;
     };
+  }
+
+  /** Those about the guest, its node, and the node that the plan brings it back to. */
+  private String questions(Run run) {
+    String target = run.after().guest(vmid, "node");
+    return run.plan().questions(vmid)
+        + run.plan().questions(run.before().guest(vmid, "node"))
+        + (run.plan().stepIds().contains(vmid + "/return-" + target)
+            ? run.plan().questions(target)
+            : "");
+  }
+
+  /**
+   * True if the person has typed "NAME without backup", which a terminal shows after its prompt.
+   */
+  private boolean isAnsweredSo(Run run) {
+    return Words.all("(?m)^Type .* to decline: (.+) without backup$", run.text())
+        .contains(run.before().name(vmid));
   }
 
   /** Laws 2 and 8 judge a restart that fails. */

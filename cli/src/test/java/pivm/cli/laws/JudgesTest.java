@@ -134,7 +134,13 @@ class JudgesTest {
     List.of(saved, unsaved).forEach(one -> one.items().remove(new Item(Dump.GUESTS, "101")));
     assertThat(Harm.judge(run("destroy", "", dump(""), saved), "")).isEmpty();
     assertThat(Harm.judge(run("destroy without a backup", "", dump(""), unsaved), "")).isEmpty();
-    assertThat(Harm.judge(run("destroy", "", dump(""), unsaved), "")).hasSize(1);
+    String asked =
+        "To skip this new backup, answer \"wiki without backup\".\nType wiki to approve, or press Enter to decline: ";
+    Run run = run("destroy", "", dump(""), unsaved);
+    assertThat(Harm.judge(run.withText(asked + "wiki without backup\n"), "")).isEmpty();
+    for (String text : List.of("", asked + "wiki\n", asked + "shop without backup\n")) {
+      assertThat(Harm.judge(run.withText(text), "")).as(text).hasSize(1);
+    }
   }
 
   @Test

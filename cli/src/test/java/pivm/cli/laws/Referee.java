@@ -89,6 +89,7 @@ final class Referee {
             ? unedited
             : scene.manifestTexts();
     planted = scene.testbed.plantedFailures();
+    Map<String, Dump> started = Map.copyOf(scene.started);
     Run run = judged(order, manner, random);
     boolean broken = hasMetPlantedFailure();
     planted = null;
@@ -105,7 +106,7 @@ final class Referee {
     if (broken) {
       scene.inSync = false;
       if (manner != Manner.PASTED && breaches.isEmpty()) {
-        recover(run, manner, random);
+        recover(run, started, manner, random);
       }
       return false;
     }
@@ -218,10 +219,10 @@ final class Referee {
   }
 
   /** A change has kept a guest from starting or from working, and going back cures that. */
-  private void recover(Run run, Manner manner, Random random) {
+  private void recover(Run run, Map<String, Dump> started, Manner manner, Random random) {
     if (WayBack.power(run, run).isEmpty()) {
       // PIVM has gone back by itself.
-      add(WayBack.judge(run, run), run.text());
+      add(WayBack.judge(run, run, started), run.text());
       return;
     }
     if (scene.followsGit()) {

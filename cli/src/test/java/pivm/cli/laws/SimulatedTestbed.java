@@ -51,6 +51,7 @@ final class SimulatedTestbed implements Testbed, TimeSource {
   private static final long MIB = 1L << 20;
 
   private final Simulation simulation;
+  private final Path socket;
   private @Nullable LocalSshd sshd;
   private final AtomicInteger plantedFailures = new AtomicInteger();
   private final Map<String, String> connection;
@@ -70,6 +71,7 @@ final class SimulatedTestbed implements Testbed, TimeSource {
     simulation =
         Simulation.start(Simulation.Options.standard(), builder, SimulatedTime.manual(START));
     TimeSource.simulateSystem(this);
+    socket = folder.resolve("bin/.socket");
 
     connection =
         InProcess.over(
@@ -100,6 +102,23 @@ final class SimulatedTestbed implements Testbed, TimeSource {
 
   SimulatedCluster cluster() {
     return simulation.cluster();
+  }
+
+  /** Lets no further command of PIVM reach a node, until {@link #openShells}. */
+  void closeShells() {
+    move(socket, socket.resolveSibling(".closed"));
+  }
+
+  void openShells() {
+    move(socket.resolveSibling(".closed"), socket);
+  }
+
+  private static void move(Path from, Path to) {
+    try {
+      Files.move(from, to);
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
   }
 
   @Override

@@ -23,6 +23,9 @@ final class WayBack {
   private static final String WHOLE_GUEST =
       "(?s).*(destroyed|re-created|restored|it is gone|rolled back|stays a template|is not removed).*";
 
+  /** A person has taken the way back that the failed command offered. */
+  private static final String TAKEN_AT_ONCE = "that it last started with, and start it? [y/N] y\n";
+
   private WayBack() {}
 
   /** Compares the cluster before a run with the cluster after its undo. */
@@ -66,7 +69,7 @@ final class WayBack {
         && left.item().isGuest()
         && !left.isWhole()
         && run.exit() != ExitCode.DONE
-        && !run.after().runs(left.item().id())
+        && (!run.after().runs(left.item().id()) || run.text().contains(TAKEN_AT_ONCE))
         && isSame(left.to(), started.value(left.item(), left.field()));
   }
 
