@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.FollowsGit;
+import pivm.engine.answers.GuestLog;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.cluster.TaskReport;
 import pivm.engine.answers.records.RunQueries;
@@ -29,6 +30,7 @@ import pivm.engine.orders.assistant.UserRights;
 import pivm.engine.orders.records.PolicyChange;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.stored.PlanRecord;
+import pivm.engine.rails.Actor;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.git.GitException;
 import pivm.gitops.reason.ManifestCommits;
@@ -195,13 +197,22 @@ record UntrustedTool(ToolContext context, ManagerCaller caller, UserRights user)
             .orElseThrow(() ->
                 new PivmException(
                     ExitCode.FAILED, "No run was found for " + UntrustedText.value(id) + "."));
+    // Whoever approves an assistant's command lets it have the output.
+    boolean mayRead =
+        storedPlan != null
+            || (run.started() != null
+                && Actor.parse(run.started().actor()) instanceof Actor.Assistant)
+            || context.manager().ask(GuestLog.ALLOWED);
     var text = new ArrayList<String>();
     for (Run.StepRecord step : run.steps()) {
       JournalRecord.Outcome outcome = step.outcome();
       if (outcome == null) {
         continue;
       }
-      String lack = new Visibility(user.rights()).lacksForLog(step.operation());
+      String lack = new Visibility(user.rights()).lacksForLog(step);
+      if (lack == null && step.logsCommand() && !mayRead) {
+        lack = "a person allows that with pivm assistant allow --guest-logs";
+      }
       String said = lack == null ? outcome.message() : "(its output isn't shown: " + lack + ")";
       text.add(step.step() + ": " + outcome.result().word() + " " + said);
       text.addAll(lack == null ? outcome.log() : List.of());

@@ -3,6 +3,8 @@ package pivm.assistant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -11,9 +13,21 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.operation.GuestCommand;
+import pivm.engine.orders.Manager;
+import pivm.engine.orders.apply.ApplyClient;
+import pivm.engine.orders.apply.PlanDecision;
 import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.orders.assistant.UserRights;
+import pivm.engine.plan.ManagerCaller;
+import pivm.engine.plan.result.PreparedPlan;
+import pivm.engine.rails.Actor;
+import pivm.engine.request.Request;
+import pivm.engine.run.follow.StopSignal;
+import pivm.engine.run.history.History;
+import pivm.engine.run.workers.network.NetworkConfirmation;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
@@ -112,6 +126,39 @@ class InsideToolTest {
       assertThat(tools.call("client", "read_untrusted", output, auditor()).text())
           .contains("you lack VM.Console on /vms/150")
           .doesNotContain("Jane");
+    }
+  }
+
+  @Test
+  void theOutputOfAPersonsCommandCountsAsAGuestsLog() throws Exception {
+    var person = new ManagerCaller(new Actor.Human("root@pam"), "test", NetworkConfirmation.NOBODY);
+    var exec = new GuestActionPlanner.Exec(GuestCommand.ofLine("hostname"), false, null);
+    ApplyClient agreeing =
+        new ApplyClient() {
+          @Override
+          public PlanDecision decide(PreparedPlan prepared) {
+            return new PlanDecision.Run();
+          }
+
+          @Override
+          public ProgressListener follow(StopSignal stop) {
+            return new ProgressListener(_ -> {}, () -> {});
+          }
+        };
+    try (var place = new Place(folder, true)) {
+      plant(place);
+      try (Manager manager = Manager.open(place.workspace(), person)) {
+        manager.apply(new Request.Act(new TreeSet<>(Set.of(150)), exec), List.of(), agreeing);
+      }
+      var runs = new ArrayList<String>();
+      place.person(store -> runs.addAll(new History(store).names()));
+      String output = "{'source': 'output', 'id': '" + runs.getFirst() + "'}";
+
+      assertThat(place.call("read_untrusted", output).text())
+          .contains("--guest-logs")
+          .doesNotContain("| wiki");
+      place.person(store -> AssistantPolicy.allowGuestLogs(store, true));
+      assertThat(place.call("read_untrusted", output).text()).contains("| wiki");
     }
   }
 

@@ -20,6 +20,8 @@ import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.FieldChange;
@@ -110,6 +112,16 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
     /** Returns what was last sent; null if nothing was. */
     public @Nullable Operation operation() {
       return intents.isEmpty() ? null : intents.getLast().operation();
+    }
+
+    /**
+     * True if its log has what somebody's command has printed in a guest, which may be anything.
+     */
+    public boolean logsCommand() {
+      Operation sent = operation();
+      return sent instanceof CommandRun
+          || sent instanceof SetupOperation
+          || (sent instanceof PatchOperation.Upgrading one && one.terms().app() != null);
     }
 
     public boolean wasSent() {

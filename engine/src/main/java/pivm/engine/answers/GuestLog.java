@@ -39,6 +39,10 @@ public record GuestLog(List<String> lines, List<String> notes) {
 
   public static final int MOST_LINES = 5000;
 
+  /** True if a person has allowed assistants to read logs in guests. */
+  public static final Query.Brief<Boolean> ALLOWED =
+      (cluster, _) -> cluster.context().store().read(RULES).asObject().flag(CONSENT);
+
   /**
    * @param unit a service, a Docker container or a program; empty for the whole system
    * @param find lines must contain one of these words, which {@code |} separates; empty for all
@@ -106,7 +110,7 @@ public record GuestLog(List<String> lines, List<String> notes) {
       if (lack != null) {
         throw new PivmException(ExitCode.NOT_PERMITTED, "Its logs can't be read: " + lack + ".");
       }
-      if (assistant && !cluster.context().store().read(RULES).asObject().flag(CONSENT)) {
+      if (assistant && !ALLOWED.answer(cluster, viewer)) {
         throw new PivmException(
             ExitCode.NOT_PERMITTED,
             "Assistants may not read the logs in guests, which can hold private data. A look at the guest names the causes that PIVM recognises in them.",

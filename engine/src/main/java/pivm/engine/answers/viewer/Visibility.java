@@ -8,6 +8,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.engine.kinds.datacenter.sdn.SdnRows;
+import pivm.engine.memory.Run;
 import pivm.engine.model.access.AccessGap;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.inside.InsideRisks;
@@ -17,10 +18,6 @@ import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.VolumeName;
-import pivm.engine.model.operation.CommandRun;
-import pivm.engine.model.operation.Operation;
-import pivm.engine.model.operation.PatchOperation;
-import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Question;
@@ -117,16 +114,9 @@ public record Visibility(AccessRights rights) {
     return report.withPreflights(this::shown);
   }
 
-  /**
-   * Says what the reader lacks to see a step's log; null if nothing. What somebody's command has
-   * printed in a guest can be anything that is in there.
-   */
-  public @Nullable String lacksForLog(@Nullable Operation operation) {
-    boolean isCommand =
-        operation instanceof CommandRun
-            || operation instanceof SetupOperation
-            || (operation instanceof PatchOperation.Upgrading one && one.terms().app() != null);
-    return isCommand && operation instanceof Work work
+  /** Says what the reader lacks to see a step's log; null if nothing. */
+  public @Nullable String lacksForLog(Run.StepRecord step) {
+    return step.logsCommand() && step.operation() instanceof Work work
         ? lacksToEnter(work.type(), work.vmid())
         : null;
   }

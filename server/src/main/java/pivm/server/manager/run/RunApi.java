@@ -144,7 +144,7 @@ public record RunApi(
         journal == null
             ? Set.of()
             : journal.steps().stream()
-                .filter(step -> visibility.lacksForLog(step.operation()) != null)
+                .filter(step -> visibility.lacksForLog(step) != null)
                 .map(Run.StepRecord::vmid)
                 .collect(Collectors.toSet());
     if (whole && visibility.seesEverything() && closed.isEmpty()) {
