@@ -60,7 +60,9 @@ import pivm.engine.run.workers.network.NetworkConfirmation;
 import pivm.engine.testing.ShortWaits;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.state.Access;
+import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.GuestFile;
 import pivm.simulator.state.User;
@@ -336,6 +338,37 @@ class GuestExecTest extends AssistantScene {
 
     assertThat(run.out()).containsPattern("ct100: not run: .*VM.Console");
     assertThat(List.of(file(100, "/ran"), file(104, "/ran"))).containsExactly("", "x\n");
+  }
+
+  @Test
+  void theAdministratorOfSomeGuestsGetsTheirSnapshotsAndHearsOfNoOtherStorage() {
+    String secret = "11111111-2222-3333-4444-555555555555";
+    simulation
+        .cluster()
+        .change(all -> {
+          all.access().addUser("ops@pve").tokens().put("t", new User.Token(secret, false, 0, null));
+          all.access().grant(new Access.Entry("/", "user", "ops@pve", "PVEAuditor", false));
+          for (String path : List.of("/vms/104", "/vms/105", "/storage")) {
+            all.access().grant(new Access.Entry(path, "user", "ops@pve", "Administrator", true));
+          }
+        });
+    simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.path().endsWith("/storage/local/content")
+                ? SimResponse.error(ApiError.die("qemu-img: Could not open 'vm-7-disk-0.qcow2'"))
+                : answer.apply(request));
+    var variables = new HashMap<>(as("human").environment());
+    variables.put("PIVM_TOKEN", "ops@pve!t=" + secret);
+    InProcess ops = as("human").with(variables);
+
+    Result one = ops.run(exec("104 --yes", "echo x >>/ran"));
+    Result withStopped = ops.run(exec("104 105 --yes", "echo x >>/ran"));
+
+    assertThat(one.exit()).as(one.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(hasSnapshot(104)).isTrue();
+    assertThat(file(104, "/ran")).as(withStopped.toString()).isEqualTo("x\nx\n");
+    assertThat(one + " " + withStopped).doesNotContain("qemu-img", "VM.Audit");
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -24,6 +25,7 @@ import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manifests.PromiseFiles;
 import pivm.engine.manifests.Workspace;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
@@ -213,13 +215,15 @@ public final class RequestPlanner {
         (inventory, all) -> {
           settled.clear();
           var plans = new ArrayList<Plan>();
+          Inventory concerned =
+              request.commanding() == null ? inventory : withoutOtherStorages(inventory, vmids);
           for (int vmid : vmids) {
             ObservedGuest guest = NamedGuest.in(inventory, vmid);
             String reason = request.action().settled(guest, inventory);
             if (reason != null) {
               settled.add(reason);
             }
-            plans.add(plan(request.action(), guest, inventory));
+            plans.add(plan(request.action(), guest, concerned));
           }
           return new RunOptionSteps(runOptions(request.manner()), all, inventory)
               .in(plans.size() == 1 ? plans.getFirst() : Planner.together(plans));
@@ -233,6 +237,20 @@ public final class RequestPlanner {
                 .planDirectly(declared.guests(), vmids, make, answers.with(vmids));
     PlanRenewal renewal = holds(vmids, request.rollbackTarget());
     return PreparedPlan.of(request, planned, renewal).remarking(settled);
+  }
+
+  /** Leaves out what couldn't be read of the storages on which these guests have no disk. */
+  private static Inventory withoutOtherStorages(Inventory seen, SortedSet<Integer> vmids) {
+    var others = new TreeSet<>(seen.storages().keySet());
+    vmids.stream()
+        .flatMap(vmid -> GuestDisk.of(NamedGuest.in(seen, vmid)).stream())
+        .flatMap(disk -> Stream.ofNullable(disk.storage()))
+        .forEach(others::remove);
+    return seen.withUnknown(
+        seen.unknown().stream()
+            .filter(part ->
+                others.stream().noneMatch(id -> part.subject().startsWith("storage " + id + " ")))
+            .toList());
   }
 
   private PreparedPlan restoring(

@@ -91,8 +91,10 @@ final class OperationPrivileges {
         replaceRoot(work, container.state(), all);
       }
     }
-    // A command concerns no other guest.
-    if (!step.onGuest() || step.isCommand()) {
+    // A command concerns no other guest, and neither does the safety copy before it.
+    if (!step.onGuest()
+        || step.isCommand()
+        || before.plan().stepsOf(step.vmid()).anyMatch(Step::isCommand)) {
       return all;
     }
     judging(step, before, all);

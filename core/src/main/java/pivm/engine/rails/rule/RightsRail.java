@@ -21,6 +21,7 @@ import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Advice;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.AccessSteps;
 import pivm.engine.rails.PivmRole;
@@ -190,8 +191,12 @@ public final class RightsRail implements RailRule {
    */
   @Override
   public List<Verdict> check(ProjectedCluster start) {
-    boolean unplanned = !start.request().plan().obstacles().isEmpty() || hidden(start);
-    return unplanned && !VIEW_GUESTS.holds(start.inventory().rights())
+    Plan plan = start.request().plan();
+    boolean unplanned = !plan.obstacles().isEmpty() || hidden(start);
+    // A command only goes to guests that are seen, and each of them has its own reason.
+    return unplanned
+            && plan.steps().stream().noneMatch(Step::isCommand)
+            && !VIEW_GUESTS.holds(start.inventory().rights())
         ? List.of(blocked(Rail.RIGHTS, null, List.of(VIEW_GUESTS), start))
         : List.of();
   }
