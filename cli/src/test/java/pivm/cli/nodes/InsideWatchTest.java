@@ -19,11 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.Webhook;
 import pivm.engine.ExitCode;
+import pivm.engine.testing.ShortWaits;
 import pivm.simulator.Simulation;
 import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.command.Terminal;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Applications;
+import pivm.simulator.state.ContainerSystem;
 import pivm.simulator.state.Guest;
 
 /** Troubles inside guests, from the look that finds them to the step that mends them. */
@@ -104,6 +106,69 @@ class InsideWatchTest {
         .doesNotContain("At risk", "destroy it")
         .contains("Next: pivm guest look ct100");
     assertThat(done("metrics")).contains("pivm_inside_broken 1", "pivm_inside_disk_full 1");
+  }
+
+  private String exec(String line) {
+    return pivm.run("guest", "exec", "100", "--yes", "--", "sh", "-c", line).toString();
+  }
+
+  private String lastRun() {
+    return done("history").lines().skip(1).findFirst().orElseThrow().strip().split(" ")[0];
+  }
+
+  @Test
+  @ShortWaits
+  void whatACommandHasBrokenIsATroubleAtOnceWithItsRunAndTheWayBack() {
+    assertThat(exec("systemctl stop jellyfin")).contains("jellyfin no longer runs");
+    String before = "Changed before: a command was run in it, and failed \\(run " + lastRun();
+
+    assertThat(done("status"))
+        .containsPattern("Broken +lxc 100 ct100: its service jellyfin.service no longer runs")
+        .containsPattern(before + ".*; to go back: pivm rollback 100\\)");
+    assertThat(done("history", "ct100"))
+        .contains("systemctl stop jellyfin", "it ran and failed in ct100")
+        .doesNotContain("not done");
+
+    exec("true");
+    assertThat(pivm.run("guest", "look", "100").out()).containsPattern(before);
+    assertThat(done("status")).containsPattern(before);
+
+    exec("systemctl start jellyfin");
+    assertThat(done("status")).doesNotContain("Broken");
+  }
+
+  @Test
+  @ShortWaits
+  void aRollbackReadsAsOneAndALaterUpdateThatFailsTakesItsPlace() {
+    exec("true");
+    assertThat(pivm.confirmed("rollback", "100", "--yes").exit()).isEqualTo(ExitCode.DONE);
+    inside(100, all -> all.loop("jellyfin"));
+    assertThat(pivm.run("guest", "look", "100").out())
+        .contains("Changed before: rolled back to pre_automation_backup (run " + lastRun())
+        .doesNotContain("to go back");
+
+    inside(100, all -> all.mend("jellyfin"));
+    done("guest", "release", "100");
+    change(100, guest -> guest.system().trouble(ContainerSystem.Trouble.LOSES_SERVICE));
+    inside(100, all -> all.fail("ssh"));
+    assertThat(pivm.run("update", "containers", "100", "--yes").toString())
+        .contains("down since: ssh");
+
+    assertThat(done("status"))
+        .contains("ssh.service has failed", "Changed before: its update failed (run " + lastRun())
+        .contains("to go back: pivm rollback 100)");
+    assertThat(done("history", "ct100")).doesNotContain("not done");
+  }
+
+  @Test
+  void aCommandWithoutASnapshotIsNotBlamedForAFullDisk() {
+    change(100, guest -> guest.full(true));
+    done("guest", "exec", "100", "--no-snapshot", "--yes", "--", "df", "-h", "/");
+
+    assertThat(pivm.run("guest", "look", "100").out())
+        .contains("% full")
+        .doesNotContain("Changed before");
+    assertThat(done("status")).contains("% full").doesNotContain("Changed before");
   }
 
   @Test

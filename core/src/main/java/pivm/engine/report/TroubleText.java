@@ -46,6 +46,7 @@ public record TroubleText(DateText dates) {
         + change.id()
         + ", "
         + ObservedText.span(change.earliest(), change.latest(), dates)
+        + (change.wayBack().isEmpty() ? "" : "; to go back: " + change.wayBack())
         + ")";
   }
 
@@ -158,6 +159,8 @@ public record TroubleText(DateText dates) {
         .putIfPresent("change", before == null ? null : before.id())
         .putIfPresent(
             "changed_before", before == null ? null : before.subject() + ": " + before.what())
+        .putIfPresent(
+            "way_back", before == null || before.wayBack().isEmpty() ? null : before.wayBack())
         .putIfPresent("next", risk.next().isEmpty() ? null : risk.next())
         .build();
   }

@@ -5,8 +5,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Gatherers;
@@ -24,11 +26,16 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.inside.InsideProbe;
 import pivm.engine.observe.trouble.InsideRecords;
 import pivm.engine.observe.trouble.InsideRecords.Looked;
 import pivm.engine.plan.ClusterSession;
+import pivm.engine.run.progress.RunResult;
+import pivm.engine.run.workers.script.RunningServices;
 import pivm.proxmox.ProxmoxException;
 
 /**
@@ -44,6 +51,9 @@ public final class InsideWatch {
 
   private final ClusterSession cluster;
   private final InsideRecords records;
+
+  /** The services that a run has just reported as broken, by VMID. */
+  private final Map<Integer, Set<String>> lost = new HashMap<>();
 
   public InsideWatch(ClusterSession cluster) {
     this.cluster = cluster;
@@ -82,17 +92,35 @@ public final class InsideWatch {
   }
 
   /**
-   * Looks again at those of a run's guests that had a trouble, since the run may have mended it.
+   * Looks at the guests that a run has broken, and again at those that had a trouble, since it may
+   * have mended them.
    */
-  public void after(Collection<Integer> vmids) throws InterruptedException {
+  public void after(List<Step> steps, RunResult run) throws InterruptedException {
     InsideFindings known = records.findings();
-    List<Integer> troubled =
-        vmids.stream().filter(known::isTroubled).distinct().limit(ROUND).toList();
+    var troubled = new TreeSet<Integer>();
+    steps.stream()
+        .filter(Step::onGuest)
+        .map(Step::vmid)
+        .filter(known::isTroubled)
+        .distinct()
+        .limit(ROUND)
+        .forEach(troubled::add);
+    Map<String, String> failures = new HashMap<>();
+    run.steps().stream()
+        .filter(one -> one.is(StepStatus.FAILED))
+        .forEach(one -> failures.put(one.step(), one.message()));
+    for (Step step : steps) {
+      String failure = failures.get(step.id());
+      if (failure != null && mayHaveBroken(step, failure)) {
+        troubled.add(step.vmid());
+        lost.put(step.vmid(), RunningServices.lostIn(failure));
+      }
+    }
     if (troubled.isEmpty()) {
       return;
     }
     try {
-      Inventory seen = cluster.connection().observer().observe(new TreeSet<>(troubled));
+      Inventory seen = cluster.connection().observer().observe(troubled);
       look(
           open(seen).stream().filter(one -> troubled.contains(one.vmid())).toList(),
           seen,
@@ -101,6 +129,13 @@ public final class InsideWatch {
     } catch (ProxmoxException away) {
       // The troubles keep the time of their last reading.
     }
+  }
+
+  /** A command's exit code alone is no reason to make its caller wait for a look. */
+  private static boolean mayHaveBroken(Step step, String failure) {
+    return step.isCommand()
+        ? !RunningServices.lostIn(failure).isEmpty() || failure.contains("its health check fails")
+        : step.operation() instanceof PatchOperation;
   }
 
   /**
@@ -153,7 +188,8 @@ public final class InsideWatch {
             .findFirst()
             .map(check -> judged(guest, check))
             // A command outside the manifests' folder knows of no check, and so mends none.
-            .orElse(declared().guests().isEmpty() ? CheckResult.unknown("") : CheckResult.NONE));
+            .orElse(declared().guests().isEmpty() ? CheckResult.unknown("") : CheckResult.NONE),
+        lost.getOrDefault(guest.vmid(), Set.of()));
   }
 
   private CheckResult judged(ObservedGuest guest, Check check) {

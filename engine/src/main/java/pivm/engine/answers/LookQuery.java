@@ -13,6 +13,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.inside.Barrier;
 import pivm.engine.model.inside.GuestInside;
 import pivm.engine.model.inside.GuestLook;
+import pivm.engine.model.inside.InsideTrouble;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -56,6 +57,15 @@ public record LookQuery(Inventory seen, Collection<Integer> vmids, List<Integer>
     DesiredState declared = cluster.declared().ifValid(ResourceKinds.GUESTS);
     List<Looks.Look> taken =
         new Looks(cluster, seen, declared, viewer).take(guests, InsideProbe.ALL, ports);
+    // What a limited viewer has missed mustn't replace the others' reading.
+    new InsideWatch(cluster)
+        .renew(
+            taken.stream()
+                .filter(one ->
+                    viewer.seesFileSystems(one.guest()) && viewer.lacksToEnter(one.guest()) == null)
+                .toList(),
+            seen,
+            began);
     List<GuestLook> looks = new ArrayList<>();
     for (Looks.Look one : taken) {
       ObservedGuest guest = one.guest();
@@ -75,15 +85,6 @@ public record LookQuery(Inventory seen, Collection<Integer> vmids, List<Integer>
               assistant);
       looks.add(explained(look, cluster, viewer, declared));
     }
-    // What a limited viewer has missed mustn't replace the others' reading.
-    new InsideWatch(cluster)
-        .renew(
-            taken.stream()
-                .filter(one ->
-                    viewer.seesFileSystems(one.guest()) && viewer.lacksToEnter(one.guest()) == null)
-                .toList(),
-            seen,
-            began);
     return looks;
   }
 
@@ -98,32 +99,47 @@ public record LookQuery(Inventory seen, Collection<Integer> vmids, List<Integer>
     if (wrong.isEmpty() && vmids.size() > 1) {
       return look;
     }
+    List<ClusterHealth.Risk> risks = HealthQuery.reader(cluster).of(guest, seen, declared);
     List<ClusterHealth.Risk> outside =
-        HealthQuery.reader(cluster).of(guest, seen, declared).stream()
-            .filter(risk -> risk.inside().isEmpty() && viewer.sees(risk, seen))
-            .toList();
+        risks.stream().filter(risk -> risk.inside().isEmpty() && viewer.sees(risk, seen)).toList();
     if (wrong.isEmpty()) {
       return look.with(outside, null);
     }
-    // Times inside have whole seconds.
+    return look.with(
+        outside,
+        new PrecedingChanges(cluster.context().store(), seen, viewer.rights(), Readings.now())
+            .explain(List.of(trouble(guest, wrong, risks)), cluster.connection())
+            .getFirst()
+            .before());
+  }
+
+  /**
+   * Makes one trouble of what is wrong. If the guest doesn't tell when that began, the stored
+   * trouble tells when it was first seen.
+   */
+  private static ClusterHealth.Risk trouble(
+      ObservedGuest guest, List<Finding> wrong, List<ClusterHealth.Risk> stored) {
+    String words = wrong.stream().map(Finding::text).collect(Collectors.joining(" "));
+    var trouble = ClusterHealth.Risk.of(guest, ClusterHealth.Cause.GUEST_SERVICE_FAILED, words);
     Instant began =
         wrong.stream()
             .map(Finding::since)
             .filter(Objects::nonNull)
             .max(Instant::compareTo)
-            .map(at -> at.plusSeconds(2))
-            .orElse(Readings.now());
-    var trouble =
-        ClusterHealth.Risk.of(
-            guest,
-            ClusterHealth.Cause.GUEST_SERVICE_FAILED,
-            wrong.stream().map(Finding::text).collect(Collectors.joining(" ")));
-    return look.with(
-        outside,
-        new PrecedingChanges(cluster.context().store(), seen, viewer.rights(), began)
-            .explain(List.of(trouble), cluster.connection())
-            .getFirst()
-            .before());
+            .orElse(null);
+    if (began != null) {
+      // A guest's times are calculated from whole seconds.
+      var failure =
+          new InsideTrouble(
+              InsideTrouble.Kind.SERVICE, "", words, began.plusSeconds(1), null, null);
+      return trouble.with(List.of(failure), words);
+    }
+    boolean disks = wrong.stream().allMatch(one -> one.kind().matches("disk_full|no_inodes"));
+    return stored.stream()
+        .filter(one -> !one.inside().isEmpty() && (one.share() != null) == disks)
+        .findFirst()
+        .map(one -> one.with(one.inside(), words))
+        .orElse(trouble);
   }
 
   /** Says how PIVM gets into a guest that it couldn't enter. */

@@ -115,11 +115,7 @@ public final class ClusterManager extends ClusterSession implements Manager {
     ApplyOutcome outcome = inTurn(edit, request, ids, client);
     if (outcome.run() != null && !outcome.run().interrupted() && !request.urgent()) {
       new InsideWatch(this)
-          .after(
-              outcome.prepared().planned().reviewed().runnable().stream()
-                  .filter(Step::onGuest)
-                  .map(Step::vmid)
-                  .toList());
+          .after(outcome.prepared().planned().reviewed().runnable(), outcome.run());
     }
     return outcome;
   }

@@ -11,6 +11,7 @@ import pivm.engine.model.action.Action;
 import pivm.engine.model.plan.ObjectResult;
 import pivm.engine.model.plan.ObjectResult.State;
 import pivm.engine.model.plan.StepOmission;
+import pivm.engine.model.plan.StepStatus;
 import pivm.server.service.PageRequest;
 import pivm.server.service.RunView;
 import pivm.server.service.RunView.StepView;
@@ -51,7 +52,7 @@ public final class RunPage {
         waiting(run, frame),
         run.steps().isEmpty() ? Html.NONE : StepTimeline.of(run),
         Html.each(run.notes(), RunPage::note),
-        run.running() ? "In progress" : open.isEmpty() ? "Done" : "Not done",
+        run.running() ? "In progress" : open.isEmpty() ? "Done" : heading(run),
         open.isEmpty()
             ? new Html(
                 run.running()
@@ -63,6 +64,13 @@ public final class RunPage {
         guests(objects),
         run.running() ? stop(run, frame) : Html.NONE,
         Html.ifAny("<p class=\"small soft after\">Run <code>{}</code></p>", run.id()));
+  }
+
+  /** A step that has failed, such as a command, may have run to its end. */
+  private static String heading(RunView run) {
+    List<StepView> open = run.steps().stream().filter(step -> !step.done()).toList();
+    long failed = open.stream().filter(step -> step.is(StepStatus.FAILED)).count();
+    return failed == 0 ? "Not done" : failed == open.size() ? "Failed" : "Failed or not done";
   }
 
   /** Says what the run is for and how it ended. A list of changes is too long for a title. */

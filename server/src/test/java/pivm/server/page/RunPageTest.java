@@ -83,6 +83,25 @@ class RunPageTest {
   }
 
   @Test
+  void aCommandThatRanAndFailedIsNotCalledNotDone() {
+    var ran =
+        new StepView(
+            102,
+            "ct102",
+            "running the command",
+            "",
+            "pve-1",
+            StepStatus.FAILED,
+            StepOmission.NONE,
+            "exit code 3",
+            0,
+            0,
+            List.of());
+
+    assertThat(page(ran)).contains("<h2>Failed</h2>").doesNotContain("Not done");
+  }
+
+  @Test
   void theTitleIsThePurposeWithTheResult() {
     var start =
         new RunView.Start(

@@ -42,9 +42,12 @@ public final class InsideJudge {
   /** A file system that hovers around the limit is one trouble, not a new one each time. */
   private static final int MARGIN = 2;
 
+  private static final String LOST = "no longer runs";
+
   private final GuestInside inside;
   private final InsideMemory memory;
   private final List<InsideTrouble> earlier;
+  private final Set<String> lost;
   private final Instant now;
   private final Set<String> known;
   private final SequencedSet<String> working = new LinkedHashSet<>();
@@ -53,9 +56,15 @@ public final class InsideJudge {
 
   /**
    * @param earlier the last look's troubles; none if the guest has been restarted since
+   * @param lost the services and {@code docker:NAME}s that a run has just reported as broken
    */
   public InsideJudge(
-      GuestInside inside, CheckResult check, InsideMemory memory, List<InsideTrouble> earlier) {
+      GuestInside inside,
+      CheckResult check,
+      InsideMemory memory,
+      List<InsideTrouble> earlier,
+      Set<String> lost) {
+    this.lost = lost;
     this.inside = inside;
     this.memory = memory;
     this.earlier = earlier;
@@ -103,7 +112,8 @@ public final class InsideJudge {
   private void judge(Service service, boolean unhealthy) {
     String name = InsideTrouble.name(service.name());
     String its = "its service " + InsideTrouble.shown(name);
-    boolean worked = known.contains(name) || hasJustWorked(service);
+    boolean reported = isLost(Kind.SERVICE, name, service.name().replaceFirst("\\.service$", ""));
+    boolean worked = reported || known.contains(name) || hasJustWorked(service);
     if (worked || service.state() == Service.State.RUNNING) {
       working.add(name);
     }
@@ -116,11 +126,19 @@ public final class InsideJudge {
       case FAILED -> add(Kind.SERVICE, name, its + " has failed" + why, service.since(), null);
       case RESTARTING -> add(Kind.SERVICE, name, its + " keeps crashing" + why, null, null);
       case STOPPED -> {
-        if (unhealthy && (service.since() == null || isNews(service.since()))) {
+        if (reported) {
+          add(Kind.SERVICE, name, its + " " + LOST, service.since(), null);
+        } else if (unhealthy && (service.since() == null || isNews(service.since()))) {
           add(Kind.STOPPED, name, its + " has stopped", service.since(), null);
         }
       }
     }
+  }
+
+  /** What a run has reported as broken stays a trouble, even if it has ended without an error. */
+  private boolean isLost(Kind kind, String name, String listed) {
+    InsideTrouble before = before(kind, name);
+    return lost.contains(listed) || (before != null && before.words().contains(" " + LOST));
   }
 
   /** For a unit that no look has seen running, its own times tell. */
@@ -134,14 +152,18 @@ public final class InsideJudge {
 
   private void judge(DockerContainer container) {
     String name = InsideTrouble.name(container.name());
+    boolean reported = isLost(Kind.CONTAINER, name, "docker:" + container.name());
     String state = state(container);
+    if (state.isEmpty() && reported && !container.state().equals("running")) {
+      state = LOST;
+    }
     // A container may have the name of a service.
     String word = "docker:" + name;
     if (state.isEmpty()) {
       if (container.state().equals("running") && !container.health().equals("starting")) {
         working.add(word);
       }
-    } else if (known.contains(word)) {
+    } else if (reported || known.contains(word)) {
       working.add(word);
       String its = "its Docker container " + InsideTrouble.shown(name) + " ";
       add(

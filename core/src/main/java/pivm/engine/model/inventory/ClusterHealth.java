@@ -275,11 +275,21 @@ public record ClusterHealth(
    * A change that came before a risk.
    *
    * @param id of an observed change, or of a run
+   * @param wayBack the command that goes back to before it; empty unless a run is known to have
+   *     done harm, and its safety copy is still there
    */
   public record Preceding(
-      String id, String subject, String what, Instant earliest, Instant latest) {
+      String id, String subject, String what, Instant earliest, Instant latest, String wayBack) {
     /** An older change isn't taken for the cause of a trouble. */
     public static final Duration SHORTLY = Duration.ofDays(7);
+
+    public Preceding(String id, String subject, String what, Instant earliest, Instant latest) {
+      this(id, subject, what, earliest, latest, "");
+    }
+
+    public Preceding undoneBy(String command) {
+      return new Preceding(id, subject, what, earliest, latest, command);
+    }
   }
 
   public ClusterHealth {

@@ -32,6 +32,8 @@ public record LookJson(LookText text) {
             .put("troubles", TroubleText.json(look.troubles()))
             .putIfPresent("change", before == null ? null : before.id())
             .putIfPresent("changed_before", before == null ? null : before.what())
+            .putIfPresent(
+                "way_back", before == null || before.wayBack().isEmpty() ? null : before.wayBack())
             .put(
                 "checks",
                 Json.array(

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -45,7 +46,7 @@ class InsideJudgeTest {
   }
 
   private List<String> judge(GuestInside inside, CheckResult check) {
-    var judge = new InsideJudge(inside, check, memory, troubles);
+    var judge = new InsideJudge(inside, check, memory, troubles, Set.of());
     memory = judge.memory();
     troubles = judge.troubles();
     now = now.plus(Duration.ofMinutes(15));

@@ -10,8 +10,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +27,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeTask;
-import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.operation.PatchOperation;
-import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.plan.observed.ClusterChanges;
@@ -47,13 +44,16 @@ import pivm.engine.store.observed.ChangeLog;
 public record PrecedingChanges(Store store, Inventory seen, AccessRights rights, Instant now) {
   private static final int MOST_FIELDS = 4;
 
+  /** A service takes a moment to fail, and a guest's times have whole seconds. */
+  private static final Duration AFTERMATH = Duration.ofSeconds(10);
+
   /** These fields break nothing. */
   private static final String LABELS = "tags(\\..*)?|description|comments?|pool";
 
   /**
    * @param change null for the object's creation, or a guest's end
    * @param marks the words by which a trouble may point to it
-   * @param inside true for work inside a guest, which only explains troubles there
+   * @param inside null unless it is work inside a guest, which only explains troubles there
    */
   private record Candidate(
       ObjectKey object,
@@ -61,14 +61,14 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
       Instant seen,
       ClusterHealth.@Nullable Preceding change,
       Set<String> marks,
-      boolean inside) {
+      @Nullable InsideWork inside) {
     Candidate(
         ObjectKey object,
         Instant after,
         Instant seen,
         ClusterHealth.@Nullable Preceding change,
         Set<String> marks) {
-      this(object, after, seen, change, marks, false);
+      this(object, after, seen, change, marks, null);
     }
   }
 
@@ -130,21 +130,51 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
       }
     }
     Set<String> said = words(risk.message());
-    return Stream.concat(
+    return Stream.of(
+            possible.stream().filter(one -> hasReported(one, risk, said)),
             possible.stream().filter(one -> !Collections.disjoint(one.marks(), said)),
             possible.stream())
+        .flatMap(some -> some)
         .findFirst()
-        .map(one -> risk.after(Objects.requireNonNull(one.change())))
+        .map(one -> risk.after(change(one, risk)))
         .orElse(risk);
   }
 
-  /** No setting fills a disk, but an update or a command on the same day may have. */
+  /** True if the work has named the service as broken, and it hasn't run again since. */
+  private boolean hasReported(Candidate one, ClusterHealth.Risk risk, Set<String> said) {
+    return one.inside() != null
+        && beganDuring(one, risk)
+        && one.inside().lost().stream()
+            .map(name -> name.replaceFirst("^docker:", ""))
+            .anyMatch(name -> said.contains(name) || said.contains(name + ".service"));
+  }
+
+  /** A rollback loses data, so it isn't offered for work that has merely come before. */
+  private ClusterHealth.Preceding change(Candidate one, ClusterHealth.Risk risk) {
+    ClusterHealth.Preceding change = Objects.requireNonNull(one.change());
+    InsideWork work = one.inside();
+    return work != null && (!work.lost().isEmpty() || beganDuring(one, risk))
+        ? change.undoneBy(work.wayBack())
+        : change;
+  }
+
+  private boolean beganDuring(Candidate one, ClusterHealth.Risk risk) {
+    return risk.share() == null
+        && InsideRisks.start(risk.inside()) != null
+        && !start(risk).isAfter(one.seen().plus(AFTERMATH));
+  }
+
+  /**
+   * No setting fills a disk, but an update or a command on the same day may have. A command without
+   * a snapshot is meant as a look, so it only explains what broke while it ran.
+   */
   private boolean mayExplain(Candidate one, ClusterHealth.Risk risk) {
     boolean disk = risk.share() != null;
     boolean inside =
         !risk.inside().isEmpty() || risk.cause() == ClusterHealth.Cause.GUEST_SERVICE_FAILED;
     Instant start = start(risk);
-    return (one.inside() ? inside : !disk)
+    InsideWork work = one.inside();
+    return (work == null ? !disk : inside && (!work.isLook() || beganDuring(one, risk)))
         && !one.after().isAfter(start)
         && one.seen()
             .isAfter(start.minus(disk ? Duration.ofDays(1) : ClusterHealth.Preceding.SHORTLY));
@@ -242,41 +272,44 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
             : marks(change.fields().stream().map(ObservedChange.Field::asChange).toList()));
   }
 
-  /** A step that has failed may have done the most harm. */
-  private Optional<Candidate> worked(Run run, Run.StepRecord step) {
-    Operation operation = step.operation();
-    String what =
-        switch (operation) {
-          case PatchOperation.Upgrading _ -> "updated";
-          case CommandRun _ -> "a command was run in it";
-          case SetupOperation _ -> "its setup was run";
-          case null, default -> "";
-        };
-    if (operation == null || what.isEmpty()) {
-      return Optional.empty();
-    }
-    Instant began = step.intents().getLast().at();
-    Instant ended = step.outcome() == null ? began : step.outcome().at();
-    String name = seen.subject(operation.vmid(), null).text();
-    return Optional.of(
-        new Candidate(
-            ObjectKey.guest(operation.vmid()),
+  /** Of all calls, only a rollback sets the field {@code snapshot}. */
+  private static String what(List<FieldChange> fields) {
+    FieldChange first = fields.getFirst();
+    return first.path().equals("snapshot") && first.to() != null
+        ? "rolled back to " + first.to()
+        : ObservedText.what(fields, false);
+  }
+
+  private Candidate candidate(InsideWork work) {
+    Instant began = work.step().sent().at();
+    int vmid = work.step().vmid();
+    return new Candidate(
+        ObjectKey.guest(vmid),
+        began,
+        work.step().at(),
+        new ClusterHealth.Preceding(
+            Run.shortId(work.run().id()),
+            seen.subject(vmid, null).text(),
+            work.what(),
             began,
-            ended,
-            new ClusterHealth.Preceding(Run.shortId(run.id()), name, what, began, began),
-            Set.of(),
-            true));
+            began),
+        Set.of(),
+        work);
   }
 
   private Stream<Candidate> ofRuns(Set<ObjectKey> objects, Instant since) {
     List<Candidate> found = new ArrayList<>();
+    Predicate<Run.StepRecord> concerned = step -> objects.contains(ObjectKey.guest(step.vmid()));
+    List<Run> ofGuests = new ArrayList<>();
     for (Run run : new History(store).activeSince(since)) {
+      if (run.steps().stream().anyMatch(concerned)) {
+        ofGuests.add(run);
+      }
       for (Run.StepRecord step : run.done()) {
         if (step.operation() instanceof Operation.Call call && call.makesGuest()) {
           Instant at = step.sent().at();
           found.add(new Candidate(ObjectKey.guest(call.vmid()), at, at, null, Set.of()));
         }
-        worked(run, step).filter(one -> objects.contains(one.object())).ifPresent(found::add);
       }
       for (OwnWrite write : OwnWrite.of(run, false).reversed()) {
         List<FieldChange> fields =
@@ -296,14 +329,15 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
                   write.until(),
                   write.until(),
                   new ClusterHealth.Preceding(
-                      Run.shortId(run.id()),
-                      name,
-                      ObservedText.what(fields, false),
-                      write.until(),
-                      write.until()),
+                      Run.shortId(run.id()), name, what(fields), write.until(), write.until()),
                   marks(fields)));
         }
       }
+    }
+    for (Run run : ofGuests) {
+      run.steps().stream()
+          .filter(concerned.and(InsideWork::is))
+          .forEach(step -> found.add(candidate(new InsideWork(run, step, ofGuests))));
     }
     return found.stream();
   }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import pivm.engine.model.inside.CheckResult;
 import pivm.engine.model.inside.GuestInside;
@@ -33,8 +34,14 @@ public record InsideRecords(Store store) {
    * One look inside a guest.
    *
    * @param booted when the guest was started
+   * @param lost the services that a run has just reported as broken
    */
-  public record Looked(ObservedGuest guest, Instant booted, GuestInside inside, CheckResult check) {
+  public record Looked(
+      ObservedGuest guest,
+      Instant booted,
+      GuestInside inside,
+      CheckResult check,
+      Set<String> lost) {
     private Sight sight() {
       return inside.hasRead(GuestInside.Part.SERVICES)
               && inside.hasRead(GuestInside.Part.FILE_SYSTEMS)
@@ -116,7 +123,8 @@ public record InsideRecords(Store store) {
           for (Looked one : all) {
             ObservedGuest guest = one.guest;
             var earlier = before.of(guest, one.booted.plusSeconds(guest.uptime()));
-            var judge = new InsideJudge(one.inside, one.check, memory(known, guest), earlier);
+            var judge =
+                new InsideJudge(one.inside, one.check, memory(known, guest), earlier, one.lost);
             next.put(Integer.toString(guest.vmid()), RecordCodec.COMMON.write(judge.memory()));
             if (!judge.troubles().isEmpty()) {
               troubled.add(

@@ -13,8 +13,10 @@ import java.util.stream.Stream;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.ObjectResult;
@@ -25,14 +27,19 @@ import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.backup.BackupPurpose;
+import pivm.engine.report.LineWrapper;
+import pivm.engine.report.NameList;
 import pivm.engine.report.PastChanges;
+import pivm.engine.run.workers.command.CommandResult;
 
 /**
  * What a past run has made of its planned changes, or of some of them.
  *
  * @param state the result for these changes. A run that has only left out what wasn't approved
  *     counts as done, since nothing went wrong
- * @param left says why changes weren't made: {@code 2 not done; 1 declined}; empty if all were
+ * @param done includes a command that ran and failed
+ * @param left says what has failed inside guests, and why changes weren't made: {@code 2 not done;
+ *     1 declined}; empty if all went well
  */
 public record CompletedWork(
     RunState state, List<ChangeSummary> planned, List<ChangeSummary> done, String left) {
@@ -46,6 +53,8 @@ public record CompletedWork(
           Operation.Migrate.class,
           Operation.MoveDisk.class,
           Operation.Configure.class);
+
+  private static final int MOST_NAMES = 4;
 
   private static final Set<String> SAVING =
       Set.of("snapshot", "delete-snapshot", "backup", "remove-backup");
@@ -66,6 +75,7 @@ public record CompletedWork(
     List<ChangeSummary> done = new ArrayList<>();
     List<ObjectResult<Run.StepRecord>> results = new ArrayList<>();
     Map<String, Integer> left = new LinkedHashMap<>();
+    Map<String, List<String>> failed = new LinkedHashMap<>();
     for (ChangeSummary change : planned) {
       Address object = holder(change.about().address(), objects.keySet());
       var result = objects.getOrDefault(object, new ObjectResult<>(List.of()));
@@ -81,6 +91,16 @@ public record CompletedWork(
               : begun.contains(object);
       if (touched && !missing.contains(object)) {
         done.add(change);
+      } else if (wentWrong(result, CommandRun.class::isInstance)) {
+        done.add(change);
+        failed
+            .computeIfAbsent(howItEnded(result), _ -> new ArrayList<>())
+            .add(change.about().name());
+      } else if (result.state() == ObjectResult.State.FAILED
+          && wentWrong(result, PatchOperation.class::isInstance)) {
+        failed
+            .computeIfAbsent("the update failed", _ -> new ArrayList<>())
+            .add(change.about().name());
       } else {
         left.merge(why(result.omission()), 1, Integer::sum);
       }
@@ -90,9 +110,27 @@ public record CompletedWork(
         state(run, hasOthers ? results : objects.values(), hasOthers, !done.isEmpty()),
         planned,
         done,
-        left.entrySet().stream()
-            .map(one -> one.getValue() + " " + one.getKey())
-            .collect(Collectors.joining("; ")));
+        Stream.concat(
+                failed.entrySet().stream()
+                    .map(one -> one.getKey() + " in " + NameList.some(one.getValue(), MOST_NAMES)),
+                left.entrySet().stream().map(one -> one.getValue() + " " + one.getKey()))
+            .collect(Collectors.joining("; "))
+            .replace(LineWrapper.TIE, ' '));
+  }
+
+  /** True if such work was begun inside the guest, and hasn't ended well. */
+  private static boolean wentWrong(ObjectResult<Run.StepRecord> result, Predicate<Operation> work) {
+    return result.steps().stream()
+        .anyMatch(step -> step.wasSent() && step.wentWrong() && work.test(step.sent().operation()));
+  }
+
+  private static String howItEnded(ObjectResult<Run.StepRecord> command) {
+    JournalRecord.Outcome outcome = command.cause().map(Run.StepRecord::outcome).orElse(null);
+    return outcome == null
+            || outcome.result() != StepStatus.FAILED
+            || outcome.message().contains(CommandResult.RESULT_UNKNOWN)
+        ? "its result is unknown"
+        : "it ran and failed";
   }
 
   /** Returns a short summary: {@code db-01 restarted; 2 not done}; empty if nothing was planned. */

@@ -25,6 +25,9 @@ public record CommandResult(
     boolean cut,
     List<String> broken,
     List<String> unchecked) {
+  /** Begins the words for a command that may or may not have run. */
+  public static final String RESULT_UNKNOWN = "result unknown: ";
+
   /** How far the command got. */
   public enum State implements Worded {
     ENDED,
@@ -63,7 +66,7 @@ public record CommandResult(
       case ENDED -> "exit code " + exitCode;
       case SKIPPED -> "not run: " + reason;
       case TIMED_OUT, STOPPED -> reason;
-      case UNKNOWN -> "result unknown: " + reason;
+      case UNKNOWN -> RESULT_UNKNOWN + reason;
     };
   }
 

@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.inside.GuestShell;
 import pivm.engine.report.PrintableText;
@@ -16,6 +19,22 @@ import pivm.engine.report.PrintableText;
 public record RunningServices(List<String> names) {
   /** The script waits 20 s for young Docker containers, and as long for each answer of Docker. */
   private static final Duration LONGEST = Duration.ofSeconds(60);
+
+  private static final Pattern LOST =
+      Pattern.compile("; (\\S+) no longer runs(?=;|$)|\\bdown since: ([^;]+)");
+
+  /**
+   * Returns those that a command or an update has reported as broken, without {@code :manual}.
+   *
+   * @param message of its step, as the journal keeps it
+   */
+  public static Set<String> lostIn(String message) {
+    return LOST.matcher(message)
+        .results()
+        .flatMap(found -> Stream.of(found.group(found.group(1) == null ? 2 : 1).split(", ")))
+        .map(name -> name.replaceFirst("^(docker:.+):manual$", "$1"))
+        .collect(Collectors.toSet());
+  }
 
   public static RunningServices parse(String listing) {
     return new RunningServices(List.of(listing.split("\\s+")));
