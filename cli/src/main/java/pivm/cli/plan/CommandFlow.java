@@ -90,7 +90,12 @@ public final class CommandFlow implements ApplyClient, CommandClient {
       if (call.output().json()) {
         printer.all();
       }
-      return flow.shown();
+      ExitCode refusal = flow.shown();
+      // Any other code could be the command's own.
+      if (hasStreams()) {
+        throw new GuestExit(CommandPrinter.NO_RESULT);
+      }
+      return refusal;
     }
     if (hasStreams()) {
       throw new GuestExit(printer.attached());

@@ -27,7 +27,7 @@ final class CommandPrinter {
   private static final int TIMED_OUT = 124;
 
   private static final int UNREAD = 141;
-  private static final int NO_RESULT = 255;
+  static final int NO_RESULT = 255;
 
   private final CommandCall call;
   private final ApplyOutcome outcome;

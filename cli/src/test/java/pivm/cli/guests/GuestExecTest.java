@@ -190,7 +190,11 @@ class GuestExecTest extends AssistantScene {
 
   @Test
   void aScriptNeedsYes() {
-    Result refused = as("human").run(exec("100", "echo x >>/ran"));
+    Result refused = as("human").run(exec("100 104", "echo x >>/ran"));
+    assertThat(
+            attached(Terminal.none(), InputStream.nullInputStream(), exec("100", "echo x >>/ran"))
+                .code())
+        .isEqualTo(255);
 
     assertThat(refused.exit()).isEqualTo(ExitCode.UNCONFIRMED);
     assertThat(refused.out()).isEmpty();
@@ -270,10 +274,24 @@ class GuestExecTest extends AssistantScene {
   }
 
   @Test
+  void aCommandThatIsNotRunInItsOneGuestExitsWith255() {
+    Ended stopped = attached(PERSON, InputStream.nullInputStream(), exec("105", "true"));
+
+    assertThat(stopped.code()).isEqualTo(255);
+    assertThat(stopped.err()).containsIgnoringCase("stopped");
+  }
+
+  @Test
   void aHeldGuestGetsNoCommand() {
     person("guest hold 100");
 
-    assertThat(script("100 --no-snapshot", "echo x >/ran").exit()).isEqualTo(ExitCode.PARTLY_DONE);
+    assertThat(
+            attached(
+                    PERSON,
+                    InputStream.nullInputStream(),
+                    exec("100 --no-snapshot --yes", "echo x >/ran"))
+                .code())
+        .isEqualTo(255);
     assertThat(file(100, "/ran")).isEmpty();
   }
 

@@ -42,6 +42,7 @@ class InsideWatchTest {
     simulation = Simulation.start(Simulation.Options.standard());
     pivm = InProcess.in(folder).with(InProcess.asNode(simulation, node));
     change(103, guest -> guest.config().put("agent", "1"));
+    change(100, guest -> guest.system().seconds(0));
     inside(100, all -> all.serve("jellyfin", 8096));
     simulation.cluster().advance(Duration.ofHours(1));
     done("init", "--import", "--no-git");
@@ -138,7 +139,6 @@ class InsideWatchTest {
   }
 
   @Test
-  @ShortWaits
   void aRollbackReadsAsOneAndALaterUpdateThatFailsTakesItsPlace() {
     exec("true");
     assertThat(pivm.confirmed("rollback", "100", "--yes").exit()).isEqualTo(ExitCode.DONE);
@@ -158,6 +158,9 @@ class InsideWatchTest {
         .contains("ssh.service has failed", "Changed before: its update failed (run " + lastRun())
         .contains("to go back: pivm rollback 100)");
     assertThat(done("history", "ct100")).doesNotContain("not done");
+    assertThat(pivm.run("changes", "ct100").out())
+        .contains("ran its update (failed)")
+        .doesNotContain("snapshot none");
   }
 
   @Test

@@ -253,6 +253,23 @@ public final class ExpectedValues {
                     + guest.subject()));
   }
 
+  /**
+   * Says which of its fixed addresses a running guest lacks: {@code has X on net0 instead of Y}.
+   */
+  public static List<String> lackingAddresses(ObservedGuest guest, GuestInside inside) {
+    GuestConfig config = guest.config();
+    if (config == null) {
+      return List.of();
+    }
+    List<String> cards = NetworkCard.of(config).stream().map(NetworkCard::key).toList();
+    return new ExpectedValues(guest, config, cards, true, null)
+        .values.stream()
+            .filter(value -> value instanceof Address address && address.wanted() != null)
+            .flatMap(value ->
+                value.in(inside) instanceof Lacking(String has) ? Stream.of(has) : Stream.empty())
+            .toList();
+  }
+
   /** The result has a place for the VMID. */
   private String help(ExpectedValue value) {
     String restart = "A restart should bring it: pivm guest reboot %d";

@@ -43,6 +43,7 @@ public record ChangeSummary(Subject about, ChangeAction action, String values) {
         parts.add(
             part.replace("packages as installed → upgraded", "package upgrades")
                 .replace("packages as installed → ", "")
+                .replace("update command none → ", "update command: ")
                 .replace("backup none → to ", "backup to ")
                 .replace("state now → snapshot ", "rollback to "));
       } else if (!field.group(1).equals("power")

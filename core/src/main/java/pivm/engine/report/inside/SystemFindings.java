@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inside.ExpectedValues;
 import pivm.engine.model.inside.GuestInside;
 import pivm.engine.model.inside.GuestInside.Defect;
 import pivm.engine.model.inside.GuestInside.FileSystem;
@@ -45,6 +46,15 @@ record SystemFindings(GuestLook look, GuestInside inside) {
               Level.NOTE,
               "firewall",
               "Its own firewall seems to block these ports, on which it listens: " + dropped));
+    }
+    for (String has : ExpectedValues.lackingAddresses(look.guest(), inside)) {
+      found.add(
+          new Finding(
+              Level.NOTE,
+              "other_address",
+              "It "
+                  + has
+                  + "; that waits for a restart, or its own network files override Proxmox's"));
     }
     found.addAll(complaints());
     String restart = inside.machine().restartDue();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,8 @@ import pivm.engine.model.inside.GuestInside.Part;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.report.DateText;
+import pivm.engine.report.inside.Diagnosis;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
@@ -91,6 +94,30 @@ class ExpectedValuesTest {
         List.of(fs[0]),
         List.of(),
         null);
+  }
+
+  @Test
+  void aLookNamesAnAddressThatTheGuestLacks() {
+    assertThat(findings("ip:10.0.0.240/24"))
+        .anyMatch(one -> one.contains("has 10.0.0.240/24 on net0 instead of 10.0.0.5/24"));
+    assertThat(findings("ip:10.0.0.5/24")).noneMatch(one -> one.contains("instead of"));
+    assertThat(findings("name:web")).noneMatch(one -> one.contains("instead of"));
+  }
+
+  private static List<String> findings(String seen) {
+    var look =
+        new GuestLook(
+            after("ct", "cores:1").guest(),
+            inside(seen),
+            List.of(),
+            List.of(),
+            null,
+            "",
+            "",
+            false);
+    return Diagnosis.of(look, new DateText(ZoneOffset.UTC, Instant.EPOCH, true)).stream()
+        .map(one -> one.text())
+        .toList();
   }
 
   @ParameterizedTest

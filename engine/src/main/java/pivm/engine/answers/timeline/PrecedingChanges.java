@@ -272,14 +272,6 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
             : marks(change.fields().stream().map(ObservedChange.Field::asChange).toList()));
   }
 
-  /** Of all calls, only a rollback sets the field {@code snapshot}. */
-  private static String what(List<FieldChange> fields) {
-    FieldChange first = fields.getFirst();
-    return first.path().equals("snapshot") && first.to() != null
-        ? "rolled back to " + first.to()
-        : ObservedText.what(fields, false);
-  }
-
   private Candidate candidate(InsideWork work) {
     Instant began = work.step().sent().at();
     int vmid = work.step().vmid();
@@ -329,7 +321,11 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
                   write.until(),
                   write.until(),
                   new ClusterHealth.Preceding(
-                      Run.shortId(run.id()), name, what(fields), write.until(), write.until()),
+                      Run.shortId(run.id()),
+                      name,
+                      TimelineRow.ownWrite(fields, false),
+                      write.until(),
+                      write.until()),
                   marks(fields)));
         }
       }

@@ -126,14 +126,24 @@ public record TimelineRow(
           && run.steps().stream().anyMatch(step -> step.id().is(Operation.RemoveBackup.class))) {
         return "PIVM's earlier safety backup deleted";
       }
-      return ofRun.isEmpty()
-          ? entry.description()
-          : (entry.type() == ActivityType.ROLLED_BACK ? entry.description() + ": " : "")
-              + ObservedText.what(ofRun, freeText);
+      if (ofRun.isEmpty()) {
+        return entry.description();
+      }
+      return entry.type() == ActivityType.ROLLED_BACK
+          ? entry.description() + ": " + ObservedText.what(ofRun, freeText)
+          : ownWrite(ofRun, freeText);
     }
     String values = ObservedText.what(observed, freeText);
     String task = task();
     return task.isEmpty() ? values : task + (hasMoreThanTask(observed) ? ": " + values : "");
+  }
+
+  /** Words what a run has sent. Of all calls, only a rollback sets the field {@code snapshot}. */
+  static String ownWrite(List<FieldChange> fields, boolean freeText) {
+    FieldChange first = fields.getFirst();
+    return first.path().equals("snapshot") && first.to() != null
+        ? "rolled back to " + first.to()
+        : ObservedText.what(fields, freeText);
   }
 
   /** Like {@link #what}, with the task and each observed field apart. */

@@ -72,6 +72,19 @@ final class OwnEdits {
                 step.hasFailed(),
                 run.id()));
       }
+      if (step.operation() instanceof PatchOperation.Upgrading update
+          && step.wentWrong()
+          && !step.at().isBefore(since)) {
+        entries.add(
+            new ActivityEntry(
+                step.at(),
+                user,
+                update.vmid(),
+                name.apply(update.vmid()),
+                step.hasFailed() ? "ran its update" : "began its update",
+                step.hasFailed(),
+                run.id()));
+      }
       if (!step.wasSent() || !step.done() || step.at().isBefore(since)) {
         continue;
       }
