@@ -484,7 +484,7 @@ public final class ApplyFlow implements ApplyClient {
   @Override
   public void refused(PreparedPlan prepared) {
     dialog.remarks(prepared);
-    PlanPrinter.ofAssistant(call, prepared.planned());
+    PlanPrinter.ofAnother(call, prepared.planned());
   }
 
   @Override

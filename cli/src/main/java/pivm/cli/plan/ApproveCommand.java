@@ -317,14 +317,20 @@ public final class ApproveCommand implements Command {
 
   private ExitCode approve(CommandCall call, Manager manager, PreparedPlan prepared)
       throws IOException, InterruptedException {
-    PlanPrinter.show(call, prepared.planned());
+    List<Question> permissions = Rails.permissions(prepared.planned().request());
+    // A person's own run needs no approval for these, but the timer that has asked does.
+    boolean onlyStanding = !permissions.isEmpty() && prepared.planned().questions().isEmpty();
+    if (onlyStanding) {
+      PlanPrinter.ofAnother(call, prepared.planned());
+    } else {
+      PlanPrinter.show(call, prepared.planned());
+    }
     if (prepared.planned().plan().steps().isEmpty()) {
       return ExitCode.DONE;
     }
     if (call.parsed().has("--diff")) {
       PlanPrinter.diff(call, manager.ask(FileDiffs.of(prepared.planned())));
     }
-    List<Question> permissions = Rails.permissions(prepared.planned().request());
     if (!permissions.isEmpty() && !call.output().json()) {
       call.output()
           .line(
@@ -346,7 +352,7 @@ public final class ApproveCommand implements Command {
     }
     if (!need.exists()) {
       manager.carryOut(new Decision.Approve(prepared, answers));
-      return approvedForLater(call);
+      return approvedForLater(call, onlyStanding);
     }
     OwnLogin login = need.checked(PersonalLogin.find(call, need));
     var caller =
@@ -356,7 +362,7 @@ public final class ApproveCommand implements Command {
     }
     return need.sendsChanges()
         ? applyAccess(call, manager, prepared, answers, login)
-        : approvedForLater(call);
+        : approvedForLater(call, onlyStanding);
   }
 
   private ExitCode applyAccess(
@@ -378,10 +384,12 @@ public final class ApproveCommand implements Command {
     return exit;
   }
 
-  private static ExitCode approvedForLater(CommandCall call) {
+  private static ExitCode approvedForLater(CommandCall call, boolean onlyStanding) {
     call.output()
         .line(
-            "Approved for the next apply. The approval is valid for 7 days, as long as the changes and any data loss match what is shown here.");
+            onlyStanding
+                ? "Approved for the next apply, and for later ones until these entries change."
+                : "Approved for the next apply. The approval is valid for 7 days, as long as the changes and any data loss match what is shown here.");
     return ExitCode.DONE;
   }
 }

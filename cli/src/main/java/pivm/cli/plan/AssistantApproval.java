@@ -100,7 +100,7 @@ final class AssistantApproval {
         show(
             call,
             order,
-            () -> PlanPrinter.ofAssistant(call, Objects.requireNonNull(prepared).planned()));
+            () -> PlanPrinter.ofAnother(call, Objects.requireNonNull(prepared).planned()));
         if (call.parsed().has("--diff")) {
           PlanPrinter.diff(call, order.fileDiffs(call.caller().actor()));
         }

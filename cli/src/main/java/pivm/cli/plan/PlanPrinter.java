@@ -121,8 +121,8 @@ public final class PlanPrinter {
     }
   }
 
-  /** Prints an assistant's plan, in which every change needs a person's approval. */
-  static void ofAssistant(CommandCall call, PlanningResult planned) {
+  /** Prints the plan of an assistant or a timer, which a person approves as a whole. */
+  static void ofAnother(CommandCall call, PlanningResult planned) {
     if (call.format() == CommandCall.Format.TABLE) {
       call.output().text(PlanText.ofAnother(planned.report(), call.output().screen()));
     } else {

@@ -76,7 +76,7 @@ record ScheduleFlow(CommandCall call, Manager manager, boolean followsGit) {
   private void show(PlanDraft draft, PlanningResult planned) {
     if (!call.output().json()) {
       call.output().line("To be scheduled: " + draft.next().order().words());
-      AssistantApproval.show(call, draft.next(), () -> PlanPrinter.ofAssistant(call, planned));
+      AssistantApproval.show(call, draft.next(), () -> PlanPrinter.ofAnother(call, planned));
     }
   }
 

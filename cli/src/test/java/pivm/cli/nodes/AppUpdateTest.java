@@ -90,7 +90,9 @@ class AppUpdateTest {
     assertThat(ran(104)).containsExactly("");
     var id = Pattern.compile("pivm approve (\\w+)").matcher(waits.out() + waits.err());
     assertThat(id.find()).as(waits.toString()).isTrue();
-    assertThat(atTerminal("approve", id.group(1)).out()).contains(COMPOSE, "Approved");
+    assertThat(atTerminal("approve", id.group(1)).out())
+        .contains(COMPOSE, "Approved")
+        .doesNotContain("No approval needed", "7 days");
 
     assertThat(timer("100").out()).contains("upgraded, command ran");
     assertThat(timer("100").out()).contains("current, command ran");
@@ -103,6 +105,12 @@ class AppUpdateTest {
   void aPersonsRunAtATerminalApprovesItButAScriptsDoesNot() {
     InProcess.Result script = by("human").run("update", "containers", "100", "--yes", "--json");
     assertThat(script.out()).contains("\"command\":\"" + COMPOSE + "\"");
+    assertThat(
+            text(by("human").run("status"))
+                + text(by("human").run("history"))
+                + text(by("human").run("history", "100")))
+        .contains("run its update command")
+        .doesNotContain("update command none");
     assertThat(timer("100").exit()).isEqualTo(ExitCode.UNCONFIRMED);
 
     assertThat(atTerminal("update", "containers", "100").out()).contains(COMPOSE);
@@ -131,12 +139,19 @@ class AppUpdateTest {
   }
 
   @Test
+  void aRollbackIsReportedAfterItsCause() {
+    system(100).trouble(ContainerSystem.Trouble.LOSES_SERVICE);
+    assertThat(text(by("human").run("update", "containers", "100", "--yes")))
+        .contains("its update command ran; down since: ssh; rolled back to");
+  }
+
+  @Test
   void aResumeRepeatsNoFailedCommandAndOnlyUpdatesWhatWasLeft() throws IOException {
     write(ResourceKinds.CONTAINER_UPDATES.path(), "{}");
     declare("false");
     system(104).trouble(ContainerSystem.Trouble.LOCKED);
     InProcess.Result failed = by("human").run("update", "containers", "100", "104", "--yes");
-    assertThat(text(failed)).contains("to go back: pivm rollback 100");
+    assertThat(text(failed)).contains("to go back: pivm rollback 100", "it went wrong");
     system(104).trouble(ContainerSystem.Trouble.NONE);
 
     InProcess.Result resumed = by("human").run("resume", "--yes");

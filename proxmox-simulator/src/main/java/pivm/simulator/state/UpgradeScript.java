@@ -156,7 +156,8 @@ public record UpgradeScript(Cluster cluster, ContainerSystem system, long starte
       text.append("= command ").append(command()).append('\n');
     }
     if (command().equals("false")) {
-      return text + "= outcome failed\n= message its update command ended with 1\n";
+      return text
+          + "| it went wrong\n= outcome failed\n= message its update command ended with 1\n";
     }
     return text.append(any ? "= outcome upgraded\n" : "= outcome current\n")
         .append("= message done\n")

@@ -165,7 +165,7 @@ public record FieldChange(
     if (FirewallDiff.has(this)) {
       return FirewallDiff.brief(this);
     }
-    if (isCommand()) {
+    if (isCommand() || isAppUpdate()) {
       return sentence();
     }
     if (path.equals("snapshot") && (from == null) != (to == null)) {
@@ -228,6 +228,9 @@ public record FieldChange(
     }
     if (isCommand()) {
       return RUN + ": " + to;
+    }
+    if (isAppUpdate()) {
+      return RUN + " its " + COMMAND + ": " + to;
     }
     return withPath(
         (from == null ? "none" : to == null ? recorded(from) : from)

@@ -74,7 +74,7 @@ final class PatchRestart {
     String next = "";
     if (after.rollbackMayHelp() && reboot.terms().rollback()) {
       String rollbackMessage = new PatchUndo(context, guest, run.start(), since).run(true);
-      after = after.with(Outcome.UNHEALTHY, after.message() + "; " + rollbackMessage);
+      after = PatchUndo.withRollback(after, rollbackMessage);
     } else {
       next = copy.next(after);
     }
@@ -116,9 +116,11 @@ final class PatchRestart {
             HEALTH,
             () -> guest.ask("health", check).strip(),
             output -> output.startsWith("health 0") ? null : "");
-    return problem.startsWith("health 0")
-        ? null
-        : "its health check has been failing since its restart, "
-            + problem.replaceFirst("^health (\\d+) *", "ending with $1: ");
+    if (problem.startsWith("health 0")) {
+      return null;
+    }
+    context.log(problem.replaceFirst("^health \\d+ *", ""));
+    return "its health check has been failing since its restart, "
+        + problem.replaceFirst("(?s)^health (\\d+).*", "ending with $1");
   }
 }

@@ -117,7 +117,7 @@ public record PatchResult(
     return rollbackMayHelp() && touched();
   }
 
-  private boolean isInstalled() {
+  boolean isInstalled() {
     return outcome == Outcome.UPGRADED
         || outcome == Outcome.CURRENT
         || outcome == Outcome.RESTARTED;
@@ -274,8 +274,20 @@ public record PatchResult(
     return dead.isEmpty() ? upToDate : "the other package sources have no updates";
   }
 
-  /** Summarizes the result in one sentence, without the container's name. */
-  public String summary() {
+  /** Says what was done and what that has broken, for a message that goes on with a rollback. */
+  String cause() {
+    List<String> parts = done();
+    if (!down.isEmpty()) {
+      parts.add(downSince());
+    }
+    return String.join("; ", parts);
+  }
+
+  private String downSince() {
+    return "down since: " + String.join(", ", down);
+  }
+
+  private List<String> done() {
     var parts = new ArrayList<String>();
     switch (outcome) {
       case CURRENT -> parts.add(current());
@@ -290,6 +302,12 @@ public record PatchResult(
     if (command != null && isInstalled()) {
       parts.add("its update command ran");
     }
+    return parts;
+  }
+
+  /** Summarizes the result in one sentence, without the container's name. */
+  public String summary() {
+    List<String> parts = done();
     if (!kept.isEmpty()) {
       parts.add(
           CountedNouns.of(kept.size(), "newer package")
@@ -307,8 +325,8 @@ public record PatchResult(
     if (reboot != null) {
       parts.add(needed(reboot));
     }
-    if (!down.isEmpty()) {
-      parts.add("down since: " + String.join(", ", down));
+    if (!down.isEmpty() && !message.contains(downSince())) {
+      parts.add(downSince());
     }
     if (!stillDown.isEmpty()) {
       parts.add(

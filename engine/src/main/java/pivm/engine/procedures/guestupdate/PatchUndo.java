@@ -156,11 +156,8 @@ final class PatchUndo {
 
   /** Adds the outcome of the rollback to the result of a failed upgrade. */
   static PatchResult withRollback(PatchResult result, String rollbackMessage) {
-    Outcome outcome =
-        result.outcome() == Outcome.UPGRADED || result.outcome() == Outcome.CURRENT
-            ? Outcome.UNHEALTHY
-            : result.outcome();
-    return result.with(outcome, result.message() + "; " + rollbackMessage);
+    Outcome outcome = result.isInstalled() ? Outcome.UNHEALTHY : result.outcome();
+    return result.with(outcome, result.cause() + "; " + rollbackMessage);
   }
 
   /**

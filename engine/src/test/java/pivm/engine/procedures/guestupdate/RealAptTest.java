@@ -198,7 +198,7 @@ class RealAptTest {
   void whatIsNotWellBeforeIsLeftAlone() throws IOException, InterruptedException {
     PatchResult result = system.upgrade("sick", 60, "echo no disk; exit 3");
     assertThat(result.outcome()).isEqualTo(Outcome.UNHEALTHY);
-    assertThat(result.message()).contains("fails already, ending with 3: no disk");
+    assertThat(result.message()).contains("fails already, ending with 3").doesNotContain("no disk");
     assertThat(result.packages()).isEmpty();
   }
 

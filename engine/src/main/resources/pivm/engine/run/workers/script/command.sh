@@ -84,7 +84,7 @@ run_command() {
     cd /root || cd / || exit 1
     unset LC_ALL
     # PHS_SILENT keeps the community scripts' update from opening a menu. It calls clear, which needs TERM.
-    # shellcheck disable=SC2031 # only the command gets it
+    # shellcheck disable=SC2030,SC2031 # only the command gets it
     export HOME=/root USER=root LANG=C.UTF-8 TERM=xterm PHS_SILENT=1 PATH="$PATH:/snap/bin"
     ! has setsid || exec setsid /bin/sh -c "$text"
     exec /bin/sh -c "$text"
@@ -98,10 +98,10 @@ run_command() {
   [ -f "$dir/over" ] || sleep 1
   : >"$dir/over"
   last_said 200
-  said=$(last_said 1 | tr -s ' ')
+  # The output stays in the log, because the result also reaches those who may not enter the guest.
   if [ -n "$stopped" ]; then
-    failure="its update command $stopped, and was ended${said:+: $said}"
+    failure="its update command $stopped, and was ended"
   elif [ $code -ne 0 ]; then
-    failure="its update command ended with $code${said:+: $said}"
+    failure="its update command ended with $code"
   fi
 }

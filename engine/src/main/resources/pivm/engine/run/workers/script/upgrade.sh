@@ -168,8 +168,11 @@ healthy() {
   done
 }
 
-# What a health check said, for people.
-ailment() { sed 's/^health \([0-9]*\) */ending with \1: /; s/: *$//' "$dir/health.said"; }
+# How a health check has ended. Like a command's output, what it said only goes to the log.
+ailment() {
+  sed -n 's/^health [0-9]* \(.\)/\1/p' "$dir/health.said" >&2
+  sed 's/^health \([0-9]*\).*/ending with \1/' "$dir/health.said"
+}
 
 run() {
   take_on "$1"

@@ -63,15 +63,18 @@ class UpdateCommandScriptTest {
   }
 
   @Test
-  void aFailureAFloodAndAHangAreReportedWithTheirLastLine() throws IOException {
+  void aFailureAFloodAndAHangAreReportedAndTheirOutputIsOnlyLogged() throws IOException {
     Process fails = start("fails", "printf '\\033[31mno such image\\033[0m\\n'; exit 3", 60);
     Process floods = start("floods", "seq 1000000", 60);
     Process hangs = start("hangs", "sleep 600 & echo $! >child; echo pulling; wait", 2);
-    assertThat(result(fails).summary()).isEqualTo("its update command ended with 3: no such image");
+    ScriptAnswer failed = answer(fails);
+    assertThat(PatchResult.parse(failed.result()).summary())
+        .isEqualTo("its update command ended with 3");
+    assertThat(failed.log()).endsWith("no such image");
     assertThat(answer(floods).log()).hasSizeLessThan(210).endsWith("1000000");
     assertThat(Files.size(folder.resolve("floods/home/one/said"))).isLessThan(400_000);
     assertThat(result(hangs).summary())
-        .isEqualTo("its update command has reached its time limit, and was ended: pulling");
+        .isEqualTo("its update command has reached its time limit, and was ended");
     String child = Files.readString(folder.resolve("hangs/child")).strip();
     assertThat(ProcessHandle.of(Long.parseLong(child)).flatMap(one -> one.info().command()))
         .isEmpty();
@@ -86,7 +89,7 @@ class UpdateCommandScriptTest {
     Process closed = start("closed", "cat </dev/null; found=$(sleep 2)", 60);
     assertThat(result(loop).summary()).startsWith("its update command waits for input");
     assertThat(result(once).summary())
-        .isEqualTo("its update command waits for input, and was ended: Go on?");
+        .isEqualTo("its update command waits for input, and was ended");
     assertThat(result(terminal).summary()).startsWith("its update command waits for input");
     assertThat(result(closed).good()).isTrue();
   }
