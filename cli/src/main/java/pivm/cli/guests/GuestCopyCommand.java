@@ -59,7 +59,7 @@ public final class GuestCopyCommand implements Command {
     String local = reads ? words.getLast() : words.getFirst();
     Path here = call.shell().directory().resolve(local);
     List<String> selector = List.of(inside.group(1));
-    try (Manager manager = call.followed().acting()) {
+    try (Manager manager = call.followed().entering()) {
       SortedSet<Integer> vmids = manager.guests(selector);
       boolean one = vmids.size() == 1 && GuestExecCommand.namesOne(selector);
       Inventory seen = manager.ask(InventoryQuery.OUTLINE);

@@ -47,7 +47,7 @@ public final class GuestExecCommand implements Command {
     var action =
         new GuestActionPlanner.Exec(
             command(call), !parsed.has(CommandFlow.NO_SNAPSHOT), limit(parsed));
-    try (Manager manager = call.followed().acting()) {
+    try (Manager manager = call.followed().entering()) {
       var request = new Request.Act(manager.guests(parsed.parameters()), action);
       return new CommandFlow(call, manager, request.in(RunOptionFlags.of(call)))
           .attached(request.vmids().size() == 1 && namesOne(parsed.parameters()))

@@ -79,6 +79,14 @@ public record FollowedCluster(CommandCall call) {
     return hasOwnManifests() ? call.manager() : Manager.open(actingWorkspace(), call.caller());
   }
 
+  /** Like {@link #acting}, but with the call's own connection, for commands in guests. */
+  public Manager entering() throws InterruptedException {
+    FollowedManifests git = hasOwnManifests() ? null : FollowedManifests.inForce(call.workspace());
+    return git == null
+        ? call.manager()
+        : Manager.open(git.inPlaceOf(call.workspace(), true), call.caller());
+  }
+
   private boolean hasOwnManifests() {
     return call.workspace().hasOwnManifests();
   }

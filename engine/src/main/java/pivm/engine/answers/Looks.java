@@ -23,7 +23,6 @@ import pivm.engine.observe.ParallelReads;
 import pivm.engine.observe.inside.InsideProbe;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.rails.Actor;
-import pivm.engine.run.workers.health.GuestHealthChecks;
 import pivm.engine.run.workers.health.HealthDiagnosis;
 import pivm.engine.run.workers.health.HealthDiagnosis.Symptom;
 
@@ -120,13 +119,8 @@ record Looks(ClusterSession cluster, Inventory seen, DesiredState declared, Visi
     var context = cluster.context();
     HealthDiagnosis result =
         Objects.requireNonNull(
-            GuestHealthChecks.allowedBy(
-                    seen.rights(),
-                    context.settings().fromGit(),
-                    context.proxmox(),
-                    context.observer(),
-                    context.shell(),
-                    context.time())
+            cluster
+                .healthChecks(seen.rights())
                 .after(new TreeMap<>(Map.of(guest.vmid(), health)), context.time().now())
                 .get(guest.vmid()));
     return switch (result.state()) {

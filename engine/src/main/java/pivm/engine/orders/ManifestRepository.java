@@ -31,9 +31,9 @@ public interface ManifestRepository {
   /** The manifests of the applied commit. */
   interface InForce {
     /**
-     * @param updates true to keep this machine's connection, which may be root's
+     * @param asItself true to keep this machine's connection, which may be root's
      */
-    Workspace inPlaceOf(Workspace own, boolean updates) throws InterruptedException;
+    Workspace inPlaceOf(Workspace own, boolean asItself) throws InterruptedException;
   }
 
   /** The branch that a cluster follows. */

@@ -92,7 +92,9 @@ public final class OrderDraft implements AutoCloseable {
             ? ManifestFolder.of(workspace).workspace()
             : workspace;
     this.manifests =
-        git == null ? this.workspace : git.inPlaceOf(workspace, order.is(Action.UPDATE));
+        git == null
+            ? this.workspace
+            : git.inPlaceOf(workspace, order.is(Action.UPDATE) || order.is(Action.EXEC));
     this.copy =
         order.edits().isEmpty() || order.removesGuests() ? null : ManifestCopy.of(workspace);
     Workspace drafted = copy == null ? manifests : copy.workspace();

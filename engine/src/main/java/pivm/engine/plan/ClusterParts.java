@@ -21,6 +21,7 @@ import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manifests.Stores;
 import pivm.engine.manifests.UserFiles;
 import pivm.engine.manifests.Workspace;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.FileSystemGrowth;
@@ -259,14 +260,7 @@ public final class ClusterParts {
     this.commands =
         new CommandWorker(
             connection.guests(TimeSource.system()),
-            () ->
-                GuestHealthChecks.allowedBy(
-                    connection.observer().outline().rights(),
-                    fromGit,
-                    connection.proxmox(),
-                    connection.observer(),
-                    shell,
-                    TimeSource.system()),
+            () -> healthChecks(connection.observer().outline().rights()),
             caller.actor(),
             null,
             null);
@@ -467,5 +461,26 @@ public final class ClusterParts {
                     choice.keeps(), FolderKeys.keeps(workspace.settings()))),
         owed::contains,
         context.base().checkout() == null || !request.requested().commits().isEmpty());
+  }
+
+  /** Returns the health checks of the entries, as far as this connection may run their commands. */
+  public GuestHealthChecks healthChecks(AccessRights rights) {
+    PipelineContext context = context();
+    if (workspace.option(Workspace.APPLIED_COMMIT) == null) {
+      return GuestHealthChecks.allowedBy(
+          rights,
+          context.settings().fromGit(),
+          context.proxmox(),
+          context.observer(),
+          context.shell(),
+          context.time());
+    }
+    // The entries are a commit's, but the connection is this machine's, which may be root's.
+    return GuestHealthChecks.withoutCommands(
+        "a command from git only runs with the git agent's token",
+        context.proxmox(),
+        context.observer(),
+        context.shell(),
+        context.time());
   }
 }

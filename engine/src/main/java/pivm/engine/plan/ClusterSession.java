@@ -18,6 +18,7 @@ import pivm.engine.kinds.image.NamedImage;
 import pivm.engine.manifests.GuestManifests;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.migration.MigratingStore;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.plan.Plan;
@@ -39,6 +40,7 @@ import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.engine.run.history.History;
+import pivm.engine.run.workers.health.GuestHealthChecks;
 import pivm.engine.run.workers.image.ImageKind;
 import pivm.engine.store.Store;
 import pivm.engine.store.postgres.PostgresStore;
@@ -100,6 +102,10 @@ public class ClusterSession implements AutoCloseable {
   public ClusterSession with(Workspace other) {
     Workspace usable = usable(other, caller);
     return new ClusterSession(usable, caller, connect(usable, caller.rebuilds()), false);
+  }
+
+  public GuestHealthChecks healthChecks(AccessRights rights) {
+    return parts().healthChecks(rights);
   }
 
   public TimeSource time() {

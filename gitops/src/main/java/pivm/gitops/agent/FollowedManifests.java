@@ -67,8 +67,8 @@ public record FollowedManifests(Workspace settings, Store store)
   }
 
   @Override
-  public Workspace inPlaceOf(Workspace own, boolean updates) throws InterruptedException {
-    return updates ? applied().inPlaceOf(own) : shown();
+  public Workspace inPlaceOf(Workspace own, boolean asItself) throws InterruptedException {
+    return asItself ? applied().inPlaceOf(own) : shown();
   }
 
   /**
@@ -153,7 +153,10 @@ public record FollowedManifests(Workspace settings, Store store)
    * @param workspace reads them, with the agent's settings
    */
   public record CommitWorkspace(Commit commit, Path folder, Workspace workspace) {
-    /** Reads them with a machine's own settings, since the agent's token can't install updates. */
+    /**
+     * Reads them with a machine's own settings, since the agent's token can't install updates, or
+     * run commands.
+     */
     public Workspace inPlaceOf(Workspace own) {
       return new ManagedClusters(own)
           .withImplied()

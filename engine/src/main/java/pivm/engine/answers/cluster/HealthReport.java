@@ -10,6 +10,7 @@ import pivm.engine.answers.BackupCoverage;
 import pivm.engine.answers.ClusterCopies;
 import pivm.engine.answers.HealthQuery;
 import pivm.engine.answers.InsideWatch;
+import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.PromiseReport;
 import pivm.engine.answers.Query;
 import pivm.engine.answers.forecast.RebuildForecasts;
@@ -55,7 +56,12 @@ public record HealthReport(
     public HealthReport answer(ClusterSession cluster, Visibility viewer)
         throws InterruptedException {
       try (ClusterSession declaring = cluster.with(manifests)) {
-        new InsideWatch(declaring).all(seen);
+        // A commit's commands only run with the rights of the git agent's token.
+        new InsideWatch(declaring)
+            .all(
+                declaring.context().settings().fromGit()
+                    ? InventoryQuery.OUTLINE.answer(declaring, viewer)
+                    : seen);
       }
       Observer observer = cluster.connection().observer();
       Inventory configured = predicts ? observer.withAddresses(seen) : seen;

@@ -173,6 +173,12 @@ public final class GuestHealthChecks {
         time);
   }
 
+  public static GuestHealthChecks withoutCommands(
+      String why, Proxmox proxmox, Observer observer, NodeShell nodes, TimeSource time) {
+    return new GuestHealthChecks(
+        new HealthCheck(proxmox, time, nodes).refusing(_ -> why), observer, time);
+  }
+
   /**
    * The health check's command runs as root in the guest, so the user who wrote the entry must have
    * permission to run commands in that guest. In a privileged container, only root has that.
