@@ -21,6 +21,7 @@ import pivm.engine.report.UpdateStatus.NodeUpdates;
 import pivm.engine.report.UpdateStatus.WaitingUpdates;
 import pivm.engine.text.calendar.CalendarExpression;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
@@ -47,7 +48,25 @@ public final class UpdateQueries {
     public static UpdateStatus seenBy(UpdateStatus all, Visibility viewer) {
       return new UpdateStatus(
           all.nodes().stream().filter(node -> viewer.seesFigures(node.name())).toList(),
-          all.guests().stream().filter(one -> viewer.seesGuest(one.vmid())).toList());
+          all.guests().stream()
+              .filter(one -> viewer.seesGuest(one.vmid()))
+              .map(one -> shown(one, viewer))
+              .toList());
+    }
+
+    /** A failure names the guest's services. */
+    private static LastUpdate shown(LastUpdate last, Visibility viewer) {
+      GuestType type = last.container() ? GuestType.LXC : GuestType.QEMU;
+      return last.good() || viewer.lacksToEnter(type, last.vmid()) == null
+          ? last
+          : new LastUpdate(
+              last.container(),
+              last.vmid(),
+              last.name(),
+              last.node(),
+              false,
+              "it has failed; only those who may enter the guest can see why",
+              last.at());
     }
 
     private LastUpdate guest(Part part, Json.Obj result) {

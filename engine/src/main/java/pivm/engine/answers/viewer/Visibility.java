@@ -90,7 +90,7 @@ public record Visibility(AccessRights rights) {
     return lacksToEnter(guest.type(), guest.vmid());
   }
 
-  private @Nullable String lacksToEnter(GuestType type, int vmid) {
+  public @Nullable String lacksToEnter(GuestType type, int vmid) {
     String path = "/vms/" + vmid;
     boolean vm = type == GuestType.QEMU;
     if (vm && rights.has(path, "VM.GuestAgent.Unrestricted")) {
