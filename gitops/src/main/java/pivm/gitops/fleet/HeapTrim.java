@@ -8,7 +8,10 @@ import java.time.Duration;
  * objects.
  */
 public final class HeapTrim implements Runnable {
-  /** A collection during a plan finds several times what the process keeps, so it is repeated. */
+  /**
+   * A collection during a plan finds several times what the process keeps, so it is repeated until
+   * two of them agree.
+   */
   private static final Duration REPEAT_AFTER = Duration.ofSeconds(30);
 
   private final long leastGrowth;
@@ -35,9 +38,11 @@ public final class HeapTrim implements Runnable {
         live > liveAtRest + leastGrowth / 2
             && System.nanoTime() - collectedAt > REPEAT_AFTER.toNanos();
     if (grown || repeat) {
+      long before = live;
       System.gc();
       live = used();
-      liveAtRest = grown ? Math.min(liveAtRest, live) : live;
+      boolean steady = !grown && Math.abs(live - before) < leastGrowth / 20;
+      liveAtRest = steady ? live : Math.min(liveAtRest, live);
       collectedAt = System.nanoTime();
     }
   }

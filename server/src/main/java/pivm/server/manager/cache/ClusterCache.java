@@ -532,6 +532,20 @@ public final class ClusterCache {
     return get(key).isFresh(RECENT);
   }
 
+  private record Derived(Instant observed, Object basis) {}
+
+  /**
+   * Like {@link #keep}, for a value that refers to an observation. Those of earlier observations
+   * go, since each would keep a whole inventory in memory.
+   */
+  public <T> T derived(View view, Object basis, Duration fresh, CachedReading.Source<T> source) {
+    Instant observed = view.dates().now();
+    readings
+        .keySet()
+        .removeIf(key -> key instanceof Derived old && old.observed.isBefore(observed));
+    return keep(new Derived(observed, basis), fresh, source);
+  }
+
   /** Discards one reading. */
   public void drop(Object key) {
     readings.remove(key);
