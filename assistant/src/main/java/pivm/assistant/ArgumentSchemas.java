@@ -78,7 +78,8 @@ final class ArgumentSchemas {
       return name + " must be text.";
     }
     String text = String.valueOf(value.asText());
-    boolean lines = name.equals("an item of set") && FileTexts.takesLines(text);
+    boolean lines =
+        name.equals("command") || (name.equals("an item of set") && FileTexts.takesLines(text));
     int longest = lines ? FileTexts.LONGEST : LONGEST;
     if (text.length() > longest) {
       return name + " is longer than " + longest + " characters.";
@@ -88,7 +89,9 @@ final class ArgumentSchemas {
         .anyMatch(ArgumentSchemas::isHidden)) {
       return name
           + " contains invisible characters."
-          + (lines || !text.contains("\n") ? "" : " Only files' texts and notes take line breaks.");
+          + (lines || !text.contains("\n")
+              ? ""
+              : " Only commands, files' texts and notes take line breaks.");
     }
     List<Json> words = schema.list("enum");
     return words.isEmpty() || words.contains(value)

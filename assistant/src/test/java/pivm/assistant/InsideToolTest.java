@@ -115,7 +115,7 @@ class InsideToolTest {
         var tools = new AssistantTools(place.workspace(), "test", TimeSource.system())) {
       plant(place);
       String reading = approvedCommand(place, "cat /patients");
-      assertThat(place.apply(approvedCommand(place, "echo Jane Roe >/patients")).text())
+      assertThat(place.apply(approvedCommand(place, "true\\necho Jane Roe >/patients")).text())
           .contains("done");
       place.simulation.mirror();
 

@@ -121,7 +121,8 @@ class InsideWatchTest {
   @ShortWaits
   void whatACommandHasBrokenIsATroubleAtOnceWithItsRunAndTheWayBack() {
     assertThat(exec("systemctl stop jellyfin")).contains("jellyfin no longer runs");
-    String before = "Changed before: a command was run in it, and failed \\(run " + lastRun();
+    String before =
+        "Changed before: a command was run in it, and broke a service \\(run " + lastRun();
 
     assertThat(done("status"))
         .containsPattern("Broken +lxc 100 ct100: its service jellyfin.service no longer runs")

@@ -36,7 +36,9 @@ record InsideWork(Run run, Run.StepRecord step, List<Run> recent) {
   String what() {
     boolean failed = step.hasFailed();
     return switch (step.sent().operation()) {
-      case CommandRun _ -> "a command was run in it" + (failed ? ", and failed" : "");
+      case CommandRun _ ->
+          "a command was run in it"
+              + (!lost().isEmpty() ? ", and broke a service" : failed ? ", and failed" : "");
       case SetupOperation _ -> failed ? "its setup failed" : "its setup was run";
       default -> step.done() ? "updated" : failed ? "its update failed" : "its update was begun";
     };

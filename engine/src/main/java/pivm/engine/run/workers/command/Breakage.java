@@ -59,7 +59,11 @@ final class Breakage {
       if (found.works()) {
         health = declared;
       } else {
-        unchecked.add("its health check didn't pass before the command: " + found.reason());
+        unchecked.add(
+            (found.fails()
+                    ? "its health check didn't pass before the command: "
+                    : "its health wasn't checked: ")
+                + found.reason());
       }
     }
   }
