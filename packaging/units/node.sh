@@ -15,23 +15,24 @@ start_simulator() {
   cp /run/simulator/qm /run/simulator/sh
   cp /run/simulator/{qm,pvesh,pvesm,pvecm,vzdump} /usr/bin/
   ln -s /run/simulator/.socket /usr/bin/.socket
-  # The real pct writes on the node, and a container's packages bring setuid files.
+  # The real pct writes on the node.
   mkdir -p /var/lib/lxc /var/lib/vz /etc/network
   install /dev/stdin /usr/bin/pct <<'END'
 #!/bin/sh
-case "$1 ${7-}" in
-  set\ * | "exec pivm-setup" | "exec pivm-patch") touch /var/lib/lxc/file && chmod u+s /var/lib/lxc/file || exit ;;
-esac
+[ "$1" != set ] || { touch /var/lib/lxc/file && chmod u+s /var/lib/lxc/file; } || exit
 exec /run/simulator/pct "$@"
 END
   # The simulator learns of a snippet or bridge once the real script has made it. Pending network
-  # changes are only in the simulator.
+  # changes and containers are only in the simulator, but their packages bring setuid files.
   install /dev/stdin /usr/local/bin/sh <<'END'
 #!/bin/sh
+case "${3-} ${11-}" in
+  "pivm-attach pivm-setup" | "pivm-attach pivm-patch") touch /var/lib/lxc/file && chmod u+s /var/lib/lxc/file || exit ;;
+esac
 case "${3-} ${4-}" in
   "pivm-snippet put") /bin/sh "$@" && /run/simulator/sh "$@" <"$(pvesm path "$5")" ;;
   "pivm-guest-file store") /bin/sh "$@" && file=$(pvesm path "$5:snippets/$6") && base64 "$file" | /run/simulator/sh "$@" ;;
-  pivm-guest-file*) exec /run/simulator/sh "$@" ;;
+  pivm-attach* | pivm-guest-file*) exec /run/simulator/sh "$@" ;;
   pivm-snippet* | pivm-bridge*) /bin/sh "$@" && /run/simulator/sh "$@" ;;
   "pending ") exec /run/simulator/sh "$@" ;;
   *) exec /bin/sh "$@" ;;

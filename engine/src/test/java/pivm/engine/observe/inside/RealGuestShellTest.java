@@ -105,7 +105,7 @@ class RealGuestShellTest {
   @Test
   void aReaderThatClosesOrAnInterruptionEndsTheCommand() throws Exception {
     var command =
-        Command.script("test", "(sleep 600 & echo $! >child); echo begun; sleep 600", LONG);
+        Command.script("test", "(sleep 600 & echo $! >child); echo begun >&2; sleep 600", LONG);
     Thread caller = Thread.currentThread();
     var interrupting =
         new OutputStream() {
@@ -122,7 +122,8 @@ class RealGuestShellTest {
     assertThatThrownBy(() -> guests.shell().stream(CONTAINER, command, null, closed, closed))
         .hasMessage("Stream closed");
     assertThat(runs("child")).isFalse();
-    assertThatThrownBy(() -> guests.shell().stream(CONTAINER, command, null, interrupting, closed))
+    // Errors arrive after the name of the command's session, without which its end is unknown.
+    assertThatThrownBy(() -> guests.shell().stream(CONTAINER, command, null, closed, interrupting))
         .isInstanceOf(GuestShell.Stopped.class);
     assertThat(runs("child")).isFalse();
   }
