@@ -359,14 +359,14 @@ class GuestExecTest extends AssistantScene {
   }
 
   @Test
-  void theAdministratorOfSomeGuestsGetsTheirSnapshotsAndHearsOfNoOtherStorage() {
+  void theAdministratorOfSomeGuestsRunsUpdatesAndRollsBackWithoutAViewOfOthers() {
     String secret = "11111111-2222-3333-4444-555555555555";
     simulation
         .cluster()
         .change(all -> {
           all.access().addUser("ops@pve").tokens().put("t", new User.Token(secret, false, 0, null));
           all.access().grant(new Access.Entry("/", "user", "ops@pve", "PVEAuditor", false));
-          for (String path : List.of("/vms/104", "/vms/105", "/storage")) {
+          for (String path : List.of("/vms/104", "/vms/105", "/storage", "/nodes")) {
             all.access().grant(new Access.Entry(path, "user", "ops@pve", "Administrator", true));
           }
         });
@@ -387,6 +387,13 @@ class GuestExecTest extends AssistantScene {
     assertThat(hasSnapshot(104)).isTrue();
     assertThat(file(104, "/ran")).as(withStopped.toString()).isEqualTo("x\nx\n");
     assertThat(one + " " + withStopped).doesNotContain("qemu-img", "VM.Audit");
+
+    Result back = ops.confirmed("rollback", "104", "--yes");
+    assertThat(file(104, "/ran")).as(back.toString()).isEmpty();
+    assertThat(this.<Boolean>guest(104, Guest::isRunning)).as(back.toString()).isTrue();
+    person("guest release 104");
+    Result updated = ops.run("update", "containers", "104", "--yes");
+    assertThat(updated.out()).as(updated.toString()).containsPattern("104.*(up to date|upgraded|current)");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package pivm.engine.rails.rule;
 
+import pivm.engine.model.operation.PatchOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -91,14 +92,28 @@ final class OperationPrivileges {
         replaceRoot(work, container.state(), all);
       }
     }
-    // A command concerns no other guest, and neither does the safety copy before it.
-    if (!step.onGuest()
-        || step.isCommand()
-        || before.plan().stepsOf(step.vmid()).anyMatch(Step::isCommand)) {
-      return all;
+    if (step.onGuest() && !step.isCommand()) {
+      judging(step, before, all);
     }
-    judging(step, before, all);
     return all;
+  }
+
+  /**
+   * True for a running guest that gets a command, an update or a rollback, with their safety copy
+   * and restart. They concern no other guest, unless it ends up with more memory.
+   */
+  private static boolean concernsNoOther(int vmid, ProjectedCluster before) {
+    ObservedGuest guest = before.inventory().guest(vmid);
+    return guest != null
+        && guest.running()
+        && before.plan().stepsOf(vmid).mapToLong(Step::memory).sum() <= 0
+        && before
+            .plan()
+            .stepsOf(vmid)
+            .anyMatch(one ->
+                one.isCommand()
+                    || one.operation() instanceof PatchOperation
+                    || one.operation() instanceof Operation.Rollback);
   }
 
   /** A rollback leaves a guest stopped, unless the snapshot has its memory. */
@@ -115,7 +130,9 @@ final class OperationPrivileges {
    * Adds privileges that the review needs; without them, Proxmox silently omits objects from lists.
    */
   private static void judging(Step step, ProjectedCluster before, List<RequiredPrivileges> all) {
-    all.add(RequiredPrivileges.on("/vms", "see every guest and its memory", "VM.Audit"));
+    if (!concernsNoOther(step.vmid(), before)) {
+      all.add(RequiredPrivileges.on("/vms", "see every guest and its memory", "VM.Audit"));
+    }
     MemoryEffect memory = MemoryEffect.of(step, before);
     Long bytes = memory.bytes();
     if ((bytes == null || bytes > 0) && !RamRail.isReturn(step, memory, before)) {
