@@ -393,7 +393,9 @@ class GuestExecTest extends AssistantScene {
     assertThat(this.<Boolean>guest(104, Guest::isRunning)).as(back.toString()).isTrue();
     person("guest release 104");
     Result updated = ops.run("update", "containers", "104", "--yes");
-    assertThat(updated.out()).as(updated.toString()).containsPattern("104.*(up to date|upgraded|current)");
+    assertThat(updated.out())
+        .as(updated.toString())
+        .containsPattern("104.*(up to date|upgraded|current)");
   }
 
   @Test

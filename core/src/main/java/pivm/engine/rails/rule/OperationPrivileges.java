@@ -1,6 +1,5 @@
 package pivm.engine.rails.rule;
 
-import pivm.engine.model.operation.PatchOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +19,7 @@ import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Step;
@@ -46,6 +46,7 @@ final class OperationPrivileges {
   private static final String SPACE = "Datastore.AllocateSpace";
 
   private static final String SEE_MEMORY = "see its memory";
+  private static final String SEE_GUESTS = "see every guest and its memory";
 
   /** With qemu-server 9.2.16 and pve-container 6.1.21. */
   private static final ProxmoxVersion CHECKS_POWER = new ProxmoxVersion(9, 2, 29);
@@ -54,7 +55,7 @@ final class OperationPrivileges {
 
   /** True if only the check of a node's memory has this requirement. */
   static boolean isForMemory(RequiredPrivileges needed) {
-    return needed.what().equals(SEE_MEMORY);
+    return needed.what().equals(SEE_MEMORY) || needed.what().equals(SEE_GUESTS);
   }
 
   static List<RequiredPrivileges> of(Step step, ProjectedCluster before) {
@@ -131,7 +132,7 @@ final class OperationPrivileges {
    */
   private static void judging(Step step, ProjectedCluster before, List<RequiredPrivileges> all) {
     if (!concernsNoOther(step.vmid(), before)) {
-      all.add(RequiredPrivileges.on("/vms", "see every guest and its memory", "VM.Audit"));
+      all.add(RequiredPrivileges.on("/vms", SEE_GUESTS, "VM.Audit"));
     }
     MemoryEffect memory = MemoryEffect.of(step, before);
     Long bytes = memory.bytes();
