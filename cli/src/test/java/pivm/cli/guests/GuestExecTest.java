@@ -87,8 +87,11 @@ class GuestExecTest extends AssistantScene {
   void startTheThirdContainer() {
     simulation
         .cluster()
-        .change(
-            all -> Objects.requireNonNull(all.findGuest(102)).started(all.time().millis(), 4102));
+        .change(all -> {
+          Objects.requireNonNull(all.findGuest(102)).started(all.time().millis(), 4102);
+          // Without a task, only the next statistics would tell of the start.
+          all.statistics().update();
+        });
   }
 
   private static String[] exec(String options, String line) {

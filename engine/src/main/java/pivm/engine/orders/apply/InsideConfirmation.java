@@ -78,8 +78,7 @@ public record InsideConfirmation(PipelineContext context) {
             new ExpectedValues(guest, guest.config(), keys, true, now.nodes().get(guest.node())));
       }
     }
-    all.removeIf(ExpectedValues::isEmpty);
-    return all;
+    return all.stream().filter(one -> !one.isEmpty()).toList();
   }
 
   private UnconfirmedValues look(List<ExpectedValues> expected, ApplyOutcome outcome)

@@ -137,7 +137,7 @@ public record ApprovalNeed(Needs needs, String why, Cause cause) {
       return asks && prepared != null
           ? new ApprovalNeed(
               Needs.PERSON,
-              "Its approval no longer covers the plan." + uncovered(prepared),
+              "The plan is not what it was when it was approved." + uncovered(prepared),
               Cause.MORE_THAN_APPROVED)
           : new ApprovalNeed(Needs.NOTHING, "");
     }
