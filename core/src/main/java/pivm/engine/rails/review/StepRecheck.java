@@ -93,7 +93,7 @@ final class StepRecheck {
       situation.keep(step.vmid(), Long.MAX_VALUE);
     }
     List<Verdict> results = new ArrayList<>();
-    var rights = RightsRail.forRecheck();
+    var rights = RightsRail.forRecheck(down);
     for (RailRule rule : step.onGuest() ? Rails.rules(rights, true) : Rails.workRules(rights)) {
       results.addAll(rule.check(situation));
       results.addAll(rule.check(step, situation));

@@ -55,7 +55,12 @@ final class OperationPrivileges {
 
   /** True if only the check of a node's memory has this requirement. */
   static boolean isForMemory(RequiredPrivileges needed) {
-    return needed.what().equals(SEE_MEMORY) || needed.what().equals(SEE_GUESTS);
+    return needed.what().equals(SEE_MEMORY);
+  }
+
+  /** True if this requirement serves to judge what a step means for other guests. */
+  static boolean isForOtherGuests(RequiredPrivileges needed) {
+    return needed.what().equals(SEE_GUESTS);
   }
 
   static List<RequiredPrivileges> of(Step step, ProjectedCluster before) {

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
@@ -52,7 +53,7 @@ public final class RightsRail implements RailRule {
 
   private final boolean readOnly;
   private final boolean ofPerson;
-  private final boolean atOnce;
+  private final Predicate<RequiredPrivileges> waived;
   private final Map<Verdict, List<RequiredPrivileges>> lacking = new HashMap<>();
 
   /**
@@ -60,13 +61,13 @@ public final class RightsRail implements RailRule {
    *     privileges are not a problem
    */
   public RightsRail(boolean readOnly) {
-    this(readOnly, false, false);
+    this(readOnly, false, _ -> false);
   }
 
-  private RightsRail(boolean readOnly, boolean ofPerson, boolean atOnce) {
+  private RightsRail(boolean readOnly, boolean ofPerson, Predicate<RequiredPrivileges> waived) {
     this.readOnly = readOnly;
     this.ofPerson = ofPerson;
-    this.atOnce = atOnce;
+    this.waived = waived;
   }
 
   /**
@@ -74,15 +75,23 @@ public final class RightsRail implements RailRule {
    * them.
    */
   public static RightsRail ofPerson() {
-    return new RightsRail(false, true, false);
+    return new RightsRail(false, true, _ -> false);
   }
 
   /**
    * Checks a step right before it runs. Memory is then left to the {@link MemoryLedger}, whose
    * refusal is tried again while a stopped guest's memory is still being released.
+   *
+   * @param down true if the run has stopped the step's guest, and has yet to start it. That start
+   *     takes nothing from other guests
    */
-  public static RightsRail forRecheck() {
-    return new RightsRail(false, false, true);
+  public static RightsRail forRecheck(boolean down) {
+    return new RightsRail(
+        false,
+        false,
+        one ->
+            OperationPrivileges.isForMemory(one)
+                || (down && OperationPrivileges.isForOtherGuests(one)));
   }
 
   public boolean isReadOnly() {
@@ -125,7 +134,7 @@ public final class RightsRail implements RailRule {
     Set<RequiredPrivileges> missing = new LinkedHashSet<>();
     KeyPrivileges keys = KeyPrivileges.of(step, before);
     List<RequiredPrivileges> all = new ArrayList<>(OperationPrivileges.of(step, before));
-    all.removeIf(one -> atOnce && OperationPrivileges.isForMemory(one));
+    all.removeIf(waived);
     all.addAll(keys.requirements());
     all.stream().filter(one -> !rights.meet(one)).map(rights::grantable).forEach(missing::add);
     missing.addAll(rights.lackingToRecover());

@@ -7,9 +7,11 @@ import static pivm.engine.rails.World.snapshot;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.operation.Operation;
@@ -57,6 +59,17 @@ class StepRecheckTest {
     ReviewedPlan reviewed = world.review();
     assertThat(again(reviewed, world, "310/snapshot")).isEmpty();
     assertThat(again(reviewed, world, "310/configure")).isEmpty();
+  }
+
+  @Test
+  void aRightThatIsWithdrawnStopsTheRun() {
+    World world = world("scsi0: thin:vm-310-disk-0,size=8G").configure(310, "cores=4");
+    ReviewedPlan reviewed = world.review();
+    var own = new TreeMap<String, SortedSet<String>>();
+    own.put("/vms/310", new TreeSet<>(List.of("VM.Audit", "VM.Config.CPU", "VM.Snapshot")));
+    world.rights = new AccessRights(false, own, new TreeMap<>());
+    assertThat(again(reviewed, world, "310/configure"))
+        .anySatisfy(said -> assertThat(said).contains("missing VM.Audit on /vms"));
   }
 
   @Test
