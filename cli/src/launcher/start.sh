@@ -92,6 +92,8 @@ case "$* " in
   # memory by default, and the C library would keep what the second compiler has freed.
   serve\ * | gitops\ run\ * | demo\ *--serve\ *)
     flags+=(-Xms48m -Xmn24m -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=30000)
+    # By default, the heap stays at over three times what is in use.
+    flags+=(-XX:MinHeapFreeRatio=30 -XX:MaxHeapFreeRatio=30)
     # A method that would take more memory to optimize keeps the first compiler's code.
     flags+=(-XX:CompileCommand=quiet '-XX:CompileCommand=MemLimit,*.*,16m')
     export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX-2}
