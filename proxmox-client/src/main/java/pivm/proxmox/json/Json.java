@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SequencedMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -210,7 +209,7 @@ public sealed interface Json {
 
   /** Builds an object and preserves the order of its members. */
   final class Builder {
-    private final Map<String, Json> members = new LinkedHashMap<>();
+    private final SequencedMap<String, Json> members = new LinkedHashMap<>();
 
     public Builder put(String name, Json value) {
       members.put(name, value);
@@ -238,7 +237,7 @@ public sealed interface Json {
     }
 
     public Obj build() {
-      return new Obj(new LinkedHashMap<>(members));
+      return new Obj(members);
     }
   }
 }

@@ -1,6 +1,7 @@
 package pivm.proxmox.json;
 
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -123,6 +124,13 @@ public final class JsonText {
       write(generator, json);
     }
     return InvisibleCharacters.escaped(text.toString());
+  }
+
+  /** Writes the value on one line for another program, which needs no protection from escapes. */
+  public static void write(Json json, OutputStream utf8) {
+    try (JsonGenerator generator = STRICT.createGenerator(ObjectWriteContext.empty(), utf8)) {
+      write(generator, json);
+    }
   }
 
   private static void write(JsonGenerator generator, Json json) {

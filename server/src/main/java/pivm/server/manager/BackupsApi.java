@@ -3,13 +3,13 @@ package pivm.server.manager;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.BackupCoverage;
 import pivm.engine.answers.Troubles;
@@ -92,14 +92,15 @@ public record BackupsApi(ClusterCache cache) {
 
     BackupStatus status = status(view, rights);
     List<BackupsView.Gap> gaps =
-        Stream.of(BackupGap.values())
+        status.having(EnumSet.allOf(BackupGap.class)).entrySet().stream()
             .map(gap ->
                 new BackupsView.Gap(
-                    gap,
-                    status.having(gap).stream().map(one -> row(gap, one, view, rights)).toList(),
-                    remedy(gap),
-                    obstacle(gap, view, rights)))
-            .filter(gap -> !gap.rows().isEmpty())
+                    gap.getKey(),
+                    gap.getValue().stream()
+                        .map(one -> row(gap.getKey(), one, view, rights))
+                        .toList(),
+                    remedy(gap.getKey()),
+                    obstacle(gap.getKey(), view, rights)))
             .toList();
     List<JobContent> jobs = Objects.requireNonNullElse(status.jobs(), List.of());
     Troubles risks = new TroubleReadings(cache, index, view).risks(rights);

@@ -7,7 +7,6 @@ import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -18,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
@@ -30,8 +30,8 @@ import pivm.server.service.AccessRefused;
 import pivm.server.service.ServiceUnavailable;
 
 /**
- * Serves an interface on a Unix socket. Each call and each answer is one line of JSON, and each
- * connection carries one call.
+ * Serves an interface on a Unix socket. Each call and each answer is one line of JSON, and a
+ * connection carries one call at a time.
  */
 public final class ServiceSocket implements AutoCloseable {
   private static final int MOST_CALLS = 512;
@@ -41,6 +41,7 @@ public final class ServiceSocket implements AutoCloseable {
   private final Supplier<? extends Map<String, ?>> services;
   private final Class<?> api;
   private final Semaphore room = new Semaphore(MOST_CALLS);
+  private final Set<SocketChannel> callers = ConcurrentHashMap.newKeySet();
   private final Map<Class<?>, List<Method>> methods = new ConcurrentHashMap<>();
   private final Map<Method, MethodHandle> handles = new ConcurrentHashMap<>();
 
@@ -87,10 +88,14 @@ public final class ServiceSocket implements AutoCloseable {
         Thread.ofVirtual()
             .start(() -> {
               try (caller) {
-                answer(caller);
+                callers.add(caller);
+                while (channel.isOpen()) {
+                  answer(caller);
+                }
               } catch (IOException gone) {
                 // The caller has closed the connection.
               } finally {
+                callers.remove(caller);
                 room.release();
               }
             });
@@ -104,7 +109,7 @@ public final class ServiceSocket implements AutoCloseable {
   }
 
   private void answer(SocketChannel caller) throws IOException {
-    String line = WireFormat.line(caller);
+    byte[] line = WireFormat.line(caller);
     Json answer;
     try {
       answer = Json.object().put("answer", call(JsonText.read(line).asObject())).build();
@@ -121,10 +126,7 @@ public final class ServiceSocket implements AutoCloseable {
     } catch (RuntimeException failed) {
       answer = Json.object().put("failed", String.valueOf(failed.getMessage())).build();
     }
-    ByteBuffer bytes = WireFormat.bytes(answer);
-    while (bytes.hasRemaining()) {
-      caller.write(bytes);
-    }
+    WireFormat.send(answer, caller);
   }
 
   private static String words(ProxmoxException refused) {
@@ -203,6 +205,14 @@ public final class ServiceSocket implements AutoCloseable {
       channel.close();
     } catch (IOException closed) {
       throw new UncheckedIOException(closed);
+    }
+    for (SocketChannel caller : callers) {
+      try {
+        // A call in progress still gets its answer.
+        caller.shutdownInput();
+      } catch (IOException gone) {
+        // The caller has closed the connection.
+      }
     }
   }
 }

@@ -4,10 +4,6 @@ import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,13 +92,8 @@ public final class SocketCaller implements InvocationHandler {
   }
 
   private Json.Obj ask(Json asked) {
-    try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-      channel.connect(UnixDomainSocketAddress.of(path));
-      ByteBuffer bytes = WireFormat.bytes(asked);
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-      return JsonText.read(WireFormat.line(channel)).asObject();
+    try {
+      return JsonText.read(SocketConnections.to(path).exchange(asked)).asObject();
     } catch (IOException away) {
       throw new ServiceUnavailable(
           "PIVM's manager isn't responding. On its node, run: systemctl status pivm-serve", away);

@@ -1,11 +1,11 @@
 package pivm.server.socket;
 
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import pivm.engine.store.RecordCodec;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
@@ -33,28 +33,35 @@ public final class WireFormat {
         && type.getPackageName().equals(method.getDeclaringClass().getPackageName());
   }
 
-  static ByteBuffer bytes(Json json) {
-    return ByteBuffer.wrap((JsonText.write(json) + "\n").getBytes(StandardCharsets.UTF_8));
+  static void send(Json json, SocketChannel channel) throws IOException {
+    var line = new ByteArrayOutputStream();
+    JsonText.write(json, line);
+    line.write('\n');
+    ByteBuffer bytes = ByteBuffer.wrap(line.toByteArray());
+    while (bytes.hasRemaining()) {
+      channel.write(bytes);
+    }
   }
 
-  /** Reads a connection's only line, up to a maximum length. */
-  static String line(SocketChannel channel) throws IOException {
+  /**
+   * Reads a call or an answer, up to a maximum length. Nothing follows it until it has been
+   * answered.
+   *
+   * @throws EOFException if the other side has closed the connection
+   */
+  static byte[] line(SocketChannel channel) throws IOException {
     var line = new ByteArrayOutputStream();
     ByteBuffer chunk = ByteBuffer.allocate(CHUNK);
-    while (channel.read(chunk.clear()) >= 0) {
-      int end = 0;
-      while (end < chunk.position() && chunk.get(end) != '\n') {
-        end++;
+    do {
+      if (channel.read(chunk.clear()) < 0) {
+        throw new EOFException();
       }
-      line.write(chunk.array(), 0, end);
+      line.write(chunk.array(), 0, chunk.position());
       if (line.size() > LONGEST) {
         throw new IOException("a line without end");
       }
-      if (end < chunk.position()) {
-        break;
-      }
-    }
-    return line.toString(StandardCharsets.UTF_8);
+    } while (chunk.get(chunk.position() - 1) != '\n');
+    return line.toByteArray();
   }
 
   private WireFormat() {}

@@ -143,9 +143,13 @@ public record BackupStatus(
   /** Does the same for several gaps in one pass, and leaves out those that no guest has. */
   public Map<BackupGap, List<GuestBackup>> having(Set<BackupGap> gaps) {
     Map<BackupGap, List<GuestBackup>> found = new EnumMap<>(BackupGap.class);
+    BackupGap[] known =
+        gaps.stream()
+            .filter(gap -> jobs != null || gap != BackupGap.NO_JOB)
+            .toArray(BackupGap[]::new);
     for (GuestBackup one : guests.values()) {
-      for (BackupGap gap : gaps) {
-        if ((jobs != null || gap != BackupGap.NO_JOB) && one.has(gap)) {
+      for (BackupGap gap : known) {
+        if (one.has(gap)) {
           found.computeIfAbsent(gap, _ -> new ArrayList<>()).add(one);
         }
       }

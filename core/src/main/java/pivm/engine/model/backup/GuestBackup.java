@@ -121,7 +121,7 @@ public record GuestBackup(
 
   /** True if the guest is known to have the gap. The jobs must have been read. */
   boolean has(BackupGap gap) {
-    return flaws.containsKey(gap)
+    return (!flaws.isEmpty() && flaws.containsKey(gap))
         || switch (gap) {
           case FAILED_REHEARSAL -> rehearsal != null && rehearsal.failed();
           case NO_JOB -> jobs.isEmpty() && !exempt();
