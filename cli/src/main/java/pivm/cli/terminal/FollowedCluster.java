@@ -38,13 +38,15 @@ public record FollowedCluster(CommandCall call) {
     }
     CommitWorkspace applied = git.applied();
     // A timer's log may be read much later.
-    return (Actors.of(call.shell()) instanceof Actor.Timer ? named(applied) : applied).workspace();
+    return Actors.of(call.shell()) instanceof Actor.Timer
+        ? named(applied).workspace()
+        : git.withTokenOf(call.workspace(), applied.workspace());
   }
 
   /** Like {@link #workspace}, but also works before the first commit is applied. */
   public Workspace actingWorkspace() throws InterruptedException {
     FollowedManifests git = FollowedManifests.inForce(call.workspace());
-    return git == null ? call.workspace() : git.shown();
+    return git == null ? call.workspace() : git.inPlaceOf(call.workspace(), false);
   }
 
   /**

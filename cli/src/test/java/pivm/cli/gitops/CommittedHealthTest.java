@@ -48,4 +48,31 @@ class CommittedHealthTest extends FollowedScene {
     assertThat(own.exit()).as(own.toString()).isEqualTo(ExitCode.DONE);
     assertThat(own.err()).containsIgnoringWhitespaces("only runs with the git agent's token");
   }
+
+  @Test
+  void aTokenThatTheCallerNamesTakesThePlaceOfTheAgents() throws Exception {
+    simulation
+        .cluster()
+        .change(all -> {
+          all.access()
+              .addUser("mara@pve")
+              .tokens()
+              .put("t", new User.Token(SECRET, false, 0, null));
+          all.access().grant(new Access.Entry("/", "user", "mara@pve", "PVEAuditor", true));
+        });
+    InProcess admin =
+        InProcess.in(Files.createDirectory(folder.resolve("home"))).with(environment());
+    commit("Declare it", CONTAINER.formatted(100, "\"restart\": \"allowed\""));
+    admin.run("gitops", "enable", git.folder().toString(), "--yes");
+    admin.run("gitops", "run", "--once");
+    var limited = new HashMap<>(environment());
+    limited.put("PIVM_TOKEN", "mara@pve!t=" + SECRET);
+
+    InProcess.Result refused = admin.with(limited).run("snapshot", "create", "100", "one", "--yes");
+    InProcess.Result taken = admin.run("snapshot", "create", "100", "two", "--yes");
+
+    assertThat(refused.exit()).as(refused.toString()).isNotEqualTo(ExitCode.DONE);
+    assertThat(taken.exit()).as(taken.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(admin.run("snapshot", "list", "100").out()).contains("two").doesNotContain(" one ");
+  }
 }

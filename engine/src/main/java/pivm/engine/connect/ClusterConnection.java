@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -177,6 +178,17 @@ public record ClusterConnection(
     return workspace.settings().text(SettingKeys.ENDPOINT) != null
         || workspace.settings().text(SettingKeys.PMXCFS) != null
         || NodeAccess.here() != null;
+  }
+
+  /**
+   * True if both settings lead to the same token.
+   *
+   * @throws PivmException if either has none, or it can't be read
+   */
+  public static boolean haveSameToken(Workspace one, Workspace other) {
+    return Objects.equals(
+            one.settings().text(SettingKeys.TOKEN), other.settings().text(SettingKeys.TOKEN))
+        || token(one, SettingKeys.TOKEN).equals(token(other, SettingKeys.TOKEN));
   }
 
   /** Lets root on one of the cluster's nodes use Proxmox's commands in place of a token. */

@@ -5,13 +5,18 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.answers.Query;
+import pivm.engine.connect.ClusterConnection;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.SettingSource;
 import pivm.engine.orders.ClusterManager;
 import pivm.engine.orders.ManifestRepository;
 import pivm.engine.plan.ManagerCaller;
@@ -68,7 +73,32 @@ public record FollowedManifests(Workspace settings, Store store)
 
   @Override
   public Workspace inPlaceOf(Workspace own, boolean asItself) throws InterruptedException {
-    return asItself ? applied().inPlaceOf(own) : shown();
+    return asItself ? applied().inPlaceOf(own) : withTokenOf(own, shown());
+  }
+
+  /**
+   * Puts the token that the caller's environment names in the place of the agent's, since it may be
+   * meant as a limit. The commit's commands then don't run, because it may also allow more.
+   *
+   * @param agents reads the applied commit
+   */
+  public Workspace withTokenOf(Workspace own, Workspace agents) {
+    if (!(own.settings().source(SettingKeys.TOKEN)
+            instanceof SettingSource.Environment(String name))
+        || ClusterConnection.haveSameToken(own, agents)) {
+      return agents;
+    }
+    var environment = new HashMap<>(agents.environment());
+    environment.put(name, Objects.requireNonNull(own.environment().get(name)));
+    var options = new HashMap<>(agents.options());
+    options.put(
+        Workspace.APPLIED_COMMIT,
+        shortened(Objects.requireNonNullElse(AgentState.of(store).applied(), "")));
+    return agents.with(agents.directory(), environment, options);
+  }
+
+  private static String shortened(String commit) {
+    return commit.substring(0, Math.min(SHORTEST, commit.length()));
   }
 
   /**
@@ -138,7 +168,7 @@ public record FollowedManifests(Workspace settings, Store store)
           ExitCode.FAILED,
           unreadable,
           "The applied commit "
-              + applied.substring(0, Math.min(SHORTEST, applied.length()))
+              + shortened(applied)
               + " can't be read: "
               + unreadable.reason()
               + ". Nothing was done.",
