@@ -236,9 +236,9 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
       case "show_plan" -> plans.show(arguments.text("plan", ""), arguments.flag("wait"));
       case "list_changes" ->
           arguments.text("field", "").isEmpty()
-              ? new ChangesTool(context)
+              ? new ChangesTool(context, reader)
                   .answer(arguments.text("since", ""), arguments.text("find", ""), cursor)
-              : new ChangesTool(context)
+              : new ChangesTool(context, reader)
                   .reason(arguments.text("find", ""), arguments.text("field", ""));
       default -> throw new IllegalArgumentException(tool + " has no code");
     };

@@ -15,6 +15,7 @@ import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.answers.records.PlanQueries;
 import pivm.engine.answers.timeline.Timeline;
 import pivm.engine.answers.timeline.TimelineRow;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.plan.observed.ClusterChanges;
@@ -31,7 +32,7 @@ import pivm.gitops.reason.ReasonText;
 import pivm.proxmox.json.Json;
 
 /** {@code list_changes}: lists all changes, whether or not they were made with PIVM. */
-record ChangesTool(ToolContext context) {
+record ChangesTool(ToolContext context, Visibility reader) {
   private static final int MOST_RUNS = 10;
 
   /** Older commits are listed without their content. */
@@ -44,7 +45,7 @@ record ChangesTool(ToolContext context) {
     }
     var manager = context.manager();
     SortedSet<Integer> named = named(find);
-    ChangesQuery.Changes changes = manager.ask(new ChangesQuery(from, named, null));
+    ChangesQuery.Changes changes = manager.ask(new ChangesQuery(from, named, null), reader);
     Timeline all = changes.timeline();
     var history = new ChangeHistory(context, find, changes.undos());
     for (TimelineRow row : all.rows()) {

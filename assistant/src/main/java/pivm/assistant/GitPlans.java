@@ -76,6 +76,7 @@ record GitPlans(ToolContext context, ManagerCaller caller, TimeSource time) {
               PlanData.with(
                   data(proposed.planRecord(), "proposed", Needs.PERSON),
                   proposed.planned() == null ? List.of() : List.of(proposed.planned()),
+                  new Visibility(user.rights()),
                   FileTexts.without(proposed.lines(), resolved)));
     } catch (PivmException refused) {
       if (refused.exit() == ExitCode.NOT_PERMITTED) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.Coverage;
@@ -59,11 +60,13 @@ final class PlanData {
    * @param planned the plans for the cluster
    * @param manifests the lines removed from and added to the manifests
    */
-  static Json.Obj with(Json.Obj plan, List<PlanningResult> planned, List<String> manifests) {
+  static Json.Obj with(
+      Json.Obj plan, List<PlanningResult> planned, Visibility reader, List<String> manifests) {
     List<Json.Obj> changes = new ArrayList<>();
     List<Json> consequences = new ArrayList<>();
     for (PlanningResult one : planned) {
-      one.report()
+      reader
+          .shown(one.report())
           .changes()
           .forEach(change -> changes.add(change(change, one.plan().coverage(), one.inventory())));
       ConsequenceLine.of(one.reviewed().consequences(), _ -> true)

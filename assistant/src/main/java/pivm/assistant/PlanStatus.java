@@ -148,7 +148,9 @@ final class PlanStatus {
   /** Shows a run, identified by the last part of its id as printed by {@code list_changes}. */
   private ToolAnswer run(String id) throws InterruptedException {
     Run run =
-        id.length() < SHORTEST_RUN ? null : context.manager().ask(RunQueries.one(id)).orElse(null);
+        id.length() < SHORTEST_RUN
+            ? null
+            : context.manager().ask(RunQueries.one(id), reader()).orElse(null);
     JournalRecord.RunStarted start = run == null ? null : run.started();
     if (run == null || start == null) {
       return unknown(id);
@@ -174,6 +176,10 @@ final class PlanStatus {
       lines.add("Undo: plan_task undo " + run.id());
     }
     return ToolAnswer.of(lines).with(PlanData.needs(Needs.NOTHING).with("run", Json.of(run.id())));
+  }
+
+  private Visibility reader() {
+    return new Visibility(callerRights.user().rights());
   }
 
   private boolean canUndo(PlanRecord storedPlan) {
@@ -309,7 +315,7 @@ final class PlanStatus {
                 "\n",
                 ToolPlanText.of(
                     draft,
-                    new Visibility(callerRights.user().rights()),
+                    reader(),
                     storedPlan.id(),
                     verdict,
                     callerRights.link(storedPlan),
@@ -318,6 +324,7 @@ final class PlanStatus {
         PlanData.with(
             data(storedPlan, verdict.needs()),
             draft.prepared().stream().map(PreparedPlan::planned).toList(),
+            reader(),
             draft.orders().stream()
                 .flatMap(order -> FileTexts.without(order.lines(), order.order()).stream())
                 .toList()));

@@ -145,13 +145,20 @@ class InsideToolTest {
             return new ProgressListener(_ -> {}, () -> {});
           }
         };
-    try (var place = new Place(folder, true)) {
+    try (var place = new Place(folder, true);
+        var tools = new AssistantTools(place.workspace(), "test", TimeSource.system())) {
       plant(place);
       try (Manager manager = Manager.open(place.workspace(), person)) {
         manager.apply(new Request.Act(new TreeSet<>(Set.of(150)), exec), List.of(), agreeing);
       }
       var runs = new ArrayList<String>();
       place.person(store -> runs.addAll(new History(store).names()));
+      Json.Obj run = Json.object().put("plan", runs.getFirst()).build();
+      assertThat(place.callJson("show_plan", JsonText.write(run)).text()).contains("hostname");
+      assertThat(tools.call("client", "show_plan", run, auditor()).toString())
+          .contains("a command (hidden)")
+          .doesNotContain("hostname");
+
       String output = "{'source': 'output', 'id': '" + runs.getFirst() + "'}";
 
       assertThat(place.call("read_untrusted", output).text())

@@ -39,7 +39,7 @@ class InsideTroublesPageTest {
       assertThat(site.root().get("/run").body()).contains("No such file");
       assertThat(site.user("mara", "/", "PVEAuditor").get("/run").body())
           .contains("only those who may enter the guest")
-          .doesNotContain("No such file", "exit code");
+          .doesNotContain("No such file", "exit code", "salaries");
     }
   }
 
@@ -91,6 +91,12 @@ class InsideTroublesPageTest {
       site.awaitIdle();
 
       assertThat(root.get("/guests/150").body()).doesNotContain("has failed");
+      assertThat(root.get("/run").body()).contains("restart payroll");
+      for (String page : List.of("/", "/run", "/history")) {
+        assertThat(auditor.get(page).body())
+            .contains("a command (hidden)")
+            .doesNotContain("payroll");
+      }
     }
   }
 }

@@ -124,6 +124,11 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
           || (sent instanceof PatchOperation.Upgrading one && one.terms().app() != null);
     }
 
+    /** True if its message or log may tell of a guest's services, or of anything else in it. */
+    public boolean reportsInside() {
+      return logsCommand() || operation() instanceof PatchOperation;
+    }
+
     public boolean wasSent() {
       return !intents.isEmpty();
     }

@@ -35,9 +35,11 @@ public record ChangesQuery(Instant since, SortedSet<Integer> guests, @Nullable I
             ? seen
             : cluster.changes().read(guests.isEmpty() ? named.andOthers() : named, unread::add);
     Timeline all = TimelineReader.of(cluster, read).since(since).withGaps(unread);
-    if (!viewer.seesEverything()) {
-      all = new Timeline(all.seenBy(viewer.rights()), List.of());
-    }
+    all =
+        viewer.seesEverything()
+            ? new Timeline(
+                all.rows().stream().map(row -> row.shownTo(viewer)).toList(), all.unread())
+            : new Timeline(all.seenBy(viewer.rights()), List.of());
     return new Changes(all, TimelineUndos.of(all, cluster.context().records().undoneSince(since)));
   }
 

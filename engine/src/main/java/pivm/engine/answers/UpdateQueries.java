@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.LastUpdates.Part;
+import pivm.engine.answers.viewer.HiddenInside;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.inventory.Inventory;
@@ -65,7 +66,7 @@ public final class UpdateQueries {
               last.name(),
               last.node(),
               false,
-              "it has failed; only those who may enter the guest can see why",
+              "it has failed; " + HiddenInside.REASON,
               last.at());
     }
 

@@ -112,9 +112,19 @@ public record RunView(
       long end,
       List<String> log)
       implements StepEnding {
-    public StepView withTexts(String otherDetail, List<String> otherLog) {
+    public StepView withTexts(String otherChange, String otherDetail, List<String> otherLog) {
       return new StepView(
-          vmid, name, action, change, node, status, omission, otherDetail, begin, end, otherLog);
+          vmid,
+          name,
+          action,
+          otherChange,
+          node,
+          status,
+          omission,
+          otherDetail,
+          begin,
+          end,
+          otherLog);
     }
   }
 

@@ -36,6 +36,11 @@ public record CommandRun(
   public static final ObjectKind KIND =
       new ObjectKind("commands", "command", "guest", ObjectKind.CreationVerb.CREATED, false);
 
+  /** Returns a copy without the command's text, or a digest to test guesses with. */
+  public CommandRun hidden() {
+    return new CommandRun(type, vmid, GuestCommand.HIDDEN, "", restart, snapshot, watched, health);
+  }
+
   /** Returns a copy that finds out what the command breaks. */
   public CommandRun watching(@Nullable GuestHealth check) {
     return new CommandRun(type, vmid, command, digest, restart, snapshot, true, check);

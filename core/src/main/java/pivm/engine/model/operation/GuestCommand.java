@@ -21,6 +21,9 @@ import pivm.proxmox.config.SecretText;
  */
 public record GuestCommand(
     List<String> words, @Nullable String script, @Nullable String file, @Nullable String title) {
+  /** Takes the place of the text for a reader who may not enter the guest. */
+  public static final String HIDDEN = "a command (hidden)";
+
   private static final List<String> SHELL = List.of("/bin/sh", "-c");
   private static final int LONGEST_SHOWN = 200;
 

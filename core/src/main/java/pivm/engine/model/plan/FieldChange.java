@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.manifest.MemoryKeys;
 import pivm.engine.model.manifest.Size;
+import pivm.engine.model.operation.GuestCommand;
 import pivm.engine.text.SizeText;
 import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.config.SecretText;
@@ -75,6 +76,11 @@ public record FieldChange(
 
   public boolean isCommand() {
     return path.equals(RUN);
+  }
+
+  /** Hides the command in the {@linkplain #sentence sentences} of a change's fields. */
+  public static String withoutCommand(String sentences) {
+    return sentences.replaceFirst("(?s)((?:^|, )" + RUN + ": ).*", "$1" + GuestCommand.HIDDEN);
   }
 
   /** Runs an entry's update command. */

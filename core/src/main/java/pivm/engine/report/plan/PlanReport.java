@@ -250,20 +250,25 @@ public record PlanReport(
 
   /** Returns the report for a view that shows {@link #grant} instead of the individual commands. */
   PlanReport withOneGrant() {
-    return with(verdicts.stream().map(this::shown).toList(), preflights);
+    return with(changes, verdicts.stream().map(this::shown).toList(), preflights);
   }
 
   public PlanReport withPreflights(UnaryOperator<Preflight> change) {
     var changed = new TreeMap<>(preflights);
     changed.replaceAll((_, one) -> change.apply(one));
-    return with(verdicts, changed);
+    return with(changes, verdicts, changed);
   }
 
-  private PlanReport with(List<Verdict> shown, SortedMap<Integer, Preflight> checks) {
+  public PlanReport withChanges(UnaryOperator<Change> change) {
+    return with(changes.stream().map(change).toList(), verdicts, preflights);
+  }
+
+  private PlanReport with(
+      List<Change> listed, List<Verdict> shown, SortedMap<Integer, Preflight> checks) {
     return new PlanReport(
         id,
         summary,
-        changes,
+        listed,
         steps,
         obstacles,
         shown,

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.Query;
 import pivm.engine.answers.RecordQuery;
@@ -29,13 +30,16 @@ public final class RunQueries {
 
   /** The run with this name, or with this unambiguous end of it. */
   public static RecordQuery<Optional<Run>> one(String id) {
-    return (store, viewer) -> new History(store).run(id).filter(run -> sees(viewer, run));
+    return (store, viewer) ->
+        new History(store).run(id).filter(run -> sees(viewer, run)).map(viewer::shown);
   }
 
   /** The run with exactly this name, which needs no search. */
   public static RecordQuery<Optional<Run>> named(String name) {
     return (store, viewer) ->
-        Optional.of(new History(store).named(name)).filter(run -> sees(viewer, run));
+        Optional.of(new History(store).named(name))
+            .filter(run -> sees(viewer, run))
+            .map(viewer::shown);
   }
 
   public static RecordQuery<List<String>> names(int limit) {
@@ -46,13 +50,17 @@ public final class RunQueries {
    * @param run a full name; null to begin with the latest run
    */
   public static RecordQuery<Stream<Run>> before(@Nullable String run) {
-    return (store, viewer) -> new History(store).before(run).filter(one -> sees(viewer, one));
+    return (store, viewer) ->
+        new History(store).before(run).filter(one -> sees(viewer, one)).map(viewer::shown);
   }
 
   /** The runs with a step on a guest. They may be about other objects too. */
   public static RecordQuery<Iterable<Run>> affecting(int vmid) {
-    return (store, viewer) ->
-        viewer.seesGuest(vmid) ? new History(store).runsAffecting(vmid) : List.of();
+    return (store, viewer) -> {
+      Iterable<Run> runs =
+          viewer.seesGuest(vmid) ? new History(store).runsAffecting(vmid) : List.of();
+      return () -> StreamSupport.stream(runs.spliterator(), false).map(viewer::shown).iterator();
+    };
   }
 
   /** Who is changing the cluster now, on any machine. */

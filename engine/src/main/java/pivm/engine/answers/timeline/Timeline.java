@@ -162,13 +162,14 @@ public record Timeline(List<TimelineRow> rows, List<ClusterActivity.Gap> unread)
       if ((logged != null || observed != null) && (!row.earlier() || reader.seesAllGuests())) {
         shown.add(
             new TimelineRow(
-                row.subject(),
-                logged,
-                observed,
-                row.run(),
-                List.of(),
-                row.elsewhere(),
-                row.earlier()));
+                    row.subject(),
+                    logged,
+                    observed,
+                    row.run(),
+                    List.of(),
+                    row.elsewhere(),
+                    row.earlier())
+                .shownTo(reader));
       }
     }
     return shown;

@@ -6,6 +6,8 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.viewer.HiddenInside;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.memory.Run;
 import pivm.engine.memory.observed.ObjectKey;
@@ -59,6 +61,22 @@ public record TimelineRow(
   private boolean isCertain() {
     ObservedChange.Author author = author();
     return author == null ? logged != null : author.certain();
+  }
+
+  /** Leaves out a command's text, unless the reader may enter its guest. */
+  public TimelineRow shownTo(Visibility reader) {
+    if (reader.rights().everything() || logged == null) {
+      return this;
+    }
+    boolean open = run != null && !reader.closed(HiddenInside.guests(run)).contains(vmid());
+    return new TimelineRow(
+        subject,
+        open ? logged : logged.withoutCommand(),
+        observed,
+        run == null ? null : reader.shown(run),
+        ofRun,
+        elsewhere,
+        earlier);
   }
 
   public boolean isPivms() {

@@ -1,6 +1,9 @@
 package pivm.engine.answers.viewer;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -18,7 +21,10 @@ import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.VolumeName;
+import pivm.engine.model.operation.GuestCommand;
 import pivm.engine.model.operation.Work;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.FieldChange;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Question;
 import pivm.engine.report.plan.PlanReport;
@@ -110,13 +116,37 @@ public record Visibility(AccessRights rights) {
     return lack == null ? check : check.withoutInside(lack);
   }
 
+  /** Whoever may approve a command may also enter its guest, and so reads it. */
   public PlanReport shown(PlanReport report) {
-    return report.withPreflights(this::shown);
+    return report.withPreflights(this::shown).withChanges(this::shown);
   }
 
-  /** Says what the reader lacks to see a step's log; null if nothing. */
+  private Change shown(Change change) {
+    Integer vmid = change.vmid();
+    return vmid == null || lacksToEnter(HiddenInside.type(change.about()), vmid) == null
+        ? change
+        : change.withFields(
+            change.fields().stream()
+                .map(one -> one.isCommand() ? FieldChange.ofCommand(GuestCommand.HIDDEN) : one)
+                .toList());
+  }
+
+  /** Leaves out what a run tells of the insides of guests that the reader may not enter. */
+  public Run shown(Run run) {
+    return rights.everything() ? run : HiddenInside.in(run, closed(HiddenInside.guests(run)));
+  }
+
+  /** Returns those of the guests that the reader may not enter. */
+  public Set<Integer> closed(Map<Integer, GuestType> guests) {
+    return guests.entrySet().stream()
+        .filter(guest -> lacksToEnter(guest.getValue(), guest.getKey()) != null)
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
+  /** Says what the reader lacks to see a step's message and log; null if nothing. */
   public @Nullable String lacksForLog(Run.StepRecord step) {
-    return step.logsCommand() && step.operation() instanceof Work work
+    return step.reportsInside() && step.operation() instanceof Work work
         ? lacksToEnter(work.type(), work.vmid())
         : null;
   }

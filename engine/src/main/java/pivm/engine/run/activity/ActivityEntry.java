@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.observed.ObjectKey;
+import pivm.engine.model.operation.GuestCommand;
 import pivm.proxmox.Upid;
 import pivm.proxmox.config.CachedPatterns;
 import pivm.proxmox.json.ReadValues;
@@ -33,6 +34,7 @@ public record ActivityEntry(
     String task,
     @Nullable ActivityType type,
     List<Edit> edits) {
+  private static final String RAN = "ran: ";
 
   /**
    * A change to one setting.
@@ -82,6 +84,19 @@ public record ActivityEntry(
     }
     String description = String.join("; ", edits.stream().map(Edit::words).toList());
     return new ActivityEntry(at, by, vmid, subject, description, false, "", null, edits);
+  }
+
+  /** Returns the entry for a command that a run has sent to a guest. */
+  static ActivityEntry ofCommand(
+      Instant at, String by, int vmid, String subject, String text, boolean failed, String run) {
+    return new ActivityEntry(at, by, vmid, subject, RAN + text, failed, run);
+  }
+
+  /** Returns the entry without the text of its command, if it has one. */
+  public ActivityEntry withoutCommand() {
+    return description.startsWith(RAN)
+        ? ofCommand(at, by, vmid, subject, GuestCommand.HIDDEN, failed, task)
+        : this;
   }
 
   /** Returns the keys of the settings that were logged for the change. */

@@ -63,12 +63,12 @@ final class OwnEdits {
           && step.status() != StepStatus.REFUSED
           && !step.sent().at().isBefore(since)) {
         entries.add(
-            new ActivityEntry(
+            ActivityEntry.ofCommand(
                 step.sent().at(),
                 user,
                 command.vmid(),
                 name.apply(command.vmid()),
-                "ran: " + command.command(),
+                command.command(),
                 step.hasFailed(),
                 run.id()));
       }

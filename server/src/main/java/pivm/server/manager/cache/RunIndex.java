@@ -6,9 +6,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.records.RunQueries;
+import pivm.engine.answers.viewer.HiddenInside;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
@@ -18,6 +20,7 @@ import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.orders.ClusterRecords;
 import pivm.engine.rails.Actor;
 import pivm.engine.run.display.CompletedWork;
+import pivm.proxmox.GuestType;
 import pivm.server.manager.run.RunDigest;
 import pivm.server.service.RunLine;
 
@@ -29,11 +32,18 @@ public record RunIndex(List<Entry> entries) {
   /**
    * A run.
    *
+   * @param hidden the digest for a user who may not enter all the guests in {@code entered}
    * @param objects the objects that it worked on
    * @param tasks the Proxmox tasks that it started
    * @param over true if its record is complete
    */
-  private record Entry(RunDigest digest, Set<Address> objects, Set<String> tasks, boolean over) {}
+  private record Entry(
+      RunDigest digest,
+      RunDigest hidden,
+      Map<Integer, GuestType> entered,
+      Set<Address> objects,
+      Set<String> tasks,
+      boolean over) {}
 
   /**
    * @param before the previous index, so that finished runs aren't read again
@@ -80,15 +90,21 @@ public record RunIndex(List<Entry> entries) {
     if (start == null) {
       return null;
     }
-    var work = CompletedWork.of(run, one -> vmid == 0 || one.vmid() == vmid);
+    Predicate<ChangeSummary> wanted = one -> vmid == 0 || one.vmid() == vmid;
+    var work = CompletedWork.of(run, wanted);
     if (vmid != 0 && work.planned().isEmpty()) {
       return null;
     }
     var tasks = new HashSet<String>();
     run.steps().forEach(step -> tasks.addAll(step.upids()));
-    RunDigest digest = RunDigest.of(run, run(run, start, work), work);
+    RunDigest digest = digest(run, start, work);
+    Map<Integer, GuestType> entered = new HashMap<>(HiddenInside.guests(run));
+    entered.keySet().removeIf(one -> vmid != 0 && one != vmid);
+    Run hidden = HiddenInside.in(run, entered.keySet());
     return new Entry(
         digest,
+        entered.isEmpty() ? digest : digest(hidden, start, CompletedWork.of(hidden, wanted)),
+        entered,
         vmid == 0 ? digest.scope().seen() : Set.of(Address.guest(vmid)),
         tasks,
         run.ended() != null);
@@ -97,6 +113,10 @@ public record RunIndex(List<Entry> entries) {
   /** True if PIVM started this Proxmox task. */
   public boolean startedTask(String task) {
     return !task.isEmpty() && entries.stream().anyMatch(one -> one.tasks().contains(task));
+  }
+
+  private static RunDigest digest(Run run, JournalRecord.RunStarted start, CompletedWork work) {
+    return RunDigest.of(run, run(run, start, work), work);
   }
 
   private static RunLine run(Run run, JournalRecord.RunStarted start, CompletedWork work) {
@@ -123,9 +143,10 @@ public record RunIndex(List<Entry> entries) {
 
   /** Like {@link #seenBy}, with each run's values. */
   public Stream<RunDigest> digests(AccessRights rights) {
+    var viewer = new Visibility(rights);
     return entries.stream()
-        .filter(entry -> entry.objects().stream().allMatch(new Visibility(rights)::sees))
-        .map(Entry::digest);
+        .filter(entry -> entry.objects().stream().allMatch(viewer::sees))
+        .map(entry -> viewer.closed(entry.entered()).isEmpty() ? entry.digest() : entry.hidden());
   }
 
   public @Nullable RunLine last(AccessRights rights) {

@@ -2,22 +2,29 @@ package pivm.server.manager.run;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.records.RunQueries;
 import pivm.engine.answers.records.UndoScope;
+import pivm.engine.answers.viewer.HiddenInside;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.engine.run.display.CompletedWork;
 import pivm.engine.run.follow.StopSignal;
+import pivm.proxmox.GuestType;
 import pivm.server.manager.UserLookup;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.ClusterIndex;
@@ -87,7 +94,10 @@ public record RunApi(
     String shown = id.isEmpty() ? now.id() : id;
     RunView view = now;
     Set<Address> objects = tracker.objects();
-    Run run = shown.isEmpty() ? null : PastRuns.find(cache.view().records(), shown);
+    Run run =
+        shown.isEmpty()
+            ? null
+            : new Visibility(rights).shown(PastRuns.find(cache.view().records(), shown));
     if (run != null) {
       objects = current ? objects : UndoScope.objects(run);
       view =
@@ -141,12 +151,7 @@ public record RunApi(
     var visibility = new Visibility(rights);
     boolean whole = objects.stream().allMatch(visibility::sees);
     Set<Integer> closed =
-        journal == null
-            ? Set.of()
-            : journal.steps().stream()
-                .filter(step -> visibility.lacksForLog(step) != null)
-                .map(Run.StepRecord::vmid)
-                .collect(Collectors.toSet());
+        visibility.closed(journal == null ? guests(run) : HiddenInside.guests(journal));
     if (whole && visibility.seesEverything() && closed.isEmpty()) {
       return run;
     }
@@ -169,17 +174,36 @@ public record RunApi(
             // The log of a step on a node tells of all its guests.
             .map(step ->
                 step.withTexts(
-                    // It may name the services that a command has broken.
-                    closed.contains(step.vmid()) && step.status() == StepStatus.FAILED
-                        ? "only those who may enter the guest can see why"
-                        : filter.text(step.detail()),
-                    (step.vmid() == 0 && !visibility.seesAllGuests())
-                            || closed.contains(step.vmid())
+                    step.change(),
+                    filter.text(step.detail()),
+                    step.vmid() == 0 && !visibility.seesAllGuests()
                         ? List.of()
                         : filter.texts(step.log())))
+            .map(step -> closed.contains(step.vmid()) ? withoutInside(step) : step)
             .toList(),
         run.start(),
         run.waiting());
+  }
+
+  /** Without its journal, a run may have worked inside any of its guests. */
+  private Map<Integer, GuestType> guests(RunView run) {
+    Inventory seen = cache.view().planned().inventory();
+    return run.steps().stream()
+        .flatMap(step -> Stream.ofNullable(seen.guest(step.vmid())))
+        .collect(Collectors.toMap(ObservedGuest::vmid, ObservedGuest::type, (one, _) -> one));
+  }
+
+  /** The steps of a run that this process follows come from its events, not from its journal. */
+  private static RunView.StepView withoutInside(RunView.StepView step) {
+    StepStatus status = step.status();
+    return step.withTexts(
+        FieldChange.withoutCommand(step.change()),
+        status == null
+            ? ""
+            : status == StepStatus.FAILED || status == StepStatus.UNSETTLED
+                ? HiddenInside.REASON
+                : step.detail(),
+        List.of());
   }
 
   private RunView.Start start(Run run, AccessRights rights) {
