@@ -131,7 +131,7 @@ public record LookQuery(Inventory seen, Collection<Integer> vmids, List<Integer>
       // A guest's times are calculated from whole seconds.
       var failure =
           new InsideTrouble(
-              InsideTrouble.Kind.SERVICE, "", words, began.plusSeconds(1), null, null);
+              InsideTrouble.Kind.SERVICE, "", words, began.plusSeconds(1), null, null, false);
       return trouble.with(List.of(failure), words);
     }
     boolean disks = wrong.stream().allMatch(one -> one.kind().matches("disk_full|no_inodes"));

@@ -127,7 +127,7 @@ public final class InsideJudge {
       case RESTARTING -> add(Kind.SERVICE, name, its + " keeps crashing" + why, null, null);
       case STOPPED -> {
         if (reported) {
-          add(Kind.SERVICE, name, its + " " + LOST, service.since(), null);
+          add(Kind.SERVICE, name, its + " " + LOST, service.since(), null, true);
         } else if (unhealthy && (service.since() == null || isNews(service.since()))) {
           add(Kind.STOPPED, name, its + " has stopped", service.since(), null);
         }
@@ -138,7 +138,7 @@ public final class InsideJudge {
   /** What a run has reported as broken stays a trouble, even if it has ended without an error. */
   private boolean isLost(Kind kind, String name, String listed) {
     InsideTrouble before = before(kind, name);
-    return lost.contains(listed) || (before != null && before.words().contains(" " + LOST));
+    return lost.contains(listed) || (before != null && before.lost());
   }
 
   /** For a unit that no look has seen running, its own times tell. */
@@ -154,7 +154,8 @@ public final class InsideJudge {
     String name = InsideTrouble.name(container.name());
     boolean reported = isLost(Kind.CONTAINER, name, "docker:" + container.name());
     String state = state(container);
-    if (state.isEmpty() && reported && !container.state().equals("running")) {
+    boolean ended = state.isEmpty() && reported && !container.state().equals("running");
+    if (ended) {
       state = LOST;
     }
     // A container may have the name of a service.
@@ -171,7 +172,8 @@ public final class InsideJudge {
           name,
           its + state + why(container.cause()),
           container.state().equals("exited") ? container.since() : null,
-          null);
+          null,
+          ended);
     }
   }
 
@@ -272,6 +274,16 @@ public final class InsideJudge {
       String words,
       @Nullable Instant began,
       InsideTrouble.@Nullable Space space) {
+    add(kind, name, words, began, space, false);
+  }
+
+  private void add(
+      Kind kind,
+      String name,
+      String words,
+      @Nullable Instant began,
+      InsideTrouble.@Nullable Space space,
+      boolean isLost) {
     InsideTrouble before = before(kind, name);
     Instant since =
         before != null
@@ -280,7 +292,7 @@ public final class InsideJudge {
                 ? began.truncatedTo(ChronoUnit.SECONDS)
                 : now;
     if (troubles.stream().filter(one -> one.kind() == kind).count() < MOST_OF_A_KIND) {
-      troubles.add(new InsideTrouble(kind, name, words, since, now, space));
+      troubles.add(new InsideTrouble(kind, name, words, since, now, space, isLost));
     }
   }
 

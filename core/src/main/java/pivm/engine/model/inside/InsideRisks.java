@@ -107,7 +107,8 @@ public record InsideRisks(
                   "/", root.percent(), Math.max(0, root.total() - root.used()), root.total()),
               null,
               null,
-              new Space("rootfs", root.total(), root.used(), root.percent())));
+              new Space("rootfs", root.total(), root.used(), root.percent()),
+              false));
     }
     return all;
   }

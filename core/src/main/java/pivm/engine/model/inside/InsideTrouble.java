@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param since when it began, or else when it was first seen; null if that isn't known
  * @param read when it was last seen; null if Proxmox has just reported it
  * @param space null unless it is about a file system
+ * @param lost true if it has ended without an error, and only counts because a run has reported it
  */
 public record InsideTrouble(
     Kind kind,
@@ -19,7 +20,8 @@ public record InsideTrouble(
     String words,
     @Nullable Instant since,
     @Nullable Instant read,
-    @Nullable Space space) {
+    @Nullable Space space,
+    boolean lost) {
   /** The name of the health check. */
   public static final String CHECK = "health";
 
@@ -93,6 +95,6 @@ public record InsideTrouble(
           case SERVICE, CONTAINER, STOPPED -> "a service in it doesn't work";
           case FULL, INODES, FILLING -> "one of its disks is running out of space";
         };
-    return new InsideTrouble(kind, "", vague, since, read, null);
+    return new InsideTrouble(kind, "", vague, since, read, null, lost);
   }
 }
