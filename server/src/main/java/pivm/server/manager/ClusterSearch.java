@@ -153,7 +153,9 @@ final class ClusterSearch {
             .filter(ObservedGuest::diskFull)
             .map(ObservedGuest::vmid)
             .collect(Collectors.toSet());
-    return Comparator.comparing(guest -> !full.contains(guest.vmid()));
+    return full.isEmpty()
+        ? (_, _) -> 0
+        : Comparator.comparing(guest -> !full.contains(guest.vmid()));
   }
 
   private Comparator<GuestLine> order(GuestOverview overview, SearchQuery.Order order) {

@@ -99,7 +99,7 @@ record UpdateApi(ClusterCache cache) implements ManagedKinds.Source {
         status.nodes(),
         updates.next().containers(),
         status.guests(),
-        waiting,
+        waiting == null ? null : UpdatesView.Waiting.of(waiting),
         updates.next().held(),
         obstacle.isEmpty()
             && PageRequests.may(new PageRequest(Action.UPDATE_NODES, "", ""), rights),

@@ -35,6 +35,8 @@ final class GuestTable {
   static Html selectable(SearchResult found, PageFrame frame) {
     Map<Integer, Load> byGuest =
         found.loads().stream().collect(Collectors.toMap(Load::vmid, one -> one));
+    Map<Integer, String> consoles = byGuest(found.consoles());
+    Map<Integer, String> addresses = byGuest(found.addresses());
     BiFunction<Order, String, Html> heading =
         (order, title) ->
             Html.of(
@@ -53,26 +55,33 @@ final class GuestTable {
                 row(
                     one,
                     box(one),
-                    Html.all(load(one, byGuest.get(one.vmid())), address(one, found, frame)),
+                    Html.all(
+                        load(one, byGuest.get(one.vmid())),
+                        address(
+                            one,
+                            consoles.get(one.vmid()),
+                            addresses.getOrDefault(one.vmid(), ""),
+                            frame)),
                     found.failedBackups().contains(one.vmid())
                         ? new Html("<b class=\"loss\">backup failed</b> · ")
                         : trouble(byGuest.get(one.vmid()))))
             .toList());
   }
 
-  private static Html address(GuestLine guest, SearchResult found, PageFrame frame) {
+  /** Keeps each guest's first address. */
+  private static Map<Integer, String> byGuest(List<SearchResult.Address> addresses) {
+    return addresses.stream()
+        .collect(
+            Collectors.toMap(
+                SearchResult.Address::vmid, SearchResult.Address::text, (first, _) -> first));
+  }
+
+  private static Html address(
+      GuestLine guest, @Nullable String console, String address, PageFrame frame) {
     return Html.of(
         "<td class=\"c-address cut\">{}{}</td>",
-        Html.all(
-            found.consoles().stream()
-                .filter(one -> one.vmid() == guest.vmid())
-                .map(one -> console(guest, one.text(), frame))
-                .toList()),
-        found.addresses().stream()
-            .filter(one -> one.vmid() == guest.vmid())
-            .map(SearchResult.Address::text)
-            .findFirst()
-            .orElse(""));
+        console == null ? Html.NONE : console(guest, console, frame),
+        address);
   }
 
   static Html console(GuestLine guest, String address, PageFrame frame) {

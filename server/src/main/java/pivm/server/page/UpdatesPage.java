@@ -1,14 +1,12 @@
 package pivm.server.page;
 
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.UpdateStatus.LastUpdate;
 import pivm.engine.report.UpdateStatus.NodeUpdates;
-import pivm.engine.report.UpdateStatus.WaitingUpdates;
 import pivm.server.service.PageRequest;
 import pivm.server.service.UpdatesView;
 
@@ -125,21 +123,15 @@ public final class UpdatesPage {
 
   private UpdatesPage() {}
 
-  private static Html waiting(@Nullable List<WaitingUpdates> guests) {
+  private static Html waiting(UpdatesView.@Nullable Waiting guests) {
     if (guests == null) {
       return new Html("<p>Asking the guests …</p>");
     }
-    long unknown = guests.stream().filter(one -> !one.unknown().isEmpty()).count();
-    List<WaitingUpdates> behind =
-        guests.stream()
-            .filter(one -> one.packages() > 0)
-            .sorted(Comparator.comparingInt(WaitingUpdates::packages).reversed())
-            .toList();
     return Html.of(
         "{}<p class=\"soft\">{} up to date by their own package lists{}</p>",
         FoldedList.of(
             "",
-            behind.stream()
+            guests.behind().stream()
                 .map(one ->
                     Html.of(
                         "<li><a href=\"/guests/{}\">{}</a>: {}</li>",
@@ -148,7 +140,7 @@ public final class UpdatesPage {
                         one.words()))
                 .toList(),
             SHOWN_GUESTS),
-        guests.size() - behind.size() - unknown,
-        unknown == 0 ? "" : ", " + unknown + " not counted");
+        guests.upToDate(),
+        guests.unknown() == 0 ? "" : ", " + guests.unknown() + " not counted");
   }
 }

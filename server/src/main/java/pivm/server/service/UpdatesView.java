@@ -1,6 +1,7 @@
 package pivm.server.service;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.UpdateStatus.LastUpdate;
@@ -24,8 +25,24 @@ public record UpdatesView(
     List<NodeUpdates> nodes,
     @Nullable Instant containersNext,
     List<LastUpdate> guests,
-    @Nullable List<WaitingUpdates> waiting,
+    @Nullable Waiting waiting,
     List<String> held,
     boolean nodesToo,
     boolean containersToo,
-    String obstacle) {}
+    String obstacle) {
+
+  /**
+   * @param behind the guests for which packages wait, starting with those that have the most
+   */
+  public record Waiting(List<WaitingUpdates> behind, int upToDate, int unknown) {
+    public static Waiting of(List<WaitingUpdates> guests) {
+      int unknown = (int) guests.stream().filter(one -> !one.unknown().isEmpty()).count();
+      List<WaitingUpdates> behind =
+          guests.stream()
+              .filter(one -> one.packages() > 0)
+              .sorted(Comparator.comparingInt(WaitingUpdates::packages).reversed())
+              .toList();
+      return new Waiting(behind, guests.size() - behind.size() - unknown, unknown);
+    }
+  }
+}

@@ -2,8 +2,6 @@ package pivm.server.socket;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -43,7 +41,6 @@ public final class ServiceSocket implements AutoCloseable {
   private final Semaphore room = new Semaphore(MOST_CALLS);
   private final Set<SocketChannel> callers = ConcurrentHashMap.newKeySet();
   private final Map<Class<?>, List<Method>> methods = new ConcurrentHashMap<>();
-  private final Map<Method, MethodHandle> handles = new ConcurrentHashMap<>();
 
   private ServiceSocket(
       ServerSocketChannel channel, Supplier<? extends Map<String, ?>> services, Class<?> api) {
@@ -85,7 +82,10 @@ public final class ServiceSocket implements AutoCloseable {
       try {
         SocketChannel caller = channel.accept();
         room.acquireUninterruptibly();
-        Thread.ofVirtual()
+        // A virtual thread would take two more wake-ups for each call.
+        Thread.ofPlatform()
+            .daemon()
+            .name("service-call")
             .start(() -> {
               try (caller) {
                 callers.add(caller);
@@ -176,26 +176,11 @@ public final class ServiceSocket implements AutoCloseable {
       arguments[i] = WireFormat.CODEC.value(method.getGenericParameterTypes()[i], given.get(i));
     }
     try {
-      // Method.invoke may go through native code, which pins a virtual thread to its carrier. A few
-      // waiting calls would then block all other calls.
-      return (Object)
-          handles.computeIfAbsent(method, ServiceSocket::handle).invokeExact(service, arguments);
-    } catch (RuntimeException known) {
-      throw errors.filtered(known, Arrays.asList(arguments));
-    } catch (Throwable other) {
-      throw new IllegalStateException(other);
-    }
-  }
-
-  /** Returns a handle that takes the service and an array of arguments. */
-  private static MethodHandle handle(Method method) {
-    try {
-      MethodHandle direct = MethodHandles.publicLookup().unreflect(method);
-      return direct
-          .asType(direct.type().generic())
-          .asSpreader(Object[].class, method.getParameterCount());
-    } catch (IllegalAccessException hidden) {
-      throw new IllegalStateException(hidden);
+      return method.invoke(service, arguments);
+    } catch (ReflectiveOperationException failed) {
+      throw failed.getCause() instanceof RuntimeException known
+          ? errors.filtered(known, Arrays.asList(arguments))
+          : new IllegalStateException(Objects.requireNonNullElse(failed.getCause(), failed));
     }
   }
 
