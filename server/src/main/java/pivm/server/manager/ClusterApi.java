@@ -617,6 +617,8 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   public long changed(long seen, boolean watched) {
     if (watched) {
       cache.keepUp();
+    } else {
+      index.catchUp();
     }
     Instant away = cache.databaseAway();
     if (!Objects.equals(away, databaseAway)) {

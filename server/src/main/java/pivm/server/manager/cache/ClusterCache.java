@@ -492,6 +492,11 @@ public final class ClusterCache {
     return cached.value();
   }
 
+  /** Returns the last observation without starting another; null if there is none yet. */
+  @Nullable View known() {
+    return all().value();
+  }
+
   /** Refreshes the observation if it is old, so that open pages show manual changes. */
   public void keepUp() {
     pulse.feel();

@@ -57,16 +57,28 @@ public final class ClusterIndex {
     return !view.commit().startsWith(commit) && !commits.descends(view.commit(), commit);
   }
 
+  /** Lets go of an outdated observation, which would stay in memory until the next page. */
+  public void catchUp() {
+    ClusterCache.View view = guests == null ? null : cache.known();
+    if (view != null && cache.databaseAway() == null) {
+      var _ = overview(view);
+    }
+  }
+
   private GuestOverview compared() {
-    ClusterCache.View view = cache.view();
+    GuestOverview known = overview(cache.view());
+    Instant away = cache.awaySince();
+    return away == null ? known : known.unseen(away);
+  }
+
+  private GuestOverview overview(ClusterCache.View view) {
     GuestOverview known = guests;
     if (known == null || !known.view().dates().equals(view.dates())) {
       known = GuestOverview.of(view, known);
       known.all().forEach(guest -> names.put(guest.vmid(), guest.name()));
       guests = known;
     }
-    Instant away = cache.awaySince();
-    return away == null ? known : known.unseen(away);
+    return known;
   }
 
   public CommitIndex commits() {
