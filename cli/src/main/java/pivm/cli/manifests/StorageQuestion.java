@@ -36,8 +36,8 @@ public record StorageQuestion(CommandCall call) {
     List<String> good = DefaultStorage.suggestions(inventory);
     if (good.isEmpty()) {
       call.printProgress(
-          "note: no storage in this cluster supports thin provisioning and snapshots for"
-              + " both VMs and containers, so PIVM can't suggest a value for defaults.storage");
+          "note: PIVM sees no storage that supports thin provisioning and snapshots for"
+              + " both VMs and containers, so it can't suggest a value for defaults.storage");
       return null;
     }
     String suggested = good.getFirst();
@@ -73,7 +73,12 @@ public record StorageQuestion(CommandCall call) {
     return typed.isEmpty() ? suggested : checked(typed, inventory);
   }
 
-  private static String checked(String named, Inventory inventory) {
+  private String checked(String named, Inventory inventory) {
+    if (!inventory.rights().listsStorage(named)) {
+      call.printProgress(
+          "note: PIVM can't check " + named + " without Datastore.Audit on /storage/" + named);
+      return named;
+    }
     List<String> possible = DefaultStorage.possible(inventory);
     if (!possible.contains(named)) {
       throw new PivmException(

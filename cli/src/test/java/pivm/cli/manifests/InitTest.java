@@ -6,10 +6,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +26,11 @@ import pivm.engine.ExitCode;
 import pivm.engine.manifests.GuestManifests;
 import pivm.engine.model.manifest.schema.GuestSchema;
 import pivm.engine.model.manifest.schema.KnownKeys;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.https.CertificateFingerprint;
+import pivm.proxmox.https.Credentials;
+import pivm.proxmox.https.HttpsProxmox;
+import pivm.proxmox.https.HttpsSettings;
 import pivm.simulator.Simulation;
 
 @Tag("user")
@@ -85,6 +92,34 @@ class InitTest {
     assertThat(made.exit()).isEqualTo(ExitCode.FAILED);
     assertThat(made.err()).contains("Storage nowhere can't hold guest disks", "local-lvm");
     assertThat(folder.resolve(GuestManifests.FOLDER)).doesNotExist();
+  }
+
+  @Test
+  void aStorageThatTheTokenMayNotSeeIsTakenUnchecked() throws IOException {
+    String secret;
+    try (var root =
+        new HttpsProxmox(
+            HttpsSettings.of(
+                URI.create(simulation.endpoint()),
+                Credentials.ApiToken.parse(simulation.token()),
+                CertificateFingerprint.parse(simulation.fingerprint())))) {
+      secret =
+          root.call(ApiCall.post("/access/users/root@pam/token/one").with("privsep", true))
+              .asObject()
+              .text("value", "");
+      root.call(
+          ApiCall.put("/access/acl")
+              .with("path", "/vms/100")
+              .with("tokens", "root@pam!one")
+              .with("roles", "PVEVMAdmin"));
+    }
+    var environment = new HashMap<>(nobody().environment());
+    environment.put("PIVM_TOKEN", "root@pam!one=" + secret);
+    InProcess.Result made =
+        nobody().with(environment).run("init", "--no-git", "--storage", "local-lvm");
+    assertThat(made.exit()).as(made.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(made.err()).contains("Datastore.Audit on /storage/local-lvm");
+    assertThat(manifest()).contains("\"storage\": \"local-lvm\"");
   }
 
   @Test

@@ -12,9 +12,11 @@ import static pivm.engine.rails.backup.SnapshotRailTest.vm;
 import static pivm.engine.rails.backup.SnapshotRailTest.world;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.operation.FileSystemGrowth;
 import pivm.engine.model.operation.Operation;
@@ -88,6 +90,17 @@ class ProtectionTest {
                 Rail.SNAPSHOT,
                 "310/configure"))
         .contains("scsi0 is on gone:vm-310-disk-0, a storage that PIVM can't see");
+  }
+
+  @Test
+  void aUserWhoMayNotSeeTheStorageLearnsWhichPrivilegeIsMissing() {
+    World world = vm("hidden:vm-310-disk-0,size=8G").configure(310, "cores=4");
+    world.storages.clear();
+    var own = new TreeSet<>(Set.of("VM.Audit", "VM.Config.CPU", "VM.Snapshot"));
+    world.rights = new AccessRights(false, new TreeMap<>(Map.of("/vms/310", own)));
+    assertThat(said(world.review(), Rail.SNAPSHOT, "310/configure"))
+        .contains("can't see without Datastore.Audit on /storage/hidden")
+        .contains("PIVM sees no storage for backups");
   }
 
   @Test

@@ -188,9 +188,10 @@ sealed interface FallbackBackup {
       reasons.add(refusal);
     }
     reasons.addAll(storages.disabled());
+    boolean seesAll = inventory.rights().hasBelow("/storage", "Datastore.Audit");
     return new None(
         reasons.isEmpty()
-            ? "there is no storage for backups on " + node
+            ? (seesAll ? "there is" : "PIVM sees") + " no storage for backups on " + node
             : String.join("; ", reasons),
         Advice.NONE,
         true);

@@ -170,7 +170,11 @@ public record SnapshotAbility(List<String> obstacles) {
     }
     Storage storage = inventory.storageOf(disk);
     if (storage == null) {
-      return "is on " + disk.volume() + ", a storage that PIVM can't see";
+      String unseen = "is on " + disk.volume() + ", a storage that PIVM can't see";
+      String id = disk.storage();
+      return id == null || inventory.rights().listsStorage(id)
+          ? unseen
+          : unseen + " without Datastore.Audit on /storage/" + id;
     }
     return SnapshotMethod.of(disk, inventory) != SnapshotMethod.NONE
         ? null
