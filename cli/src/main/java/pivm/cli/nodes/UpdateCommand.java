@@ -5,11 +5,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.ReadOnlyStore;
@@ -28,6 +30,7 @@ import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
 import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.model.plan.Step;
 import pivm.engine.orders.Manager;
 import pivm.engine.plan.ActionRequests;
 import pivm.engine.plan.ActionRequests.Details;
@@ -133,8 +136,12 @@ record UpdateCommand(@Nullable Part part) implements Command {
       if (part != null || resume || flow.outcome().run() != null) {
         // A combined update also reports what it did before an interruption.
         Instant since = part == null ? manager.ask(Progress.QUERY).began() : began;
-        report(
-            call, manager.ask(new LastUpdates.Since(since)), flow.outcome().prepared().leftOut());
+        LastUpdates results = manager.ask(new LastUpdates.Since(since));
+        PreparedPlan applied = flow.outcome().prepared();
+        // This run may have waited for another one.
+        Set<Integer> own =
+            applied.planned().plan().steps().stream().map(Step::vmid).collect(Collectors.toSet());
+        report(call, type() == null ? results : results.ofGuests(own), applied.leftOut());
       }
       return exit;
     }

@@ -7,6 +7,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -112,13 +114,22 @@ public record LastUpdates(Map<Part, Json.Arr> results) {
     return new LastUpdates(results);
   }
 
+  /** Leaves out all other guests, and the nodes. */
+  public LastUpdates ofGuests(Set<Integer> vmids) {
+    return only(_ -> false, vmids::contains);
+  }
+
   private LastUpdates seenBy(Visibility viewer) {
+    return only(viewer::seesFigures, viewer::seesGuest);
+  }
+
+  private LastUpdates only(Predicate<String> nodes, IntPredicate guests) {
     var seen = new EnumMap<Part, Json.Arr>(Part.class);
     for (Part part : Part.values()) {
       Predicate<Json.Obj> sees =
           part.type == null
-              ? one -> viewer.seesFigures(one.text("node", ""))
-              : one -> viewer.seesGuest((int) one.integer("vmid", 0));
+              ? one -> nodes.test(one.text("node", ""))
+              : one -> guests.test((int) one.integer("vmid", 0));
       seen.put(
           part, Json.array(List.<Json>copyOf(of(part).objects().stream().filter(sees).toList())));
     }
