@@ -32,7 +32,7 @@ public record ConsoleCommand(boolean orLink) implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
-    try (Manager manager = call.manager()) {
+    try (Manager manager = Manager.openToEnter(call.connected(), call.caller())) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
       Inventory seen = manager.ask(InventoryQuery.of(List.of(vmid)));
       ObservedGuest guest = manager.ask(new GuestQuery(vmid, seen)).guest();

@@ -84,9 +84,8 @@ public record FollowedCluster(CommandCall call) {
   /** Like {@link #acting}, but with the call's own connection, for commands in guests. */
   public Manager entering() throws InterruptedException {
     FollowedManifests git = hasOwnManifests() ? null : FollowedManifests.inForce(call.workspace());
-    return git == null
-        ? call.manager()
-        : Manager.open(git.inPlaceOf(call.workspace(), true), call.caller());
+    return Manager.openToEnter(
+        git == null ? call.connected() : git.inPlaceOf(call.workspace(), true), call.caller());
   }
 
   private boolean hasOwnManifests() {

@@ -83,6 +83,52 @@ class GuestExecTest extends AssistantScene {
     return plain.with(variables);
   }
 
+  @Test
+  void rootOnANodeDoesNotNeedTheNodesToken() throws IOException {
+    String secret = "11111111-2222-3333-4444-555555555555";
+    simulation
+        .cluster()
+        .change(all -> {
+          all.access()
+              .addUser("timers@pve")
+              .tokens()
+              .put("t", new User.Token(secret, false, 0, null));
+          all.access().grant(new Access.Entry("/", "user", "timers@pve", "PVEAuditor", true));
+        });
+    Path home = Files.createDirectory(folder.resolve("node"));
+    Files.writeString(
+        home.resolve("variables.json"),
+        """
+        {"proxmox": {"endpoint": "%s", "fingerprint": "%s", "token": "env:NODES_TOKEN", "pmxcfs": "%s"}}
+        """
+            .formatted(
+                simulation.endpoint(),
+                simulation.fingerprint(),
+                simulation.clusterFilesystem(folder.resolve("pve"))));
+    String commands = String.valueOf(simulation.offerRoot(folder.resolve("bin")));
+    var variables =
+        new HashMap<>(
+            Map.of(
+                "NODES_TOKEN",
+                "timers@pve!t=" + secret,
+                "PATH",
+                commands,
+                "PIVM_SIMULATOR",
+                commands,
+                "PIVM_SETUP_STATE_DIR",
+                home.resolve("state").toString()));
+    String[] words = {
+      "guest", "exec", "100", "--yes", "--variables", "variables.json", "--", "hostname"
+    };
+
+    Result root = InProcess.in(home).with(variables).run(words);
+    variables.put("PIVM_TOKEN", "timers@pve!t=" + secret);
+    Result named = InProcess.in(home).with(variables).run(words);
+
+    assertThat(root.out()).as(root.toString()).isEqualTo("ct100\n");
+    assertThat(named.err()).contains("this token is read-only");
+  }
+
   @BeforeEach
   void startTheThirdContainer() {
     simulation

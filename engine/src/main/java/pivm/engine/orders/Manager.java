@@ -3,12 +3,15 @@ package pivm.engine.orders;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.Query;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.manifests.Workspace;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.SettingSource;
 import pivm.engine.observe.EarlierObservation;
 import pivm.engine.orders.apply.ApplyClient;
 import pivm.engine.plan.ManagerCaller;
@@ -55,6 +58,23 @@ public sealed interface Manager extends AutoCloseable permits ClusterManager {
         given.option("--via") == null ? ClusterConnection.asRootOnOwnNode(given) : given;
     return ClusterManager.open(
         workspace, caller, caller.rebuilds(), !(caller.actor() instanceof Actor.Assistant));
+  }
+
+  /**
+   * Opens a manager for commands in guests. Root on a node acts as root, unless they name a
+   * connection: the node's token is meant for its timers, and may not enter guests.
+   */
+  static Manager openToEnter(Workspace given, ManagerCaller caller) {
+    boolean named =
+        Stream.of(SettingKeys.ENDPOINT, SettingKeys.TOKEN, SettingKeys.VIA)
+            .map(given.settings()::source)
+            .anyMatch(one ->
+                one instanceof SettingSource.Option || one instanceof SettingSource.Environment);
+    return open(
+        named || !(caller.actor() instanceof Actor.Human)
+            ? given
+            : ClusterConnection.asRootOnOwnNode(given),
+        caller);
   }
 
   /** True if the settings define how to reach a cluster. */
