@@ -2,6 +2,8 @@ package pivm.cli.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
+import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.connect.ClusterConnection;
 import pivm.engine.kinds.ResourceKinds;
@@ -89,6 +92,29 @@ class SimulatedRootTest {
     assertThat(pivm(simulation).run("apply", "--yes").toString())
         .contains("Verified")
         .doesNotContain("already failing");
+  }
+
+  @Test
+  void anUpdateListsNoGuestThatAnotherRunHasUpdatedMeanwhile() {
+    var slowYes =
+        new ByteArrayInputStream(new byte[] {'y', '\n'}) {
+          @Override
+          public synchronized int read(byte[] bytes, int from, int length) {
+            if (pos == 0) {
+              done(pivm(simulation), "update", "containers", "100", "--yes");
+            }
+            return super.read(bytes, from, length);
+          }
+        };
+
+    InProcess.Result own =
+        pivm(simulation)
+            .on(new Terminal(true, true, true, 120, false))
+            .run(slowYes, new ByteArrayOutputStream(), "update", "containers", "104");
+
+    assertThat(own.exit()).as(own.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(own.out()).contains("ct104").doesNotContain("ct100");
+    assertThat(done(pivm(simulation), "update", "containers", "--last")).contains("ct100");
   }
 
   @Test
