@@ -141,7 +141,8 @@ public final class CachedReading<T> {
     }
     var next = new Reading<T>(time.now(), new CompletableFuture<>());
     reading = next;
-    Thread.ofVirtual().name("look").start(() -> read(next, source));
+    // Virtual threads don't take turns, so a long computation would hold up the short ones.
+    Thread.ofPlatform().daemon().name("look").start(() -> read(next, source));
     return next;
   }
 

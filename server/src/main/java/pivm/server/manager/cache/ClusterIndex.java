@@ -71,7 +71,7 @@ public final class ClusterIndex {
     return away == null ? known : known.unseen(away);
   }
 
-  private GuestOverview overview(ClusterCache.View view) {
+  private synchronized GuestOverview overview(ClusterCache.View view) {
     GuestOverview known = guests;
     if (known == null || !known.view().dates().equals(view.dates())) {
       known = GuestOverview.of(view, known);
