@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.orders.Manager;
 import pivm.engine.orders.ManifestHome;
-import pivm.engine.rails.Actor;
 import pivm.engine.report.DeclaredIn;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.agent.FollowedManifests.CommitWorkspace;
@@ -38,9 +37,7 @@ public record FollowedCluster(CommandCall call) {
     }
     CommitWorkspace applied = git.applied();
     // A timer's log may be read much later.
-    return Actors.of(call.shell()) instanceof Actor.Timer
-        ? named(applied).workspace()
-        : git.withTokenOf(call.workspace(), applied.workspace());
+    return (call.workspace().isOfTimer() ? named(applied) : applied).withTokenOf(call.workspace());
   }
 
   /** Like {@link #workspace}, but also works before the first commit is applied. */

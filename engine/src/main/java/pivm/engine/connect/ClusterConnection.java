@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -191,9 +192,18 @@ public record ClusterConnection(
         || token(one, SettingKeys.TOKEN).equals(token(other, SettingKeys.TOKEN));
   }
 
-  /** Lets root on one of the cluster's nodes use Proxmox's commands in place of a token. */
-  public static Workspace asRootOnOwnNode(Workspace workspace) {
-    if (!isOwnNode(workspace)) {
+  /**
+   * Lets root on one of the cluster's nodes use Proxmox's commands in place of a token.
+   *
+   * @param choices the settings with which the caller chooses a connection instead
+   */
+  public static Workspace asRootOnOwnNode(Workspace workspace, SettingKey... choices) {
+    boolean chosen =
+        Stream.of(choices)
+            .map(workspace.settings()::source)
+            .anyMatch(one ->
+                one instanceof SettingSource.Option || one instanceof SettingSource.Environment);
+    if (chosen || !isOwnNode(workspace)) {
       return workspace;
     }
     var options = new HashMap<>(workspace.options());
@@ -245,7 +255,7 @@ public record ClusterConnection(
     }
     String user = token(workspace, SettingKeys.TOKEN).owner();
     Proxmox proxmox =
-        workspace.environment().getOrDefault("PIVM_ACTOR", "").startsWith("timer")
+        workspace.isOfTimer()
             ? new TimerConnection(
                 new ClusterFilesystem(folder),
                 StateFolder.of(workspace),

@@ -56,7 +56,7 @@ public record SavedLogin(
     LoginFiles files = LoginFiles.of(workspace);
     if (files == null
         || "off".equals(workspace.environment().get(VARIABLE))
-        || workspace.environment().getOrDefault("PIVM_ACTOR", "").startsWith("timer")) {
+        || workspace.isOfTimer()) {
       return null;
     }
     SavedLogin all = files.read(workspace);

@@ -209,9 +209,20 @@ public final class Workspace {
    */
   public Workspace readingApplied(Path manifests, String commit, Path own) {
     var other = new HashMap<>(options);
-    other.put(APPLIED_COMMIT, commit);
     other.put(OWN_MANIFESTS, own.toString());
-    return with(directory, environment, other).reading(manifests);
+    return with(directory, environment, other).ofApplied(commit).reading(manifests);
+  }
+
+  /** Marks the manifests as a commit's that is read with another token than the git agent's. */
+  public Workspace ofApplied(String commit) {
+    var other = new HashMap<>(options);
+    other.put(APPLIED_COMMIT, commit);
+    return with(directory, environment, other);
+  }
+
+  /** True if the environment is that of a timer's unit or job. */
+  public boolean isOfTimer() {
+    return environment.getOrDefault("PIVM_ACTOR", "").startsWith("timer");
   }
 
   SupposedFiles supposed() {

@@ -3,7 +3,6 @@ package pivm.engine.orders;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.Query;
 import pivm.engine.answers.viewer.Visibility;
@@ -11,7 +10,6 @@ import pivm.engine.connect.ClusterConnection;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.model.settings.SettingSource;
 import pivm.engine.observe.EarlierObservation;
 import pivm.engine.orders.apply.ApplyClient;
 import pivm.engine.plan.ManagerCaller;
@@ -54,8 +52,7 @@ public sealed interface Manager extends AutoCloseable permits ClusterManager {
    * assistant still needs it, because its limits are stored there.
    */
   static Manager openForPower(Workspace given, ManagerCaller caller) {
-    Workspace workspace =
-        given.option("--via") == null ? ClusterConnection.asRootOnOwnNode(given) : given;
+    Workspace workspace = ClusterConnection.asRootOnOwnNode(given, SettingKeys.VIA);
     return ClusterManager.open(
         workspace, caller, caller.rebuilds(), !(caller.actor() instanceof Actor.Assistant));
   }
@@ -65,15 +62,11 @@ public sealed interface Manager extends AutoCloseable permits ClusterManager {
    * connection: the node's token is meant for its timers, and may not enter guests.
    */
   static Manager openToEnter(Workspace given, ManagerCaller caller) {
-    boolean named =
-        Stream.of(SettingKeys.ENDPOINT, SettingKeys.TOKEN, SettingKeys.VIA)
-            .map(given.settings()::source)
-            .anyMatch(one ->
-                one instanceof SettingSource.Option || one instanceof SettingSource.Environment);
     return open(
-        named || !(caller.actor() instanceof Actor.Human)
-            ? given
-            : ClusterConnection.asRootOnOwnNode(given),
+        caller.actor() instanceof Actor.Human
+            ? ClusterConnection.asRootOnOwnNode(
+                given, SettingKeys.ENDPOINT, SettingKeys.TOKEN, SettingKeys.VIA)
+            : given,
         caller);
   }
 

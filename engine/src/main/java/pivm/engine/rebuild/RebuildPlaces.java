@@ -33,11 +33,9 @@ import pivm.engine.procedures.kit.KitRestore;
 public record RebuildPlaces(Workspace given, BooleanSupplier setUp) {
   /** On a node, a settings file may still hold the lost cluster's token and fingerprint. */
   public Workspace connected() {
-    return given.option("--endpoint") != null
-            || given.option(Workspace.CLUSTER) != null
-            || given.settings().source(SettingKeys.ENDPOINT) instanceof SettingSource.Environment
+    return given.option(Workspace.CLUSTER) != null
         ? given
-        : ClusterConnection.asRootOnOwnNode(given);
+        : ClusterConnection.asRootOnOwnNode(given, SettingKeys.ENDPOINT);
   }
 
   public boolean hasUnfinished(ManagerCaller caller) {

@@ -73,28 +73,7 @@ public record FollowedManifests(Workspace settings, Store store)
 
   @Override
   public Workspace inPlaceOf(Workspace own, boolean asItself) throws InterruptedException {
-    return asItself ? applied().inPlaceOf(own) : withTokenOf(own, shown());
-  }
-
-  /**
-   * Puts the token that the caller's environment names in the place of the agent's, since it may be
-   * meant as a limit. The commit's commands then don't run, because it may also allow more.
-   *
-   * @param agents reads the applied commit
-   */
-  public Workspace withTokenOf(Workspace own, Workspace agents) {
-    if (!(own.settings().source(SettingKeys.TOKEN)
-            instanceof SettingSource.Environment(String name))
-        || ClusterConnection.haveSameToken(own, agents)) {
-      return agents;
-    }
-    var environment = new HashMap<>(agents.environment());
-    environment.put(name, Objects.requireNonNull(own.environment().get(name)));
-    var options = new HashMap<>(agents.options());
-    options.put(
-        Workspace.APPLIED_COMMIT,
-        shortened(Objects.requireNonNullElse(AgentState.of(store).applied(), "")));
-    return agents.with(agents.directory(), environment, options);
+    return asItself ? applied().inPlaceOf(own) : appliedOrEmpty().withTokenOf(own);
   }
 
   private static String shortened(String commit) {
@@ -192,6 +171,24 @@ public record FollowedManifests(Workspace settings, Store store)
           .withImplied()
           .readingApplied(folder, commit.title(), own.manifests());
     }
+
+    /**
+     * Puts the token that the caller's environment names in the place of the agent's, since it may
+     * be meant as a limit. The commit's commands then don't run, because it may also allow more.
+     */
+    public Workspace withTokenOf(Workspace own) {
+      if (own.isOfTimer()
+          || !(own.settings().source(SettingKeys.TOKEN)
+              instanceof SettingSource.Environment(String name))
+          || ClusterConnection.haveSameToken(own, workspace)) {
+        return workspace;
+      }
+      var environment = new HashMap<>(workspace.environment());
+      environment.put(name, Objects.requireNonNull(own.environment().get(name)));
+      return workspace
+          .with(workspace.directory(), environment, workspace.options())
+          .ofApplied(commit.id().isEmpty() ? "" : commit.title());
+    }
   }
 
   /**
@@ -199,8 +196,12 @@ public record FollowedManifests(Workspace settings, Store store)
    * until the first commit is applied.
    */
   public Workspace shown() throws InterruptedException {
+    return appliedOrEmpty().workspace();
+  }
+
+  private CommitWorkspace appliedOrEmpty() throws InterruptedException {
     if (AgentState.of(store).applied() != null) {
-      return applied().workspace();
+      return applied();
     }
     Path folder = RepositorySettings.of(settings).state().resolve("nothing");
     Path manifest = folder.resolve(ResourceKinds.GUESTS.path());
@@ -210,7 +211,8 @@ public record FollowedManifests(Workspace settings, Store store)
     } catch (IOException full) {
       throw new UncheckedIOException("the state folder can't be used", full);
     }
-    return CommitTree.of(new Commit("", "", Instant.EPOCH, ""), folder, settings).workspace();
+    var none = new Commit("", "", Instant.EPOCH, "");
+    return new CommitWorkspace(none, folder, CommitTree.of(none, folder, settings).workspace());
   }
 
   /**
