@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Subject;
@@ -12,6 +13,7 @@ import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.run.workers.command.CommandResult;
 import pivm.proxmox.GuestType;
 
@@ -67,6 +69,25 @@ public final class HiddenInside {
     return new Run(run.id(), run.records().stream().map(hidden::shown).toList(), run.damaged());
   }
 
+  /**
+   * Does the same for a step of a run that is followed by its events.
+   *
+   * @param status null while the step runs
+   */
+  public static String detail(@Nullable StepStatus status, String detail) {
+    return switch (status) {
+      case null -> "";
+      case FAILED, UNSETTLED -> reason(detail);
+      default -> detail;
+    };
+  }
+
+  private static String reason(String message) {
+    return message.contains(CommandResult.RESULT_UNKNOWN)
+        ? CommandResult.RESULT_UNKNOWN + REASON
+        : REASON;
+  }
+
   private JournalRecord shown(JournalRecord one) {
     return switch (one) {
       case JournalRecord.RunStarted start -> shown(start);
@@ -84,13 +105,7 @@ public final class HiddenInside {
           new JournalRecord.Settled(settled.at(), settled.step(), settled.decision(), "");
       case JournalRecord.Outcome end when steps.contains(end.step()) ->
           new JournalRecord.Outcome(
-              end.at(),
-              end.step(),
-              end.result(),
-              end.message().contains(CommandResult.RESULT_UNKNOWN)
-                  ? CommandResult.RESULT_UNKNOWN + REASON
-                  : REASON,
-              List.of());
+              end.at(), end.step(), end.result(), reason(end.message()), List.of());
       default -> one;
     };
   }

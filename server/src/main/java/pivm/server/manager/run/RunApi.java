@@ -19,7 +19,6 @@ import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.engine.run.display.CompletedWork;
@@ -195,14 +194,9 @@ public record RunApi(
 
   /** The steps of a run that this process follows come from its events, not from its journal. */
   private static RunView.StepView withoutInside(RunView.StepView step) {
-    StepStatus status = step.status();
     return step.withTexts(
         FieldChange.withoutCommand(step.change()),
-        status == null
-            ? ""
-            : status == StepStatus.FAILED || status == StepStatus.UNSETTLED
-                ? HiddenInside.REASON
-                : step.detail(),
+        HiddenInside.detail(step.status(), step.detail()),
         List.of());
   }
 
