@@ -5,13 +5,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.ReadOnlyStore;
@@ -30,7 +28,6 @@ import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
 import pivm.engine.model.operation.PatchOperation;
-import pivm.engine.model.plan.Step;
 import pivm.engine.orders.Manager;
 import pivm.engine.plan.ActionRequests;
 import pivm.engine.plan.ActionRequests.Details;
@@ -134,14 +131,11 @@ record UpdateCommand(@Nullable Part part) implements Command {
       Instant began = TimeSource.system().now();
       ExitCode exit = flow.apply();
       if (part != null || resume || flow.outcome().run() != null) {
-        // A combined update also reports what it did before an interruption.
-        Instant since = part == null ? manager.ask(Progress.QUERY).began() : began;
-        LastUpdates results = manager.ask(new LastUpdates.Since(since));
         PreparedPlan applied = flow.outcome().prepared();
-        // This run may have waited for another one.
-        Set<Integer> own =
-            applied.planned().plan().steps().stream().map(Step::vmid).collect(Collectors.toSet());
-        report(call, type() == null ? results : results.ofGuests(own), applied.leftOut());
+        report(
+            call,
+            manager.ask(new LastUpdates.OfRun(part, applied.planned().plan(), began)),
+            applied.leftOut());
       }
       return exit;
     }

@@ -10,10 +10,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Step;
+import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.UpdateAllRun;
 import pivm.engine.procedures.guestupdate.ContainerPatching;
 import pivm.engine.procedures.hostupdate.HostUpdate;
@@ -51,6 +55,22 @@ public record LastUpdates(Map<Part, Json.Arr> results) {
     @Override
     public LastUpdates read(Store store, Visibility viewer) {
       return LastUpdates.read(store, since, TimeSource.system().now()).seenBy(viewer);
+    }
+  }
+
+  /**
+   * The results of one run. It may have waited for another one, whose guests are left out.
+   *
+   * @param part null for an update of guests and nodes together, which also reports what it did
+   *     before an interruption
+   */
+  public record OfRun(@Nullable Part part, Plan plan, Instant began) implements Query<LastUpdates> {
+    @Override
+    public LastUpdates answer(ClusterSession cluster, Visibility viewer) {
+      Instant since = part == null ? cluster.parts().updateAll().began() : began;
+      LastUpdates all = new Since(since).read(cluster.context().store(), viewer);
+      Set<Integer> own = plan.steps().stream().map(Step::vmid).collect(Collectors.toSet());
+      return part == null || part.type == null ? all : all.only(_ -> false, own::contains);
     }
   }
 
@@ -112,11 +132,6 @@ public record LastUpdates(Map<Part, Json.Arr> results) {
               : guests.last(part.type, since, now));
     }
     return new LastUpdates(results);
-  }
-
-  /** Leaves out all other guests, and the nodes. */
-  public LastUpdates ofGuests(Set<Integer> vmids) {
-    return only(_ -> false, vmids::contains);
   }
 
   private LastUpdates seenBy(Visibility viewer) {
