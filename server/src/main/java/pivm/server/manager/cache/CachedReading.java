@@ -48,6 +48,10 @@ public final class CachedReading<T> {
     return value;
   }
 
+  synchronized boolean isReading() {
+    return reading != null && !reading.end().isDone();
+  }
+
   /** True if the value was read within the given time. */
   synchronized boolean isFresh(Duration fresh) {
     return value != null && !at.equals(Instant.MIN) && time.now().isBefore(at.plus(fresh));

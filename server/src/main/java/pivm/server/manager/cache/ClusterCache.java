@@ -344,15 +344,19 @@ public final class ClusterCache {
 
   /**
    * Like {@link #getAndRefresh}, but waits briefly if there is no value yet. A large cluster's page
-   * may have waited for the observation already.
+   * may have waited for the observation already, and starts nothing that would slow that down.
    */
   public <T> @Nullable T shortly(Object key, Duration fresh, Reading<T> reading) {
+    View seen = all().value();
+    boolean large = seen != null && seen.isLarge();
+    if (large && all().isReading() && asOf() != null) {
+      return this.<T>get(key).value();
+    }
     T known = getAndRefresh(key, fresh, reading);
     if (known != null || databaseAway() != null) {
       return known;
     }
-    View seen = all().value();
-    return this.<T>get(key).awaited(seen != null && seen.isLarge() ? SOON.dividedBy(2) : AT_ONCE);
+    return this.<T>get(key).awaited(large ? SOON.dividedBy(2) : AT_ONCE);
   }
 
   /** Returns a cached value that rarely changes; only the first caller has to wait. */
