@@ -568,10 +568,13 @@ public final class ClusterCache {
     forget();
   }
 
-  /** Discards the readings after a change, except the {@link Costly} ones. */
+  /**
+   * Discards the readings after a change, except the {@link Costly} ones, and what is {@link
+   * #derived} from an observation that pages still show.
+   */
   public void forget() {
     CachedReading<View> old = all();
-    readings.keySet().removeIf(key -> !(key instanceof Costly));
+    readings.keySet().removeIf(key -> !(key instanceof Costly || key instanceof Derived));
     readings.put(ALL, old.outdated());
     changes.note();
   }
