@@ -75,8 +75,12 @@ record ChangeRemarks(PlanningResult planned, PlanReport shown) {
             .notes()
             .forEach(note -> remarks.add(UntrustedText.withNames(note, planned.inventory())));
       } else {
+        boolean rollsBack =
+            steps.stream().anyMatch(step -> step.operation() instanceof Operation.Rollback);
         change.marked().stream()
-            .filter(note -> note.marks().contains(MarkedNote.Mark.MANUAL_CHANGE))
+            .filter(note ->
+                note.marks().contains(MarkedNote.Mark.MANUAL_CHANGE)
+                    || (rollsBack && note.marks().contains(MarkedNote.Mark.PROMINENT)))
             .forEach(note -> remarks.add(note.text()));
       }
       String backup = restored(change);

@@ -1,9 +1,7 @@
 package pivm.assistant;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -11,7 +9,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.GuestDetails;
 import pivm.engine.answers.GuestDetails.Cores;
@@ -34,8 +31,10 @@ import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Side;
+import pivm.engine.rails.FoldedSnapshots;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.Preflight;
+import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.review.PreflightText;
 import pivm.engine.report.GuestAspect;
 import pivm.engine.report.GuestState;
@@ -225,7 +224,7 @@ record GuestTools(ToolContext context, Visibility reader) {
               network.text(guest) + ". Start: " + new GuestAspect.Start().text(guest) + ".",
               context.seen()));
     }
-    lines.add(snapshots(guest.snapshots()));
+    lines.add(snapshots(guest.vmid(), guest.snapshots()));
     lines.addAll(new BackupsText(context, reader).of(details.backups()));
     return lines;
   }
@@ -237,23 +236,22 @@ record GuestTools(ToolContext context, Visibility reader) {
         .toList();
   }
 
-  private String snapshots(@Nullable List<Snapshot> all) {
-    return all == null
-        ? "Its snapshots can't be read."
-        : all.isEmpty()
-            ? "No snapshots."
-            : "Snapshots: "
-                + all.stream()
-                    .sorted(
-                        Comparator.comparing(
-                            one -> Objects.requireNonNullElse(one.taken(), Instant.EPOCH)))
-                    .map(found ->
-                        UntrustedText.name(found.name())
-                            + (found.taken() == null
-                                ? ""
-                                : " (" + context.dates().moment(found.taken()) + ")"))
-                    .collect(Collectors.joining(", "))
-                + ".";
+  private String snapshots(int vmid, @Nullable List<Snapshot> all) {
+    if (all == null || all.isEmpty()) {
+      return all == null ? "Its snapshots can't be read." : "No snapshots.";
+    }
+    var folded = FoldedSnapshots.of(vmid, SnapshotTree.latestFirst(all).reversed());
+    List<String> words =
+        folded.words(
+            found ->
+                UntrustedText.name(found.name())
+                    + (found.taken() == null
+                        ? ""
+                        : " (" + context.dates().moment(found.taken()) + ")"),
+            context.dates()::moment);
+    return "Snapshots: "
+        + String.join(", ", words)
+        + (folded.scheduled().isEmpty() ? "." : ". roll_back takes a time, such as to=2h.");
   }
 
   private static List<String> config(@Nullable GuestConfig config) {

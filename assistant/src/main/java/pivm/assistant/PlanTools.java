@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
@@ -20,6 +21,7 @@ import pivm.engine.answers.kind.ObjectName;
 import pivm.engine.answers.records.PlanQueries;
 import pivm.engine.answers.records.RunQueries;
 import pivm.engine.answers.viewer.Visibility;
+import pivm.engine.kinds.guest.RollbackTarget;
 import pivm.engine.kinds.guest.restore.BackupDate;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.action.Action;
@@ -41,6 +43,7 @@ import pivm.engine.plan.stored.PlanRecord.Needs;
 import pivm.engine.plan.stored.PlanRecord.State;
 import pivm.engine.plan.stored.Task;
 import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.ScheduledSnapshot;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.backup.SafetyCopy;
 import pivm.proxmox.TimeSource;
@@ -306,7 +309,7 @@ final class PlanTools {
                 || (copy.form() == SafetyCopy.Form.BACKUP
                     ? copy.isBefore(one.taken())
                     : !copy.id().equals(one.name())))
-        .filter(one -> !OwnSnapshot.is(one))
+        .filter(one -> !OwnSnapshot.is(one) && !ScheduledSnapshot.is(vmid, one))
         .map(Snapshot::name)
         .findFirst()
         .orElse(copy == null ? OwnSnapshot.NAME : copy.id());
@@ -322,6 +325,9 @@ final class PlanTools {
       return task.with(
           Parameter.SNAPSHOT, newestWayBack(context.manager().guests(task.targets()).first()));
     }
+    if (task.action() == Action.ROLL_BACK) {
+      return withTarget(task);
+    }
     if (task.values().containsKey(Parameter.BACKUP) && !detail.contains(":backup/")) {
       try {
         return task.with(
@@ -334,6 +340,34 @@ final class PlanTools {
     return task.action() == Action.UNDO
         ? task.on(task.targets().stream().map(this::run).toList())
         : task;
+  }
+
+  /** Replaces a rollback's time with the snapshot that it means now. */
+  private Task withTarget(Task task) throws InterruptedException {
+    SortedSet<Integer> vmids = context.manager().guests(task.targets());
+    if (vmids.isEmpty()) {
+      return task;
+    }
+    int vmid = vmids.first();
+    RollbackTarget target;
+    try {
+      target =
+          context
+              .manager()
+              .ask(ClusterCopies.of(new TreeSet<>(List.of(vmid))))
+              .target(vmid, task.detail(), context.dates());
+    } catch (IllegalArgumentException wrong) {
+      throw Order.refused("to: " + wrong.getMessage() + ".");
+    }
+    if (target.asked() == null) {
+      return task;
+    }
+    if (vmids.size() > 1) {
+      throw Order.refused(
+          "to: a time means another snapshot for each guest; roll them back one by one.");
+    }
+    return task.with(Parameter.SNAPSHOT, target.id())
+        .with(Parameter.BACKUP_TIME, target.asked().toString());
   }
 
   /** Returns the run that a target names. A run can also be identified by the id of its plan. */

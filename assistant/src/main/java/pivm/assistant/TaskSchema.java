@@ -40,7 +40,7 @@ final class TaskSchema {
     return tool.with("inputSchema", schema.with("properties", fields));
   }
 
-  /** {@code move: a node; snapshot, roll_back: the snapshot's name}. */
+  /** {@code move: a node; snapshot: the snapshot's name}. */
   private static String meanings(String field) {
     var tasks = new LinkedHashMap<String, List<String>>();
     for (Action action : Action.tasks()) {
@@ -48,7 +48,9 @@ final class TaskSchema {
           .filter(parameter -> parameter.field().equals(field))
           .forEach(parameter ->
               tasks
-                  .computeIfAbsent(parameter.meaning(), _ -> new ArrayList<>())
+                  .computeIfAbsent(
+                      action == Action.ROLL_BACK ? "a snapshot or time" : parameter.meaning(),
+                      _ -> new ArrayList<>())
                   .add(action.task()));
     }
     return tasks.entrySet().stream()

@@ -3,10 +3,19 @@ package pivm.assistant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.manifests.SafeFile;
+import pivm.engine.rails.ScheduledSnapshot;
+import pivm.simulator.SimulatedCluster;
+import pivm.simulator.api.call.SimRequest;
+import pivm.simulator.config.Kind;
 
 class RollbackToolTest {
   @Test
@@ -35,6 +44,55 @@ class RollbackToolTest {
       assertThat(place.apply(back).text()).doesNotContain("Undo:");
       assertThat(place.manifestText()).contains(memory).doesNotContain("1664");
     }
+  }
+
+  @Test
+  void aRollbackToATimeIsStillApprovedAfterTheNextScheduledSnapshot(@TempDir Path folder)
+      throws Exception {
+    try (var place = new Place(folder, false)) {
+      var cluster = place.simulation.cluster();
+      cluster.change(
+          state -> state.storages().define("tank", "zfspool", Map.of("pool", "tank"), 100L << 30));
+      cluster.addGuest(
+          Kind.LXC, 300, "pve-1", "hostname: web\nrootfs: tank:subvol-300-disk-0,size=8G\n", true);
+      String target = scheduled(cluster, 1, 3);
+      scheduled(cluster, 2, 1);
+      assertThat(
+              place
+                  .call("plan_task", "{'task': 'roll_back', 'targets': ['300'], 'to': '5h'}")
+                  .text())
+          .contains("its oldest is " + target);
+
+      ToolAnswer planned =
+          place.call("plan_task", "{'task': 'roll_back', 'targets': ['300'], 'to': '2h'}");
+      assertThat(planned.text()).contains(target, "1 scheduled snapshot", "older than that");
+      String back = Place.plan(planned);
+      scheduled(cluster, 3, 0);
+      place.approve(back);
+      scheduled(cluster, 4, -1);
+      String result = place.apply(back).text();
+
+      List<String> left =
+          cluster.with(state ->
+              List.copyOf(Objects.requireNonNull(state.findGuest(300)).config().snapshotNames()));
+      assertThat(left).as(result).containsExactly(target);
+    }
+  }
+
+  private static String scheduled(SimulatedCluster cluster, int number, int hoursAgo) {
+    var one = new ScheduledSnapshot(300, Instant.now().minus(Duration.ofHours(hoursAgo)), number);
+    cluster.complete(
+        SimRequest.of("POST", "/nodes/pve-1/lxc/300/snapshot")
+            .with("snapname", one.name())
+            .with("description", one.description())
+            .root());
+    cluster.change(state -> {
+      var config = Objects.requireNonNull(state.findGuest(300)).config();
+      var section = new HashMap<>(Objects.requireNonNull(config.snapshot(one.name())));
+      section.put("snaptime", Long.toString(one.taken().getEpochSecond()));
+      config.putSnapshot(one.name(), section);
+    });
+    return one.name();
   }
 
   @Test

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.ScheduledSnapshot;
 import pivm.simulator.api.call.SimRequest;
 
 /** The hardware, backups and charts on a guest's page. */
@@ -109,6 +111,26 @@ class GuestPanelsTest {
         cluster.advance(Duration.ofMinutes(5));
       }
       assertThat(site.root().get(PAGE).body()).contains(">7 more<", "with=early\">Roll back");
+    }
+  }
+
+  @Test
+  void scheduledSnapshotsAreOneLineThatOpens() throws Exception {
+    try (var site = new Site(folder, ENTRY)) {
+      var cluster = site.simulation.cluster();
+      String last = "";
+      for (int number = 1; number <= 3; number++) {
+        var one = new ScheduledSnapshot(100, Instant.ofEpochSecond(3600L * number), number);
+        last = one.name();
+        cluster.complete(
+            SimRequest.of("POST", "/nodes/pve-1/lxc/100/snapshot")
+                .root()
+                .with("snapname", last)
+                .with("description", one.description()));
+      }
+      assertThat(site.root().get(PAGE).body())
+          .contains("<summary>3 scheduled, the newest ", "with=" + last + "\">Roll back")
+          .doesNotContain("Edit this text");
     }
   }
 

@@ -156,7 +156,7 @@ public final class GuestListCommand implements Command {
     for (var figure : aspect.figures(guest).members().entrySet()) {
       form = form.with(figure.getKey(), figure.getValue());
     }
-    return form.with(title(aspect).toLowerCase(Locale.ROOT), Json.of(aspect.text(guest)));
+    return form.with(title(aspect).toLowerCase(Locale.ROOT), Json.of(aspect.fullText(guest)));
   }
 
   private static boolean isAsked(CommandCall call, boolean declared) {

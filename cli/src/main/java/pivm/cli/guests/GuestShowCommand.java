@@ -33,6 +33,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.orders.Manager;
 import pivm.engine.plan.result.PlanningResult;
+import pivm.engine.rails.FoldedSnapshots;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.report.DateText;
@@ -271,10 +272,17 @@ public final class GuestShowCommand implements Command {
     if (snapshots == null) {
       lines.add("Snapshots could not be read.");
     } else {
-      for (Snapshot one : snapshots) {
+      int vmid = details.guest().vmid();
+      var folded = FoldedSnapshots.of(vmid, snapshots);
+      for (Snapshot one : folded.named()) {
         Instant taken = one.taken();
         lines.add("Snapshot  " + (taken == null ? "" : dates.moment(taken) + ", ") + one.name());
       }
+      folded
+          .summary(dates::moment)
+          .forEach(all ->
+              lines.add(
+                  "Snapshot  " + all + "; to list them: pivm snapshot list " + vmid + " --all"));
     }
     details.backups().usable().stream()
         .findFirst()

@@ -10,10 +10,12 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.answers.ClusterCopies;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.records.HoldsQuery;
 import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.kinds.guest.RollbackTarget;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.orders.Manager;
 import pivm.engine.plan.ActionRequests;
@@ -33,7 +35,7 @@ public final class RollbackCommand implements Command {
         .value(
             "--to",
             "SNAPSHOT",
-            "a snapshot, or a backup's volume (default: the safety copy from before PIVM's last change)");
+            "a snapshot, a backup's volume, or a time such as 2h, 14:00 or yesterday, for the newest snapshot until then (default: the safety copy from before PIVM's last change)");
     options.flag("--start", "start it afterwards, even if it was off");
     ApplyFlow.declare(options, CommandOptions.CONFIRM, "--without-backup").manifest();
   }
@@ -84,17 +86,27 @@ public final class RollbackCommand implements Command {
   private static Request request(CommandCall call, Manager manager, int vmid, String named)
       throws InterruptedException {
     var vmids = new TreeSet<>(Set.of(vmid));
-    String target = named;
-    if (named.isEmpty()) {
-      var copies = manager.ask(ClusterCopies.of(vmids));
+    var copies = manager.ask(ClusterCopies.of(vmids));
+    try {
+      if (!named.isEmpty()) {
+        return ActionRequests.rollback(vmids, target(call, copies, vmid, named));
+      }
       SameReasons.unread(copies.unread()).forEach(call::printProgress);
       SafetyCopy copy = copies.wayBack(vmid);
-      target = copy == null ? OwnSnapshot.NAME : copy.id();
-    }
-    try {
-      return ActionRequests.rollback(vmids, target);
+      return ActionRequests.rollback(
+          vmids, new RollbackTarget(copy == null ? OwnSnapshot.NAME : copy.id(), null));
     } catch (IllegalArgumentException wrong) {
       throw call.parsed().usage(String.valueOf(wrong.getMessage()));
+    }
+  }
+
+  private static RollbackTarget target(
+      CommandCall call, ClusterCopies copies, int vmid, String named) {
+    try {
+      return copies.target(vmid, named, call.output().dates());
+    } catch (RollbackTarget.NoneThatOld none) {
+      SameReasons.unread(copies.unread()).forEach(call::printProgress);
+      throw new PivmException(ExitCode.BLOCKED, none, String.valueOf(none.getMessage()));
     }
   }
 }

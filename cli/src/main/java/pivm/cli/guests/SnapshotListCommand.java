@@ -19,13 +19,18 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.orders.Manager;
 import pivm.engine.plan.edit.NamedGuest;
+import pivm.engine.rails.FoldedSnapshots;
 import pivm.engine.report.TextTable;
 
 /** {@code pivm snapshot list}. */
 final class SnapshotListCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
-    options.parameters("GUEST", 0, Integer.MAX_VALUE, "only these guests").connection().manifest();
+    options
+        .parameters("GUEST", 0, Integer.MAX_VALUE, "only these guests")
+        .flag("--all", "list each scheduled snapshot")
+        .connection()
+        .manifest();
   }
 
   @Override
@@ -36,6 +41,7 @@ final class SnapshotListCommand implements Command {
             .right("VMID")
             .noWrap("Taken");
     List<UnreadPart> unread = new ArrayList<>();
+    boolean each = call.parsed().has("--all") || call.output().json();
     try (Manager manager = call.followed().acting()) {
       Inventory seen = manager.ask(InventoryQuery.OUTLINE);
       if (words.isEmpty()) {
@@ -58,7 +64,8 @@ final class SnapshotListCommand implements Command {
                       : guest.node() + " is offline"));
           continue;
         }
-        for (Snapshot one : snapshots) {
+        var folded = FoldedSnapshots.of(vmid, snapshots);
+        for (Snapshot one : each ? snapshots : folded.named()) {
           Instant taken = one.taken();
           table.row(
               Integer.toString(vmid),
@@ -66,6 +73,16 @@ final class SnapshotListCommand implements Command {
               one.name(),
               taken == null ? "" : call.output().dates().moment(taken),
               one.description().strip());
+        }
+        if (!each && !folded.scheduled().isEmpty()) {
+          table.row(
+              Integer.toString(vmid),
+              guest.name(),
+              folded.scheduled().size() + " scheduled",
+              call.output().dates().moment(folded.scheduled().getLast().taken()),
+              "the oldest is from "
+                  + call.output().dates().moment(folded.scheduled().getFirst().taken())
+                  + "; --all lists each");
         }
       }
     }

@@ -151,7 +151,9 @@ class DeleteVolumeTest extends StorageScene {
 
     call("POST", "/nodes/pve-2/qemu/101/snapshot", "snapname", "mine");
     pivm.run("guest", "move-disk", "101", "scsi0", "files", "--yes");
-    assertThat(refusal("volume", "delete", disk)).contains("in its snapshot mine");
+    Result asked = pivm.run("volume", "delete", disk, "--yes");
+    assertThat(asked.exit()).isEqualTo(ExitCode.UNCONFIRMED);
+    assertThat(asked.out()).contains("Delete the snapshot mine");
 
     allocate("pve-2", "local-lvm", 900, "vm-900-disk-0");
     set(101, "scsi3", "/dev/pve/vm-900-disk-0");

@@ -180,8 +180,10 @@ class WaysBackTest {
   void aLaterSnapshotOfAPersonIsNamedBeforeAnythingIsTried() throws IOException {
     memory(600);
     ends(ExitCode.DONE, token, "snapshot", "300", "later");
-    assertThat(ends(ExitCode.BLOCKED, token, "rollback", "300"))
-        .contains("later was taken later", "pivm snapshot 300 later --delete");
+    InProcess.Result asked = token.run("rollback", "300", "--yes");
+    assertThat(asked.exit()).isEqualTo(ExitCode.UNCONFIRMED);
+    assertThat(asked.out().replaceAll("\\s+", " ")).contains("delete snapshot later");
+    assertThat(snapshots()).contains("later");
     isNotHeld();
   }
 

@@ -4,6 +4,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.plan.ScheduledSteps;
 
 /**
  * The names and descriptions of the snapshots that PIVM takes. They are a stored format.
@@ -132,6 +133,15 @@ public final class OwnSnapshot {
     return name.equals(INTERIM)
         ? "interim-remove"
         : "snapshot-remove" + name.substring(NAME.length()).replace('_', '-');
+  }
+
+  /** The name of the step that deletes a snapshot of any origin; each has its own. */
+  public static String removalStep(int vmid, Snapshot snapshot) {
+    ScheduledSnapshot scheduled = ScheduledSnapshot.of(vmid, snapshot);
+    if (scheduled != null) {
+      return ScheduledSteps.REMOVE + "-" + scheduled.taken().getEpochSecond();
+    }
+    return is(snapshot) ? removalStep(snapshot.name()) : "delete-snapshot-" + snapshot.name();
   }
 
   private OwnSnapshot() {}

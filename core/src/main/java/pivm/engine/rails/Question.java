@@ -13,6 +13,7 @@ import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.plan.Fingerprint;
 import pivm.engine.model.plan.ManifestPermission;
+import pivm.engine.model.plan.ScheduledSteps;
 import pivm.engine.model.plan.Step;
 
 /**
@@ -235,7 +236,9 @@ public record Question(
   }
 
   private List<?> identity() {
-    return steps.isEmpty() ? List.of(subject, question) : List.of(steps, isAboutWholePlan());
+    return steps.isEmpty()
+        ? List.of(subject, question)
+        : List.of(ScheduledSteps.folded(steps), isAboutWholePlan());
   }
 
   /** True if the given question asks for the same actions and losses as this stored one. */

@@ -26,8 +26,7 @@ import pivm.proxmox.config.GuestConfig;
  * @param meaning hash of the guest's config, without keys that snapshots and locks add
  * @param booted the time of its start; null if it isn't running
  * @param disks volumes by key
- * @param snapshots the snapshot names, excluding PIVM's own snapshots, which are replaced in each
- *     run
+ * @param snapshots the snapshot names, excluding PIVM's own, which runs and schedules replace
  * @param ha the guest's requested HA state; empty if it isn't an HA resource
  * @param ports open ports as far as known, without ephemeral ones
  * @param made when a task last destroyed, created or restored a guest with this VMID, on the clock
@@ -101,7 +100,9 @@ public record QuestionBinding(
     var names = new TreeSet<String>();
     List<Snapshot> read = guest.snapshots();
     if (read != null) {
-      read.stream().filter(one -> !OwnSnapshot.is(one)).forEach(one -> names.add(one.name()));
+      read.stream()
+          .filter(one -> !OwnSnapshot.is(one) && !ScheduledSnapshot.is(guest.vmid(), one))
+          .forEach(one -> names.add(one.name()));
     }
     return names;
   }

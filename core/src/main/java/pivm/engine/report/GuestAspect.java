@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.FileSystemUse;
 import pivm.engine.model.inventory.Inventory;
@@ -15,6 +15,7 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.StartupSetting;
 import pivm.engine.model.load.LoadWeeks;
 import pivm.engine.model.manifest.NetworkCard;
+import pivm.engine.rails.FoldedSnapshots;
 import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
@@ -26,6 +27,11 @@ public sealed interface GuestAspect {
 
   /** Returns the value of this property for a guest. */
   String text(ObservedGuest guest);
+
+  /** Like {@link #text}, with nothing folded, for programs. */
+  default String fullText(ObservedGuest guest) {
+    return text(guest);
+  }
 
   /** Returns the figures of {@link #text} as numbers, leaving out those that are unknown. */
   default Json.Obj figures(ObservedGuest guest) {
@@ -173,14 +179,28 @@ public sealed interface GuestAspect {
 
     @Override
     public String text(ObservedGuest guest) {
+      return text(guest, all -> FoldedSnapshots.of(guest.vmid(), all));
+    }
+
+    @Override
+    public String fullText(ObservedGuest guest) {
+      return text(guest, all -> new FoldedSnapshots(all, List.of()));
+    }
+
+    private String text(ObservedGuest guest, Function<List<Snapshot>, FoldedSnapshots> folding) {
       List<Snapshot> all = of(guest);
       if (all == null || all.isEmpty()) {
         return all == null ? "unknown" : "none";
       }
-      return all.stream()
-          .map(one ->
-              one.name() + (one.taken() == null ? "" : " (" + dates.moment(one.taken()) + ")"))
-          .collect(Collectors.joining(", "));
+      return String.join(
+          ", ",
+          folding
+              .apply(all)
+              .words(
+                  one ->
+                      one.name()
+                          + (one.taken() == null ? "" : " (" + dates.moment(one.taken()) + ")"),
+                  dates::moment));
     }
 
     @Override

@@ -83,7 +83,7 @@ public sealed interface Request {
   /** Returns the snapshot or backup that a rollback goes to; null for any other request. */
   default @Nullable String rollbackTarget() {
     return switch (this) {
-      case Act(_, GuestActionPlanner.Rollback(String snapshot), _) -> snapshot;
+      case Act(_, GuestActionPlanner.Rollback(String snapshot, _), _) -> snapshot;
       case Restore(_, RestoreOptions options) when options.rollback() != null -> options.backup();
       default -> null;
     };

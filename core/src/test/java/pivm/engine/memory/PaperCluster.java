@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.PlanningWorld;
+import pivm.engine.kinds.guest.ZfsObstacles;
 import pivm.engine.kinds.guest.adopt.FullEntry;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.kinds.guest.restore.FormerTies;
@@ -160,7 +161,7 @@ final class PaperCluster {
                   act.vmids().stream()
                       .map(vmid ->
                           act.action() instanceof GuestActionPlanner.Rollback back
-                              ? back.plan(guest(vmid), seen, List.of(), owesStart(vmid))
+                              ? back.plan(guest(vmid), seen, ZfsObstacles.NONE, owesStart(vmid))
                               : act.action().plan(guest(vmid), seen))
                       .toList());
           case Request.Restore(int vmid, var options) -> restoring(vmid, options);

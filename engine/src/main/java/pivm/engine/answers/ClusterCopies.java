@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.RollbackTarget;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -20,6 +21,7 @@ import pivm.engine.observe.Observer;
 import pivm.engine.plan.edit.NamedGuest;
 import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.rails.backup.SafetyCopy;
+import pivm.engine.report.DateText;
 import pivm.engine.report.NameList;
 import pivm.engine.text.SpelledNumbers;
 
@@ -85,6 +87,20 @@ public record ClusterCopies(
     return NamedGuest.in(inventory, vmid).snapshots() == null
         ? null
         : SafetyCopies.of(vmid, inventory).wayBack();
+  }
+
+  /**
+   * Returns where a rollback to a snapshot's name, a backup's volume or a time goes.
+   *
+   * @throws IllegalArgumentException if there is no such place
+   */
+  public RollbackTarget target(int vmid, String text, DateText dates) {
+    return RollbackTarget.of(
+        text,
+        NamedGuest.in(inventory, vmid),
+        inventory,
+        dates.now().atZone(dates.zone()),
+        dates::moment);
   }
 
   /** Returns the guests that have expired copies. */

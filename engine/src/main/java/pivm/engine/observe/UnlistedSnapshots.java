@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import pivm.engine.kinds.guest.ZfsObstacles;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -14,7 +15,7 @@ import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.backup.WayBack;
 import pivm.proxmox.command.NodeShell;
 
-/** Finds ZFS snapshots that other tools have taken. Proxmox's API doesn't list them. */
+/** Finds ZFS snapshots that other tools have taken or destroyed. Proxmox's API shows neither. */
 public final class UnlistedSnapshots {
 
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -25,16 +26,16 @@ public final class UnlistedSnapshots {
   private UnlistedSnapshots() {}
 
   /**
-   * Returns the unlisted snapshots that prevent a rollback, as {@code DATASET@NAME}. Without a root
-   * shell on the guest's node, none are found.
+   * Returns what prevents a rollback. Without a root shell on the guest's node, nothing is found.
    */
-  public static List<String> after(
+  public static ZfsObstacles against(
       String name, ObservedGuest guest, Inventory inventory, NodeShell shell) {
     List<Snapshot> listed = Objects.requireNonNullElse(guest.snapshots(), List.of());
     Snapshot target = SnapshotTree.named(name, listed);
     if (target == null || !shell.reaches(guest.node())) {
-      return List.of();
+      return ZfsObstacles.NONE;
     }
+    List<String> lacking = new ArrayList<>();
     List<String> found = new ArrayList<>();
     for (GuestDisk disk : WayBack.disks(target, guest)) {
       Storage storage = inventory.storageOf(disk);
@@ -44,14 +45,18 @@ public final class UnlistedSnapshots {
               : storage.fields().get("pool");
       if (pool != null) {
         String dataset = pool + "/" + disk.volume().replaceFirst(".*[:/]", "");
-        oldestFirst(dataset, guest.node(), shell).stream()
+        List<String> all = oldestFirst(dataset, guest.node(), shell);
+        if (!all.isEmpty() && !all.contains(name)) {
+          lacking.add(dataset);
+        }
+        all.stream()
             .dropWhile(one -> !one.equals(name))
             .filter(
                 one -> SnapshotTree.named(one, listed) == null && !one.startsWith(OF_REPLICATION))
             .forEach(one -> found.add(dataset + "@" + one));
       }
     }
-    return List.copyOf(found);
+    return new ZfsObstacles(List.copyOf(found), List.copyOf(lacking));
   }
 
   private static List<String> oldestFirst(String dataset, String node, NodeShell shell) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.kinds.guest.RollbackTarget;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.action.Action;
@@ -103,9 +104,12 @@ public final class ActionRequests {
               new GuestActionPlanner.DeleteSnapshot(snapshot(details.value(Parameter.SNAPSHOT))));
       case ROLL_BACK -> {
         String target = details.value(Parameter.SNAPSHOT);
+        String asked = details.values().get(Parameter.BACKUP_TIME);
         yield rollback(
             guests,
-            SafetyCopy.Form.of(target) == SafetyCopy.Form.BACKUP ? target : snapshot(target));
+            new RollbackTarget(
+                SafetyCopy.Form.of(target) == SafetyCopy.Form.BACKUP ? target : snapshot(target),
+                asked == null ? null : Instant.parse(asked)));
       }
       case MOVE ->
           new Request.Act(guests, new GuestActionPlanner.Migrate(details.value(Parameter.NODE)));
@@ -150,12 +154,12 @@ public final class ActionRequests {
   /**
    * Returns the request for a rollback.
    *
-   * @param target a snapshot's name, or a backup's volume
    * @throws IllegalArgumentException if the backup is another guest's
    */
-  public static Request rollback(SortedSet<Integer> guests, String target) {
+  public static Request rollback(SortedSet<Integer> guests, RollbackTarget to) {
+    String target = to.id();
     if (SafetyCopy.Form.of(target) == SafetyCopy.Form.SNAPSHOT) {
-      return new Request.Act(guests, new GuestActionPlanner.Rollback(target));
+      return new Request.Act(guests, new GuestActionPlanner.Rollback(target, to.asked()));
     }
     if (!guests.stream().allMatch(vmid -> vmid.equals(BackupName.owner(target)))) {
       throw new IllegalArgumentException(

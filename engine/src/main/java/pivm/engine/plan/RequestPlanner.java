@@ -319,7 +319,7 @@ public final class RequestPlanner {
         rollback.plan(
             pipeline.files(inventory).rawLines(List.of(guest.vmid())).completed(guest),
             hosted,
-            UnlistedSnapshots.after(rollback.name(), guest, inventory, parts.context().shell()),
+            UnlistedSnapshots.against(rollback.name(), guest, inventory, parts.context().shell()),
             owedStart);
     return owedStart && guest.byHa() && !guest.running() ? HaRestart.in(plan, guest, hosted) : plan;
   }

@@ -156,7 +156,7 @@ public final class RollbackHolds implements PlanRenewal {
 
   /** Ends the holds of an interrupted rollback that is now complete, as its run would have. */
   public static void afterResume(ClusterSession manager, Request.Act finished) {
-    if (!(finished.action() instanceof GuestActionPlanner.Rollback(String snapshot))) {
+    if (!(finished.action() instanceof GuestActionPlanner.Rollback(String snapshot, _))) {
       return;
     }
     SortedSet<Integer> vmids = finished.vmids();

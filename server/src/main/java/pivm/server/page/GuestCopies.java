@@ -1,8 +1,11 @@
 package pivm.server.page;
 
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.rails.ScheduledSnapshot;
 import pivm.engine.report.RehearsalText;
 import pivm.server.service.BackupScope;
 import pivm.server.service.GuestLine;
@@ -43,10 +46,29 @@ final class GuestCopies {
   }
 
   private Html snapshots() {
+    List<RestorePoint> all = seen.saved().stream().filter(RestorePoint::snapshot).toList();
+    List<RestorePoint> named = all.stream().filter(one -> !isScheduled(one)).toList();
+    List<RestorePoint> scheduled = all.stream().filter(this::isScheduled).toList();
     return Html.of(
-        "<header><h2>Snapshots</h2>{}</header>{}",
+        "<header><h2>Snapshots</h2>{}</header>{}{}",
         button(Action.SNAPSHOT),
-        list(seen.saved().stream().filter(RestorePoint::snapshot).toList(), "none"));
+        Html.when(!named.isEmpty() || scheduled.isEmpty(), list(named, "none")),
+        scheduled.isEmpty() ? Html.NONE : scheduled(scheduled));
+  }
+
+  /**
+   * @param points newest first
+   */
+  private Html scheduled(List<RestorePoint> points) {
+    return Html.of(
+        "<details><summary>{} scheduled, the newest {}</summary><ul>{}</ul></details>",
+        points.size(),
+        MomentText.recent(Objects.requireNonNullElse(points.getFirst().at(), Instant.EPOCH)),
+        Html.each(points, one -> row(new RestorePoint(true, one.name(), one.at(), "", 0))));
+  }
+
+  private boolean isScheduled(RestorePoint point) {
+    return ScheduledSnapshot.of(guest.vmid(), point.name(), point.note()) != null;
   }
 
   private Html button(Action action) {

@@ -41,6 +41,7 @@ final class ActionSteps {
   final StepChain chain;
   final List<FieldChange> fields = new ArrayList<>();
   final List<String> notes = new ArrayList<>();
+  private final List<String> prominent = new ArrayList<>();
 
   ActionSteps(ObservedGuest guest, Inventory inventory, boolean owedStart) {
     this.guest = guest;
@@ -76,9 +77,8 @@ final class ActionSteps {
             "asked",
             fields,
             notes,
-            action instanceof GuestActionPlanner.MoveDisk
-                ? MarkedNote.prominent(notes)
-                : List.of());
+            MarkedNote.prominent(
+                action instanceof GuestActionPlanner.MoveDisk ? notes : prominent));
     // Raw lines that were read in addition aren't part of what a run compares.
     ObservedGuest listed = Objects.requireNonNullElse(inventory.guest(vmid), guest);
     var basis = new TreeMap<Integer, PlanBasis>(Map.of(vmid, GuestBasis.of(vmid, listed)));
@@ -100,6 +100,12 @@ final class ActionSteps {
    */
   void add(String name, Operation operation, ChangeEffect effect, long memory) {
     chain.add(name, operation, effect, memory, Set.of());
+  }
+
+  /** Adds a note that even the shortest report shows. */
+  void stress(String note) {
+    notes.add(note);
+    prominent.add(note);
   }
 
   /** Adds a line to what the plan shows. */

@@ -35,8 +35,11 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.rails.FoldedSnapshots;
+import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.rails.backup.SafetyCopy;
+import pivm.engine.rails.backup.WayBack;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.OsType;
 
@@ -244,23 +247,41 @@ public sealed interface GuestActionPlanner {
     }
   }
 
-  /** Rolls back to a snapshot. A guest that was running is started again. */
-  record Rollback(String name) implements GuestActionPlanner {
+  /**
+   * Rolls back to a snapshot. A guest that was running is started again.
+   *
+   * @param asked the time for which the snapshot was chosen; null if it was named
+   */
+  record Rollback(String name, @Nullable Instant asked) implements GuestActionPlanner {
+
+    public Rollback(String name) {
+      this(name, null);
+    }
+
+    /** The same rollback has the same plan, however it was asked for. */
+    @Override
+    public String toString() {
+      return "Rollback[name=" + name + "]";
+    }
 
     /**
-     * @param unlisted later ZFS snapshots that Proxmox doesn't list
      * @param owedStart true if the guest is only off because a change has failed
      */
     public Plan plan(
-        ObservedGuest guest, Inventory inventory, List<String> unlisted, boolean owedStart) {
+        ObservedGuest guest, Inventory inventory, ZfsObstacles zfs, boolean owedStart) {
       var plan = new ActionSteps(guest, inventory, owedStart);
-      return unlisted.isEmpty()
+      return zfs.equals(ZfsObstacles.NONE)
           ? plan.planned(this)
-          : plan.without(new RollbackSteps(guest, name, inventory).refusal(unlisted));
+          : plan.without(new RollbackSteps(guest, name, inventory).refusal(zfs));
     }
 
     @Override
     public ChangeAction steps(ActionSteps plan) {
+      var target = SnapshotTree.of(plan.guest, name);
+      Instant taken = target == null ? null : target.taken();
+      if (asked != null && taken != null) {
+        plan.stress(RollbackNotes.distance(taken, asked));
+      }
       new RollbackSteps(plan.guest, name, plan.inventory)
           .add(plan.guest.running() || plan.owedStart, plan.chain, plan.fields, plan.notes);
       return ChangeAction.CHANGE;
@@ -516,8 +537,9 @@ public sealed interface GuestActionPlanner {
     if (guest.snapshots() == null) {
       return null;
     }
-    List<String> names = guest.snapshots().stream().map(one -> one.name()).toList();
-    return names.contains(name)
+    List<String> names =
+        FoldedSnapshots.of(guest.vmid(), guest.snapshots()).words(one -> one.name(), WayBack::time);
+    return SnapshotTree.of(guest, name) != null
         ? null
         : "there is no snapshot "
             + name

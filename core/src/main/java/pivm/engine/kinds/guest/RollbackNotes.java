@@ -1,5 +1,7 @@
 package pivm.engine.kinds.guest;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,11 +17,15 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.VolumeName;
+import pivm.engine.rails.FoldedSnapshots;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.ScheduledSnapshot;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.rails.backup.WayBack;
 import pivm.engine.text.SpelledNumbers;
+import pivm.engine.text.SpelledTime;
 import pivm.proxmox.config.GuestConfig;
 
 /** Says which moment a rollback returns to, what has happened since, and where else it could go. */
@@ -58,6 +64,8 @@ public final class RollbackNotes {
 
   static List<String> of(WayBack way, ObservedGuest guest, Inventory inventory) {
     List<String> notes = goingBack(way.moment(), changesSince(way.snapshot(), guest, inventory));
+
+    notes.addAll(laterStates(way, guest));
     List<String> keys = changedKeys(way.snapshot(), guest);
     if (!keys.isEmpty()) {
       notes.add("changed since then: " + String.join(", ", keys));
@@ -76,6 +84,34 @@ public final class RollbackNotes {
     String others = otherWays(guest, way.snapshot().name(), inventory);
     if (others != null) {
       notes.add(others);
+    }
+    return notes;
+  }
+
+  /** Says how far a snapshot is from the time for which it was chosen. */
+  static String distance(Instant taken, Instant asked) {
+    return "this is its newest snapshot at or before %s, and %s older than that"
+        .formatted(WayBack.time(asked), SpelledTime.brief(Duration.between(taken, asked)));
+  }
+
+  /** Says what becomes of the later snapshots. Those that are deleted are in the question too. */
+  private static List<String> laterStates(WayBack way, ObservedGuest guest) {
+    List<Snapshot> all = Objects.requireNonNullElse(guest.snapshots(), List.of());
+    List<Snapshot> staying = new ArrayList<>(SnapshotTree.descendants(way.snapshot(), all));
+    staying.removeAll(way.inTheWay());
+    staying.removeIf(OwnSnapshot::is);
+    List<String> notes = new ArrayList<>();
+    if (!way.inTheWay().stream().allMatch(OwnSnapshot::is)) {
+      notes.add(
+          "its storage only rolls back to the latest snapshot, so the later ones are lost for good");
+    }
+    if (!staying.isEmpty()) {
+      notes.add(
+          "later snapshots that stay: "
+              + String.join(
+                  ", ",
+                  FoldedSnapshots.of(guest.vmid(), staying.reversed())
+                      .words(Snapshot::name, WayBack::time)));
     }
     return notes;
   }
@@ -126,7 +162,7 @@ public final class RollbackNotes {
   static @Nullable String otherWays(ObservedGuest guest, String target, Inventory inventory) {
     Map<String, String> moments = new LinkedHashMap<>();
     Objects.requireNonNullElse(WayBack.of(guest.vmid(), inventory), List.<WayBack>of()).stream()
-        .filter(WayBack::works)
+        .filter(one -> one.works() && !ScheduledSnapshot.is(guest.vmid(), one.snapshot()))
         .forEach(one -> moments.put(one.snapshot().name(), one.moment()));
     SafetyCopies.of(guest, inventory)
         .backups()
@@ -138,12 +174,20 @@ public final class RollbackNotes {
         moments.entrySet().stream()
             .map(one -> "--to " + one.getKey() + " goes back to " + one.getValue())
             .toList();
-    if (others.isEmpty()) {
+    List<String> scheduled =
+        FoldedSnapshots.of(
+                guest.vmid(), Objects.requireNonNullElse(guest.snapshots(), List.<Snapshot>of()))
+            .summary(WayBack::time)
+            .stream()
+            .map("--to TIME chooses among "::concat)
+            .toList();
+    if (others.isEmpty() && scheduled.isEmpty()) {
       return null;
     }
     int more = others.size() - MOST_WAYS;
     return "other ways back: "
-        + String.join("; ", others.stream().limit(MOST_WAYS).toList())
+        + String.join(
+            "; ", Stream.concat(scheduled.stream(), others.stream().limit(MOST_WAYS)).toList())
         + (more > 0 ? "; pivm guest show " + guest.vmid() + " lists " + more + " more" : "");
   }
 }

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.StepChain;
 import pivm.engine.model.inventory.Inventory;
@@ -18,16 +20,20 @@ import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.ScheduledSteps;
 import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.ScheduledSnapshot;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.backup.WayBack;
+import pivm.engine.text.SpelledNumbers;
+import pivm.proxmox.command.NodeCommand;
 
 /**
  * Plans a rollback to a snapshot.
  *
- * <p>ZFS only rolls back to its latest snapshot, and may hold snapshots that Proxmox doesn't list.
- * So if later safety snapshots are in the way, the guest is rolled back to each of them before that
- * snapshot is deleted: if ZFS refuses, the snapshot is still there.
+ * <p>ZFS and volume chains only roll back to their latest snapshot, so the later ones are deleted.
+ * ZFS may also hold snapshots that Proxmox doesn't list. So the guest is rolled back to each later
+ * snapshot before that is deleted: if ZFS refuses, the snapshot is still there.
  */
 final class RollbackSteps {
 
@@ -52,72 +58,58 @@ final class RollbackSteps {
 
   /** Returns why the rollback would be refused; null if no reason is known. */
   @Nullable Obstacle obstacle() {
-    if (way == null) {
+    if (way == null || way.works()) {
       return null;
     }
-    if (!way.works()) {
-      return refusal(
-          String.join("; ", way.obstacles()),
-          way.inTheWay().stream().filter(one -> !OwnSnapshot.is(one)).findFirst().orElse(null));
-    }
-    for (Snapshot later : way.inTheWay()) {
-      if (way.onZfs() && later.complete() && !passesThrough(later)) {
-        return refusal(
-            "the later snapshot "
-                + later.name()
-                + " is in the way, and has other disks, so PIVM can't test"
-                + " whether deleting it is enough (zfs list -t snapshot shows all that is in the way)",
-            later);
-      }
-    }
-    return null;
-  }
-
-  /** The refusal because of later ZFS snapshots that Proxmox doesn't list. */
-  Obstacle refusal(List<String> unlisted) {
-    Obstacle listed = obstacle();
-    int more = unlisted.size() - 1;
-    return listed != null
-        ? listed
-        : new Obstacle(
-            guest.asSubject(),
-            "it can't be rolled back to "
-                + name
-                + ": ZFS can only roll back to the latest snapshot, and another tool took "
-                + unlisted.getLast()
-                + (more == 0 ? "" : " and " + more + " more")
-                + " later",
-            Advice.of(
-                "on "
-                    + guest.node()
-                    + ", see zfs list -t snapshot, and remove what you no longer need with zfs destroy"));
-  }
-
-  private Obstacle refusal(String reason, @Nullable Snapshot inTheWay) {
-    Advice advice =
-        inTheWay == null
-            ? Advice.NONE
-            : Advice.command(
-                "if you no longer need " + inTheWay.name() + ", delete it first",
-                "pivm snapshot " + guest.vmid() + " " + inTheWay.name() + " --delete");
     String others = RollbackNotes.otherWays(guest, name, inventory);
+    return refusal(
+        String.join("; ", way.obstacles()) + (others == null ? "" : "; " + others), Advice.NONE);
+  }
+
+  /** The refusal because of what only ZFS knows. */
+  Obstacle refusal(ZfsObstacles zfs) {
+    Obstacle listed = obstacle();
+    if (listed != null) {
+      return listed;
+    }
+    if (!zfs.lacking().isEmpty()) {
+      return refusal(
+          "ZFS no longer has that snapshot of " + SpelledNumbers.list(zfs.lacking()), Advice.NONE);
+    }
+    List<String> unlisted = zfs.later();
+    int more = unlisted.size() - 1;
+    var byDataset = new TreeMap<String, String>();
+    for (String one : unlisted) {
+      String[] parts = one.split("@", 2);
+      byDataset.merge(parts[0], parts[1], (first, next) -> first + "," + next);
+    }
+    return refusal(
+        "ZFS can only roll back to the latest snapshot, and another tool took "
+            + unlisted.getLast()
+            + (more == 0 ? "" : " and " + more + " more")
+            + " later, which Proxmox doesn't list",
+        Advice.command(
+            "if you no longer need " + (more == 0 ? "it" : "them") + ", run on " + guest.node(),
+            byDataset.entrySet().stream()
+                .map(
+                    one -> "zfs destroy " + NodeCommand.quoted(one.getKey() + "@" + one.getValue()))
+                .collect(Collectors.joining(" && "))));
+  }
+
+  private Obstacle refusal(String reason, Advice advice) {
     return new Obstacle(
-        guest.asSubject(),
-        "it can't be rolled back to "
-            + name
-            + ": "
-            + reason
-            + (others == null ? "" : "; " + others),
-        advice);
+        guest.asSubject(), "it can't be rolled back to " + name + ": " + reason, advice);
   }
 
   /**
-   * True if a rollback to this later snapshot only discards data that is to be discarded anyway.
+   * True if a rollback to this later snapshot only discards data that is to be discarded anyway,
+   * and doesn't start the guest.
    */
   private boolean passesThrough(Snapshot later) {
     return way != null
         && way.onZfs()
         && later.complete()
+        && !later.withMemory()
         && WayBack.volumes(way.snapshot(), guest).containsAll(WayBack.volumes(later, guest));
   }
 
@@ -140,23 +132,27 @@ final class RollbackSteps {
     }
     List<ReplicationJob> jobs = inventory.cluster().replicationOf(guest.vmid());
     for (Snapshot later : inTheWay) {
+      boolean scheduled = ScheduledSnapshot.is(guest.vmid(), later);
       if (passesThrough(later)) {
-        rollBack("step-back", later.name(), running, chain);
+        rollBack(scheduled ? ScheduledSteps.STEP_BACK : "step-back", later.name(), running, chain);
         running = false;
       }
       // Replication needs a snapshot in common with the replica; the older one takes that role.
       boolean force = !later.complete() || !jobs.isEmpty();
       chain.add(
-          "snapshot-remove",
+          scheduled ? ScheduledSteps.REMOVE : "snapshot-remove",
           new Operation.DeleteSnapshot(guest.type(), guest.vmid(), later.name(), force),
           ChangeEffect.NONE);
-      fields.add(
-          new FieldChange(
-              "snapshot",
-              later.name(),
-              null,
-              ChangeEffect.NONE,
-              "this newer snapshot, which PIVM took, would prevent the rollback"));
+      if (!scheduled) {
+        String whose = OwnSnapshot.is(later) ? ", which PIVM took," : "";
+        fields.add(
+            new FieldChange(
+                "snapshot",
+                later.name(),
+                null,
+                ChangeEffect.NONE,
+                "this newer snapshot" + whose + " would prevent the rollback"));
+      }
     }
     String rollback = rollBack("rollback", name, running, chain);
     ChangeEffect effect = guest.running() ? ChangeEffect.RESTART : ChangeEffect.NONE;
@@ -169,7 +165,11 @@ final class RollbackSteps {
     if (inStages) {
       notes.add(
           "the rollback goes one snapshot at a time, and deletes each only after ZFS has rolled back to it;"
-              + " if a snapshot of another tool is in the way, the guest stays at the last state reached");
+              + " if a snapshot that only ZFS knows is in the way, the guest stays at the last state reached");
+    }
+    if (way != null && way.onZfs() && !inTheWay.stream().allMatch(this::passesThrough)) {
+      notes.add(
+          "a later snapshot with memory, other disks or an interrupted task is deleted without a test of whether ZFS has more in the way; zfs list -t snapshot shows that");
     }
     // A guest that was stopped along the way is also started if the rollback is then refused.
     int stage = byHa || inStages ? 1 : 0;

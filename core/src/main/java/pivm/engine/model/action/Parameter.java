@@ -14,7 +14,7 @@ public enum Parameter {
   NEW_SNAPSHOT("Name", "to", "the snapshot's name", true),
   /** A backup's volume, or a date; the latest backup if it is left out. */
   BACKUP("Backup", "to", "a backup or date, default latest", false),
-  /** The moment that a date in {@link #BACKUP} meant when it was given. */
+  /** The moment that a date in {@link #BACKUP} or {@link #SNAPSHOT} meant when it was given. */
   BACKUP_TIME("", "", "", false),
   NEW_VMID("VMID", "as", "new VMID", false),
   DISK("Disk", "disk", "a disk: scsi0, rootfs", true),

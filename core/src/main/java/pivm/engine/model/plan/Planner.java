@@ -329,7 +329,12 @@ public final class Planner {
     var digest = new TextDigest();
     new TreeSet<>(declared).forEach(digest::add);
     steps.stream()
-        .map(step -> step.id() + step.after() + step.node() + PlanIdText.of(step.operation()))
+        .filter(step -> !ScheduledSteps.is(step.id()))
+        .map(step ->
+            step.id()
+                + ScheduledSteps.folded(step.after())
+                + step.node()
+                + PlanIdText.of(step.operation()))
         .sorted()
         .forEach(digest::add);
     basis.values().forEach(rest -> digest.add(rest.idText()));

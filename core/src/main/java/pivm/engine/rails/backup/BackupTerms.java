@@ -15,6 +15,7 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.outage.StartCheck;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.rails.FoldedSnapshots;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.space.StorageSpace;
@@ -112,9 +113,15 @@ public record BackupTerms(
   public String beforeDestruction() {
     ObservedGuest stopped = guest.afterStop();
     List<String> lacking = lackingDisks(stopped);
-    Objects.requireNonNullElse(guest.snapshots(), List.<Snapshot>of()).stream()
-        .filter(one -> !OwnSnapshot.is(one))
-        .forEach(one -> lacking.add("the snapshot " + one.name()));
+    List<Snapshot> others =
+        Objects.requireNonNullElse(guest.snapshots(), List.<Snapshot>of()).stream()
+            .filter(one -> !OwnSnapshot.is(one))
+            .toList();
+    var folded = FoldedSnapshots.of(guest.vmid(), others);
+    folded.named().forEach(one -> lacking.add("the snapshot " + one.name()));
+    if (!folded.scheduled().isEmpty()) {
+      lacking.add("its scheduled snapshots");
+    }
     return storage()
         + ", "
         + BackupSize.of(backup, stopped, inventory).text()

@@ -26,6 +26,7 @@ import pivm.engine.rails.Hold;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.ScheduledSnapshot;
 import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.move.MovedSnapshots;
 import pivm.engine.rails.move.StorageChange;
@@ -142,7 +143,7 @@ public final class GuestProtection {
 
   private void decide(ObservedGuest of, List<Snapshot> snapshots) {
     var own = new SnapshotSteps(of, snapshots, request, safeguards);
-    List<String> others = names(snapshots, false);
+
     boolean strict =
         changes.stream().anyMatch(step -> SnapshotRail.refusesSnapshots(step.operation()));
     boolean takes = false;
@@ -153,20 +154,12 @@ public final class GuestProtection {
       }
       if (first != null && step.id().equals(first.id())) {
         if (strict) {
-          withoutSnapshots(of, own, others);
+          withoutSnapshots(of, own, snapshots);
         } else {
           takes = protect(of, own);
         }
       }
     }
-  }
-
-  /** The names of PIVM's own snapshots, or of all other snapshots. */
-  private static List<String> names(List<Snapshot> snapshots, boolean ours) {
-    return snapshots.stream()
-        .filter(one -> OwnSnapshot.is(one) == ours)
-        .map(Snapshot::name)
-        .toList();
   }
 
   /**
@@ -180,34 +173,17 @@ public final class GuestProtection {
       return;
     }
     List<Snapshot> known = of.snapshots() == null ? List.of() : of.snapshots();
-    List<Snapshot> hinder = movedSnapshots(of, move).blocking(known);
-    List<String> others = names(hinder, false);
-    if (!others.isEmpty()) {
-      safeguards.blocked(
-          move,
-          of.subject(),
-          "cannot be moved: its snapshot"
-              + (others.size() == 1 ? " " : "s ")
-              + SpelledNumbers.list(others)
-              + (others.size() == 1 ? " uses" : " use")
-              + " a disk or CD-ROM image that only exists on "
-              + of.node()
-              + " and that Proxmox can't move",
-          Advice.of(
-              (movedSnapshots(of, move).onlyWhileRunning(known) ? "shut the VM down, or " : "")
-                  + "remove it first: pivm snapshot "
-                  + vmid
-                  + " "
-                  + others.getFirst()
-                  + " --delete"));
-      return;
-    }
-    List<String> old = names(hinder, true);
-    boolean all = taken && movedSnapshots(of, move).newOneBlocks();
+    boolean drops =
+        new StorageChange((Operation.Migrate) move.operation(), request.inventory())
+            .dropsSnapshots(of);
+    List<Snapshot> hinder = drops ? known : movedSnapshots(of, move).blocking(known);
+    List<String> old = hinder.stream().filter(OwnSnapshot::is).map(Snapshot::name).toList();
+    boolean all = taken && (drops || movedSnapshots(of, move).newOneBlocks());
     List<String> removed =
         own.removeBefore(
             List.of(move),
             name -> all || old.contains(name),
+            hinder.stream().filter(one -> !OwnSnapshot.is(one)).toList(),
             OwnSnapshot.BEFORE_MOVE,
             effect(of, move));
     if (!removed.isEmpty()) {
@@ -386,7 +362,14 @@ public final class GuestProtection {
   }
 
   /** Protects a guest during changes that Proxmox refuses to make while the guest has snapshots. */
-  private void withoutSnapshots(ObservedGuest of, SnapshotSteps own, List<String> others) {
+  private void withoutSnapshots(ObservedGuest of, SnapshotSteps own, List<Snapshot> snapshots) {
+    List<Snapshot> scheduled =
+        snapshots.stream().filter(one -> ScheduledSnapshot.is(vmid, one)).toList();
+    List<String> others =
+        snapshots.stream()
+            .filter(one -> !OwnSnapshot.is(one) && !scheduled.contains(one))
+            .map(Snapshot::name)
+            .toList();
     List<Step> strict =
         changes.stream().filter(step -> SnapshotRail.refusesSnapshots(step.operation())).toList();
     if (!others.isEmpty()) {
@@ -412,7 +395,7 @@ public final class GuestProtection {
         .add(
             "Proxmox doesn't allow this change on a guest with snapshots",
             runsBefore(changes.getFirst(), of));
-    own.removeBefore(strict, _ -> true, "", effect(of, strict.getFirst()));
+    own.removeBefore(strict, _ -> true, scheduled, "", effect(of, strict.getFirst()));
   }
 
   private static String consistency(ObservedGuest of) {

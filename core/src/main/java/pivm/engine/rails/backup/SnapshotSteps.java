@@ -3,8 +3,12 @@ package pivm.engine.rails.backup;
 import static pivm.engine.rails.backup.GuestSafeguards.ids;
 
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Predicate;
 import pivm.engine.model.inventory.Cluster;
@@ -15,6 +19,7 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.ScheduledSnapshot;
 import pivm.engine.rails.SnapshotTree;
 
 /**
@@ -34,6 +39,8 @@ final class SnapshotSteps {
 
   /** The names of PIVM's snapshots that will exist once the steps created so far have run. */
   private final List<String> own = new ArrayList<>();
+
+  private final Set<String> removed = new HashSet<>();
 
   /**
    * @param snapshots the guest's existing snapshots
@@ -176,21 +183,34 @@ final class SnapshotSteps {
   }
 
   /**
-   * Removes PIVM's snapshots before any step that Proxmox would refuse because of them.
+   * Removes snapshots before any step that Proxmox would refuse because of them.
    *
-   * @param which selects the snapshots by name
+   * @param which selects PIVM's safety snapshots by name
+   * @param others the other snapshots that go; the rails ask for them
    * @param suffix suffix of the steps' names
-   * @return the names of the removed snapshots
+   * @return the names of the removed safety snapshots
    */
   List<String> removeBefore(
-      List<Step> steps, Predicate<String> which, String suffix, ChangeEffect effect) {
+      List<Step> steps,
+      Predicate<String> which,
+      List<Snapshot> others,
+      String suffix,
+      ChangeEffect effect) {
     List<String> names = own.stream().filter(which).toList();
+    var stepNames = new LinkedHashMap<String, String>();
+    names.forEach(name -> stepNames.put(name, OwnSnapshot.removalStep(name)));
+    // A person's snapshots go last, so that they are still there if another deletion fails.
+    others.stream()
+        .filter(one -> !removed.contains(one.name()))
+        .sorted(Comparator.comparing(one -> !ScheduledSnapshot.is(guest.vmid(), one)))
+        .forEach(one -> stepNames.put(one.name(), OwnSnapshot.removalStep(guest.vmid(), one)));
+    removed.addAll(stepNames.keySet());
     Step first = steps.getFirst();
-    for (String name : names) {
+    for (String name : stepNames.keySet()) {
       Step remove =
           safeguards
               .step(
-                  OwnSnapshot.removalStep(name) + suffix,
+                  stepNames.get(name) + suffix,
                   delete(name, false),
                   first,
                   safeguards.current(first).after())

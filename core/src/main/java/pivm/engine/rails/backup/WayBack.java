@@ -21,7 +21,6 @@ import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.rails.DiskReach;
-import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
@@ -34,8 +33,7 @@ import pivm.proxmox.config.GuestConfig;
  *
  * @param obstacles why the rollback can't be made, as parts of a sentence; empty if no reason is
  *     known
- * @param inTheWay later snapshots that have to be deleted first, latest first. PIVM deletes its
- *     own; any other is also named in the obstacles
+ * @param inTheWay later snapshots that have to be deleted first, latest first
  * @param costs what the rollback does besides discarding newer data, as parts of a sentence
  * @param onZfs true if snapshots that Proxmox doesn't list may be in the way too
  */
@@ -89,16 +87,6 @@ public record WayBack(
     List<GuestDisk> linear =
         disks.stream().filter(disk -> SnapshotMethod.of(disk, inventory).onlyLatest()).toList();
     List<Snapshot> inTheWay = laterOn(linear, snapshot, guest);
-    List<String> foreign =
-        inTheWay.stream().filter(one -> !OwnSnapshot.is(one)).map(Snapshot::name).toList();
-    if (!foreign.isEmpty()) {
-      obstacles.add(
-          linear.getFirst().storage()
-              + " can only roll back to the latest snapshot, and "
-              + SpelledNumbers.list(foreign)
-              + (foreign.size() == 1 ? " was" : " were")
-              + " taken later");
-    }
     boolean onZfs =
         linear.stream().anyMatch(disk -> SnapshotMethod.of(disk, inventory) == SnapshotMethod.ZFS);
     return new WayBack(snapshot, obstacles, inTheWay, costs(disks, guest), onZfs);

@@ -4,6 +4,7 @@ import java.util.List;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.ScheduledSnapshot;
 import pivm.engine.rails.backup.WayBack;
 import pivm.engine.rails.consequence.Consequence.Approval;
 import pivm.engine.rails.consequence.Consequence.Direction;
@@ -33,7 +34,9 @@ final class WayBackChanges {
     for (Snapshot snapshot : before) {
       WayBack old = WayBack.to(snapshot, was, guest.before().inventory());
       // Each change replaces the snapshot of the one before it.
-      if (old.works() && (!OwnSnapshot.is(snapshot) || old.precedesUpdate())) {
+      if (old.works()
+          && !ScheduledSnapshot.is(was.vmid(), snapshot)
+          && (!OwnSnapshot.is(snapshot) || old.precedesUpdate())) {
         compare(guest, old, after.contains(snapshot));
       }
     }
@@ -53,13 +56,10 @@ final class WayBackChanges {
       return;
     }
     finding += " (" + name + "): " + way.obstacles().getFirst();
-    if (way.inTheWay().size() > old.inTheWay().size()) {
-      guest.note(Topic.WAY_BACK, finding);
-    } else {
-      guest.worse(
-          Topic.WAY_BACK,
-          finding,
-          Approval.of("make the snapshot " + name + " of {} unusable").about("unusable", name));
-    }
+
+    guest.worse(
+        Topic.WAY_BACK,
+        finding,
+        Approval.of("make the snapshot " + name + " of {} unusable").about("unusable", name));
   }
 }

@@ -12,6 +12,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.rails.OwnSnapshot;
 import pivm.proxmox.GuestType;
 
 /**
@@ -139,9 +140,13 @@ public record Evacuation(String node, List<GuestMove> fates) {
             .map(GuestMove::guest)
             .map(ObservedGuest::subject)
             .toList();
+    boolean scheduled =
+        removedSnapshots(inventory).stream().anyMatch(one -> !OwnSnapshot.isName(one.name()));
     return guests.isEmpty()
         ? null
-        : "warning: PIVM removes its safety snapshots of these guests, because their storage can't migrate snapshots: "
+        : "warning: PIVM removes its "
+            + (scheduled ? "scheduled and " : "")
+            + "safety snapshots of these guests, because their storage can't migrate snapshots: "
             + String.join(", ", guests);
   }
 

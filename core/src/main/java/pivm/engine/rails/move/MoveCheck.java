@@ -14,7 +14,7 @@ import pivm.engine.rails.space.SpaceShortage;
  * @param obstacles the reasons why the migration would fail, be undone by HA, or leave a guest that
  *     can't start
  * @param doubts what PIVM could not find out, and risks that don't rule the migration out
- * @param ownSnapshots PIVM's own snapshots of the guest that must be removed first
+ * @param ownSnapshots the safety and scheduled snapshots of the guest that must be removed first
  * @param partners the guests that HA moves with it, because a rule keeps them together
  */
 public record MoveCheck(

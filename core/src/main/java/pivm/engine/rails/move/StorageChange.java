@@ -70,6 +70,25 @@ public record StorageChange(Operation.Migrate move, Inventory inventory) {
         && !disk.key().equals("tpmstate0");
   }
 
+  /**
+   * True if a volume goes from Btrfs to another type of storage, which can't take its snapshots.
+   */
+  public boolean dropsSnapshots(ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    return config != null
+        && !move.storages().isEmpty()
+        && move.carried(config).stream()
+            .anyMatch(disk -> {
+              Storage from = inventory.storageOf(disk);
+              Storage to = inventory.storage(String.valueOf(move.newStorage(disk)));
+              return from != null && to != null && !isMirrored(disk) && dropsSnapshots(from, to);
+            });
+  }
+
+  private static boolean dropsSnapshots(Storage from, Storage to) {
+    return from.type().equals("btrfs") && !to.type().equals("btrfs");
+  }
+
   void check(ObservedGuest guest, GuestConfig config, MoveFindings found) {
     if (move.storages().isEmpty()) {
       return;
@@ -108,9 +127,7 @@ public record StorageChange(Operation.Migrate move, Inventory inventory) {
               ? "delete it first: pivm volume delete " + disk.volume()
               : (isVmDisk(disk) && !guest.template() ? "move the VM while it runs, or " : "")
                   + "first move that volume to a shared storage");
-    } else if (from.type().equals("btrfs")
-        && !to.type().equals("btrfs")
-        && guest.snapshots() != null) {
+    } else if (dropsSnapshots(from, to) && guest.snapshots() != null) {
       guest
           .snapshots()
           .forEach(one ->

@@ -25,6 +25,7 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.Fingerprint;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.ScheduledSteps;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
@@ -114,27 +115,48 @@ final class PlanQuestions {
               ? null
               : bindings.computeIfAbsent(vmid, _ -> QuestionBinding.of(guest, request));
       var steps = new TreeSet<String>();
-      var words = new TreeMap<Integer, String>();
-      all.forEach(one -> {
-        steps.add(one.step().id());
-        if (!one.actions().isEmpty()) {
-          words.put(words.size(), DestructiveRail.words(one.actions()));
-        }
-      });
+      all.forEach(one -> steps.add(one.step().id()));
+      List<PendingStep> told = folded(all);
+      List<String> words =
+          told.stream()
+              .filter(one -> !one.actions().isEmpty() && !isStage(one.step()))
+              .map(one -> DestructiveRail.words(one.actions()))
+              .toList();
       Subject subject = request.asSubject(vmid);
-      String action = String.join(", then ", words.values());
+      String action = String.join(", then ", words);
       Question question =
           question(
               subject,
               action,
-              GuestSentence.of(List.copyOf(words.values()), subject.text()),
+              GuestSentence.of(words, subject.text()),
               steps,
               binding,
-              actions(all),
+              actions(told),
               DestructiveActions.loss(actions(all)));
       single.put(vmid, question);
       ask(question, Rail.DESTRUCTIVE);
     });
+  }
+
+  /** True for a rollback on the way to an earlier snapshot, which loses nothing more. */
+  private boolean isStage(Step step) {
+    return step.operation() instanceof Operation.Rollback
+        && !step.equals(
+            plan.stepsOf(step.vmid())
+                .filter(one -> one.operation() instanceof Operation.Rollback)
+                .toList()
+                .getLast());
+  }
+
+  /** Leaves out the stages of a rollback to scheduled snapshots, and says once that they go. */
+  private static List<PendingStep> folded(List<PendingStep> all) {
+    var said = new HashSet<List<DestructiveAction>>();
+    return all.stream()
+        .filter(one ->
+            !ScheduledSteps.is(one.step().id())
+                || (one.step().operation() instanceof Operation.DeleteSnapshot
+                    && said.add(one.actions())))
+        .toList();
   }
 
   /** Asks about the work on each node or object, and once about all that only has a wide reach. */

@@ -10,6 +10,7 @@ import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.ScheduledSteps;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.QuestionBinding;
 
@@ -29,6 +30,7 @@ public record ShownContent(List<Step> steps, List<Change> changes) {
     var ids = new TreeSet<String>();
     asked.forEach(id -> ids.addAll(StepOrder.withAncestors(plan.steps(), id)));
     ids.removeAll(inserted);
+    ids.removeIf(ScheduledSteps::is);
     List<Step> askedSteps = plan.steps(step -> asked.contains(step.id()));
     return new ShownContent(
         plan.steps().stream()

@@ -24,11 +24,13 @@ import pivm.engine.rails.QuestionBinding;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.Verdicts;
 import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.rails.backup.SnapshotAbility;
 import pivm.engine.rails.backup.SnapshotRail;
+import pivm.engine.rails.backup.WayBack;
 import pivm.engine.rails.rule.DestructiveActions;
 import pivm.engine.rails.rule.MemoryLedger;
 import pivm.engine.rails.rule.MissingGuestRail;
@@ -230,6 +232,19 @@ final class StepRecheck {
         SnapshotAbility ability = SnapshotAbility.forStep(take, guest, facts.inventory());
         if (!ability.possible()) {
           blocked(worse, guest.subject() + " can no longer be snapshotted: " + ability.reason());
+        }
+      }
+      case Operation.Rollback rollback -> {
+        Snapshot target = SnapshotTree.of(guest, rollback.name());
+        List<Snapshot> later =
+            target == null ? List.of() : WayBack.to(target, guest, facts.inventory()).inTheWay();
+        if (!later.isEmpty()) {
+          blocked(
+              worse,
+              guest.subject()
+                  + " now has the later snapshot "
+                  + SpelledNumbers.list(later, Snapshot::name)
+                  + ", which is in the way; run the rollback again");
         }
       }
       default -> {

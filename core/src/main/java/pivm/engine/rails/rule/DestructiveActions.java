@@ -106,7 +106,7 @@ public final class DestructiveActions {
       case Operation.Reboot _ ->
           running ? obvious(Kind.RESTART, "restart", forced(step.operation(), before)) : List.of();
       case Operation.Rollback rollback -> List.of(rollingBack(rollback, before));
-      case Operation.DeleteSnapshot delete -> SnapshotActions.deleting(delete, before);
+      case Operation.DeleteSnapshot delete -> SnapshotActions.deleting(step, delete, before);
       case Operation.RemoveBackup remove -> SnapshotActions.deleting(remove, before);
       case Operation.TakeSnapshot take -> SnapshotActions.taking(take, before);
       case Operation.SetHa ha when running && ha.stops() ->

@@ -3,12 +3,16 @@ package pivm.engine.rails.rule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.DestructiveAction.Kind;
+import pivm.engine.model.plan.ScheduledSteps;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.FoldedSnapshots;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.ProjectedGuest;
@@ -17,6 +21,8 @@ import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.rails.backup.SharedDisks;
 import pivm.engine.rails.backup.SnapshotAbility;
+import pivm.engine.rails.backup.WayBack;
+import pivm.engine.rails.move.MovedSnapshots;
 import pivm.engine.text.SpelledNumbers;
 
 /**
@@ -31,11 +37,13 @@ final class SnapshotActions {
   }
 
   static List<DestructiveAction> deleting(
-      Operation.DeleteSnapshot delete, ProjectedCluster before) {
+      Step step, Operation.DeleteSnapshot delete, ProjectedCluster before) {
     List<DestructiveAction> actions = new ArrayList<>();
-    String loss = loss(delete, before);
+    String loss = ScheduledSteps.is(step.id()) ? scheduled(step, before) : loss(delete, before);
     if (!loss.isEmpty()) {
-      actions.add(new DestructiveAction(Kind.DELETE_SNAPSHOT, loss).about(wayBack(delete, before)));
+      actions.add(
+          new DestructiveAction(Kind.DELETE_SNAPSHOT, loss + why(step, before))
+              .about(wayBack(delete, before)));
     }
     ObservedGuest guest = before.inventory().guest(delete.vmid());
     SharedDisks.Sharing twice =
@@ -56,6 +64,47 @@ final class SnapshotActions {
     SafetyCopy copy = SafetyCopies.of(remove.vmid(), before.inventory()).named(remove.volume());
     String loss = copy == null || remove.release() ? "" : loss(copy, before);
     return loss.isEmpty() ? List.of() : List.of(new DestructiveAction(Kind.DELETE_SNAPSHOT, loss));
+  }
+
+  /** The same words for each step that clears one of the guest's scheduled snapshots away. */
+  private static String scheduled(Step step, ProjectedCluster before) {
+    ObservedGuest guest = before.inventory().guest(step.vmid());
+    List<Snapshot> going =
+        before
+            .plan()
+            .stepsOf(step.vmid())
+            .filter(one -> ScheduledSteps.is(one.id()))
+            .flatMap(one ->
+                one.operation() instanceof Operation.DeleteSnapshot delete
+                    ? Stream.ofNullable(SnapshotTree.of(guest, delete.name()))
+                    : Stream.empty())
+            .toList();
+    return "delete "
+        + FoldedSnapshots.of(step.vmid(), going).summary(WayBack::time).stream()
+            .findFirst()
+            .orElse("its scheduled snapshots");
+  }
+
+  /** Says why a move deletes a snapshot that isn't a safety copy; empty for other steps. */
+  private static String why(Step step, ProjectedCluster before) {
+    ObservedGuest guest = before.inventory().guest(step.vmid());
+    if (guest == null
+        || !step.id().endsWith(OwnSnapshot.BEFORE_MOVE)
+        || !(step.operation() instanceof Operation.DeleteSnapshot delete)
+        || OwnSnapshot.isName(delete.name())) {
+      return "";
+    }
+    List<Snapshot> all = Objects.requireNonNullElse(guest.snapshots(), List.of());
+    boolean onlyLive =
+        before
+            .plan()
+            .stepsOf(step.vmid())
+            .anyMatch(one ->
+                one.operation() instanceof Operation.Migrate move
+                    && move.storages().isEmpty()
+                    && new MovedSnapshots(guest, move.running(), move.target(), before.inventory())
+                        .onlyWhileRunning(all));
+    return ", which Proxmox can't move" + (onlyLive ? " while the VM runs" : "");
   }
 
   /** Tells apart the safety snapshots that have had the same name; empty for other snapshots. */

@@ -10,16 +10,20 @@ import static pivm.engine.rails.backup.SnapshotRailTest.step;
 import static pivm.engine.rails.backup.SnapshotRailTest.vm;
 import static pivm.engine.rails.backup.SnapshotRailTest.world;
 
+import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
+import pivm.engine.rails.ScheduledSnapshot;
 import pivm.engine.rails.World;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.proxmox.GuestType;
@@ -72,17 +76,41 @@ class SnapshotsOnMovesTest {
   }
 
   @Test
-  void somebodyElsesSnapshotMakesItUnmovable() {
+  void somebodyElsesSnapshotOnlyGoesWithAnApproval() {
     World world =
         world()
             .lxc(210, "web", "pve-01", false, "rootfs: thin:vm-210-disk-0,size=8G")
             .snapshots(210, snapshot("mine", ""));
     world.step("migrate", new Operation.Migrate(GuestType.LXC, 210, "pve-02", false));
-    assertThat(said(world.review(), Rail.SNAPSHOT, "210/migrate"))
-        .startsWith(
-            "blocked: lxc 210 web cannot be moved: its snapshot mine uses a disk or CD-ROM image"
-                + " that only exists on pve-01")
-        .endsWith("remove it first: pivm snapshot 210 mine --delete");
+    assertThat(asked(world)).contains("delete the snapshot mine, which Proxmox can't move");
+    assertThat(world.review().runnable()).isEmpty();
+  }
+
+  @Test
+  void theQuestionAboutScheduledSnapshotsStaysTheSameWhileTheScheduleGoesOn() {
+    Question before = migratingWithScheduled(1, 2).review().openConfirmations().getFirst();
+    Question after = migratingWithScheduled(2, 3, 4).review().openConfirmations().getFirst();
+    assertThat(after.question()).containsOnlyOnce("delete 3 scheduled snapshots (");
+    assertThat(after.key()).isEqualTo(before.key());
+  }
+
+  private static World migratingWithScheduled(int... hours) {
+    World world =
+        world()
+            .lxc(210, "web", "pve-01", false, "rootfs: thin:vm-210-disk-0,size=8G")
+            .snapshots(
+                210,
+                IntStream.of(hours)
+                    .mapToObj(hour ->
+                        new ScheduledSnapshot(210, Instant.ofEpochSecond(3600L * hour), hour))
+                    .map(one -> snapshot(one.name(), one.description()))
+                    .toArray(Snapshot[]::new));
+    world.step("migrate", new Operation.Migrate(GuestType.LXC, 210, "pve-02", false));
+    return world;
+  }
+
+  private static String asked(World world) {
+    return world.review().openConfirmations().getFirst().question();
   }
 
   /** A VM on shared storage whose CD-ROM drive was emptied as suggested by the plan. */
@@ -107,9 +135,7 @@ class SnapshotsOnMovesTest {
   void ourSnapshotThatStillHoldsACdRomImageIsRemovedBeforeTheMove() {
     assertThat(ids(emptied(ours()).review().plan().steps()))
         .containsExactly("310/snapshot-remove-before-move", "310/migrate");
-    assertThat(said(emptied(snapshot("mine", "")).review(), Rail.SNAPSHOT, "310/migrate"))
-        .startsWith("blocked: ")
-        .endsWith("pivm snapshot 310 mine --delete");
+    assertThat(asked(emptied(snapshot("mine", "")))).contains("delete the snapshot mine");
   }
 
   @Test
@@ -211,8 +237,8 @@ class SnapshotsOnMovesTest {
     world.vm(310, "db", "pve-01", running, "scsi0: store:" + name + ",size=8G");
     world.snapshots(310, snapshot("mine", ""));
     world.step("migrate", new Operation.Migrate(GuestType.QEMU, 310, "pve-02", running));
-    String said = said(world.review(), Rail.SNAPSHOT, "310/migrate");
-    assertThat(said.startsWith("blocked: ")).isEqualTo(!moves);
+    assertThat(ids(world.review().plan().steps()).contains("310/delete-snapshot-mine-before-move"))
+        .isEqualTo(!moves);
   }
 
   @ParameterizedTest
@@ -232,7 +258,7 @@ class SnapshotsOnMovesTest {
   void aMediumThatOnlyTheNodeHasHoldsTheSnapshotBack(String drive, boolean holds) {
     Snapshot then = snapshot("mine", "").withConfig(new TreeMap<>(Map.of("ide2", drive)));
     World world = emptied(ours()).snapshots(310, then);
-    assertThat(said(world.review(), Rail.SNAPSHOT, "310/migrate").startsWith("blocked"))
+    assertThat(ids(world.review().plan().steps()).contains("310/delete-snapshot-mine-before-move"))
         .isEqualTo(holds);
   }
 }

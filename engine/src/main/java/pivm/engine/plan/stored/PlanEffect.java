@@ -24,6 +24,7 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Fingerprint;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.ScheduledSteps;
 import pivm.engine.model.plan.Step;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.result.PreparedPlan;
@@ -159,6 +160,7 @@ public record PlanEffect(SortedMap<String, String> objects) {
     }
     var objects = new TreeMap<String, String>();
     plan.steps().stream()
+        .filter(step -> !ScheduledSteps.is(step.id()))
         .collect(
             Collectors.groupingBy(
                 step -> step.onGuest() ? Integer.toString(step.vmid()) : step.unit()))

@@ -10,10 +10,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.observe.UnlistedSnapshots;
 import pivm.engine.procedures.guestupdate.PatchResult.Outcome;
 import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.ScheduledSnapshot;
 import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.rails.backup.SnapshotRefusals;
 import pivm.engine.rails.backup.WayBack;
@@ -76,6 +79,10 @@ final class PatchUndo {
         return "not rolled back: " + obstacle;
       }
       context.mark(MARK);
+      obstacle = clear(snapshot.id(), seen);
+      if (obstacle != null) {
+        return "not rolled back: " + obstacle;
+      }
       var rollback = new Operation.Rollback(guest.type(), guest.vmid(), snapshot.id());
       return runsUnderHa(seen.guest(guest.vmid()))
           ? underHa(rollback, start)
@@ -88,14 +95,55 @@ final class PatchUndo {
     }
   }
 
+  private Stream<WayBack> way(String name, Inventory seen) {
+    return Objects.requireNonNullElse(WayBack.of(guest.vmid(), seen), List.<WayBack>of()).stream()
+        .filter(way -> way.snapshot().name().equals(name));
+  }
+
   /** Returns why the rollback must not be tried; null if no reason is known. */
   private @Nullable String obstacle(String name, Inventory seen) {
-    List<WayBack> ways = WayBack.of(guest.vmid(), seen);
-    return Objects.requireNonNullElse(ways, List.<WayBack>of()).stream()
-        .filter(way -> way.snapshot().name().equals(name))
-        .flatMap(way -> Stream.concat(way.obstacles().stream(), foreignDisks(way, seen)))
+    return way(name, seen)
+        .flatMap(way ->
+            Stream.of(way.obstacles().stream(), foreignDisks(way, seen), othersSnapshots(way, seen))
+                .flatMap(each -> each))
         .findFirst()
         .orElse(null);
+  }
+
+  /** Only a person deletes a later snapshot that isn't a scheduled one. */
+  private Stream<String> othersSnapshots(WayBack way, Inventory seen) {
+    ObservedGuest now = seen.guest(guest.vmid());
+    List<String> unlisted =
+        now == null || way.inTheWay().isEmpty()
+            ? List.of()
+            : UnlistedSnapshots.against(way.snapshot().name(), now, seen, guest.nodes()).later();
+    return Stream.concat(
+            way.inTheWay().stream()
+                .filter(one -> !ScheduledSnapshot.is(guest.vmid(), one))
+                .map(Snapshot::name),
+            unlisted.stream())
+        .map(later ->
+            "its storage can only roll back to the latest snapshot, and %s was taken later; to go on: pivm rollback %d"
+                .formatted(later, guest.vmid()));
+  }
+
+  /** Deletes the scheduled snapshots that are in the way, and returns the problem, if any. */
+  private @Nullable String clear(String name, Inventory seen) {
+    for (Snapshot later : way(name, seen).flatMap(way -> way.inTheWay().stream()).toList()) {
+      context.log(
+          "the scheduled snapshot "
+              + later.name()
+              + " is deleted, because it would prevent the rollback");
+      boolean force = !later.complete() || !seen.cluster().replicationOf(guest.vmid()).isEmpty();
+      TaskEnd end =
+          context.run(
+              new Operation.DeleteSnapshot(guest.type(), guest.vmid(), later.name(), force),
+              guest.node());
+      if (!end.ok()) {
+        return "the later snapshot " + later.name() + " could not be deleted: " + end.exitStatus();
+      }
+    }
+    return null;
   }
 
   /** A manifest's approval only covers the guest's own data. */

@@ -11,7 +11,6 @@ import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.inventory.VolumeUses.Use;
 import pivm.engine.model.manifest.FileRole;
 import pivm.engine.procedures.volume.VolumeSurvey.Found;
-import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.Upid;
 
@@ -106,12 +105,12 @@ record VolumeCheck(VolumeSurvey survey, Found found) {
             .orElse(null);
   }
 
-  /** Returns the snapshots that hold an unused disk and are named like PIVM's safety snapshots. */
+  /** Returns the snapshots that hold an unused disk of their own guest, and have to go first. */
   List<String> ownSnapshots() {
     return unusedKey() == null
         ? List.of()
         : references().stream()
-            .filter(use -> isOwn(use) && OwnSnapshot.isName(use.section()))
+            .filter(use -> isOwn(use) && !use.section().isEmpty())
             .map(Use::section)
             .distinct()
             .toList();

@@ -16,6 +16,7 @@ import pivm.engine.kinds.guest.GuestBasis;
 import pivm.engine.kinds.guest.compare.StepChain;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.inventory.VolumeUses;
@@ -32,9 +33,12 @@ import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.model.plan.Planner;
+import pivm.engine.model.plan.ScheduledSteps;
 import pivm.engine.model.plan.Step;
 import pivm.engine.procedures.volume.VolumeSurvey.Found;
 import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.ScheduledSnapshot;
+import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.rails.backup.SnapshotAbility;
 import pivm.engine.rails.backup.SnapshotReplication;
@@ -123,22 +127,13 @@ public final class VolumePlanner {
     return problem == null && check.unusedKey() != null ? ofGuest(check) : problem;
   }
 
-  /** A snapshot may have the name of PIVM's own without being one. */
   private @Nullable String ofGuest(VolumeCheck check) {
     ObservedGuest guest = inventory.guest(check.found().name().owner());
-    if (guest == null || guest.snapshots() == null) {
-      return "its guest could not be read";
-    }
-    return guest.snapshots().stream()
-        .filter(one -> check.ownSnapshots().contains(one.name()) && !OwnSnapshot.is(one))
-        .map(one ->
-            "the snapshot "
-                + one.name()
-                + " of "
-                + guest.subject()
-                + " needs it; delete that snapshot first")
-        .findFirst()
-        .orElse(null);
+    return guest == null
+            || guest.snapshots() == null
+            || check.ownSnapshots().stream().anyMatch(name -> SnapshotTree.of(guest, name) == null)
+        ? "its guest could not be read"
+        : null;
   }
 
   private void add(VolumeCheck check, List<Found> wanted) {
@@ -255,13 +250,23 @@ public final class VolumePlanner {
     List<String> notes = new ArrayList<>();
     for (String snapshot :
         disks.stream().flatMap(one -> one.ownSnapshots().stream()).distinct().toList()) {
+      Snapshot held = Objects.requireNonNull(SnapshotTree.of(guest, snapshot));
+      boolean scheduled = ScheduledSnapshot.is(guest.vmid(), held);
       chain.add(
-          "delete-snapshot",
+          scheduled ? ScheduledSteps.REMOVE : "delete-snapshot",
           new Operation.DeleteSnapshot(guest.type(), guest.vmid(), snapshot, false),
           guest.running() && !SnapshotAbility.pausing(guest, snapshot, survey.inventory()).isEmpty()
               ? ChangeEffect.PAUSE
               : ChangeEffect.NONE);
-      notes.add("PIVM's safety snapshot " + snapshot + " needs the disk, so it is deleted first");
+      String note =
+          scheduled
+              ? "scheduled snapshots need the disk, so they are deleted first"
+              : (OwnSnapshot.is(held) ? "PIVM's safety snapshot " : "the snapshot ")
+                  + snapshot
+                  + " needs the disk, so it is deleted first";
+      if (!notes.contains(note)) {
+        notes.add(note);
+      }
     }
     for (VolumeCheck disk : disks) {
       VolumeUses.Use use = Objects.requireNonNull(disk.unusedKey());

@@ -77,14 +77,4 @@ class RollbackOnZfsTest {
 
     assertThat(snapshots()).containsExactly(OwnSnapshot.NAME);
   }
-
-  @Test
-  void whatAPersonHasTakenSinceStays() throws Exception {
-    snapshot(OwnSnapshot.INTERIM, OwnSnapshot.MARK + "before the changes of plan 2");
-    snapshot("mine", "before the upgrade");
-
-    assertThat(goesBack()).isFalse();
-
-    assertThat(snapshots()).contains(OwnSnapshot.NAME, OwnSnapshot.INTERIM, "mine");
-  }
 }

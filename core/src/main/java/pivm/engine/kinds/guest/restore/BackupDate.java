@@ -14,10 +14,11 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses the date that a user gives to select a backup. */
+/** Parses the date that a user gives to select a backup or a snapshot. */
 public final class BackupDate {
 
-  private static final Pattern AGO = Pattern.compile("(\\d{1,4}) ?(h|hours?|d|days?)(?: ago)?");
+  private static final Pattern AGO =
+      Pattern.compile("(\\d{1,4}) ?(m|mins?|minutes?|h|hours?|d|days?|w|weeks?)(?: ago)?");
   private static final Pattern TIMED =
       Pattern.compile("(.*?)[ t-]?(\\d{1,2})[:_](\\d{2})(?:[:_](\\d{2}))?");
   private static final Pattern DAY = Pattern.compile("(\\d{4})[-_/.](\\d{1,2})[-_/.](\\d{1,2})");
@@ -36,9 +37,12 @@ public final class BackupDate {
       Matcher ago = AGO.matcher(plain);
       if (ago.matches()) {
         int amount = Integer.parseInt(ago.group(1));
-        return ago.group(2).startsWith("h")
-            ? now.minusHours(amount).toInstant()
-            : endOf(now.toLocalDate().minusDays(amount), now);
+        return switch (ago.group(2).charAt(0)) {
+          case 'm' -> now.minusMinutes(amount).toInstant();
+          case 'h' -> now.minusHours(amount).toInstant();
+          case 'd' -> endOf(now.toLocalDate().minusDays(amount), now);
+          default -> endOf(now.toLocalDate().minusWeeks(amount), now);
+        };
       }
       if (plain.matches(".*t[\\d:.]+(z|[+-]\\d\\d:\\d\\d)")) {
         return OffsetDateTime.parse(plain.toUpperCase(Locale.ROOT)).toInstant();
@@ -52,7 +56,9 @@ public final class BackupDate {
               Integer.parseInt(timed.group(2)),
               Integer.parseInt(timed.group(3)),
               timed.group(4) == null ? 59 : Integer.parseInt(timed.group(4)));
-      String day = timed.group(1).isEmpty() ? "today" : timed.group(1);
+      // A time alone means the last time that it was.
+      String last = time.withSecond(0).isAfter(now.toLocalTime()) ? "yesterday" : "today";
+      String day = timed.group(1).isEmpty() ? last : timed.group(1);
       return day(day, now).atTime(time).atZone(now.getZone()).toInstant();
     } catch (DateTimeException wrong) {
       throw new IllegalArgumentException(

@@ -27,8 +27,10 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.PlanBasis;
+import pivm.engine.model.plan.ScheduledSteps;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.DiskReach;
+import pivm.engine.rails.ScheduledSnapshot;
 import pivm.engine.rails.backup.SnapshotReplication;
 import pivm.engine.rails.restore.IntendedRestore;
 import pivm.engine.text.SpelledNumbers;
@@ -318,7 +320,7 @@ final class KeptDisks {
     }
     for (Snapshot snapshot : Objects.requireNonNullElse(old.snapshots(), List.<Snapshot>of())) {
       chain.add(
-          "snapshot-remove",
+          ScheduledSnapshot.is(vmid, snapshot) ? ScheduledSteps.REMOVE : "snapshot-remove",
           new Operation.DeleteSnapshot(old.type(), vmid, snapshot.name(), false),
           ChangeEffect.NONE);
     }

@@ -46,6 +46,7 @@ public final class GuestSession {
 
   private final GuestScript script;
   private final GuestShell shell;
+  private final NodeShell nodes;
   private final WorkContext context;
   private final GuestType type;
   private final int vmid;
@@ -58,6 +59,7 @@ public final class GuestSession {
       GuestScript script, NodeShell nodes, WorkContext context, GuestLocation guest) {
     this.script = script;
     this.context = context;
+    this.nodes = nodes;
     this.shell = new GuestShell(context.proxmox(), nodes, context.time());
     this.type = guest.type();
     this.vmid = guest.vmid();
@@ -80,6 +82,10 @@ public final class GuestSession {
     DiskFullException() {
       super("its disk is full, so nothing was started");
     }
+  }
+
+  public NodeShell nodes() {
+    return nodes;
   }
 
   public int vmid() {

@@ -1,0 +1,13 @@
+package pivm.engine.kinds.guest;
+
+import java.util.List;
+
+/**
+ * What prevents a rollback, and only ZFS knows.
+ *
+ * @param later later snapshots that Proxmox doesn't list, as {@code DATASET@NAME}
+ * @param lacking the datasets on which the snapshot itself has been destroyed
+ */
+public record ZfsObstacles(List<String> later, List<String> lacking) {
+  public static final ZfsObstacles NONE = new ZfsObstacles(List.of(), List.of());
+}
