@@ -1,5 +1,8 @@
 package pivm.cli.plan;
 
+import pivm.engine.orders.KeepSnapshots;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.kinds.ResourceKinds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -260,15 +263,21 @@ public final class ApplyFlow implements ApplyClient {
     if (manager.caller().actor() instanceof Actor.Timer
         && request instanceof Request.Reconcile
         && (run == null || !run.interrupted())) {
-      startDuePlans();
+      doScheduledWork();
     }
     return exit;
   }
 
-  /** The plans report their own results, so they don't affect the timer's. */
-  private void startDuePlans() throws InterruptedException {
+  /** Snapshots and plans report their own results, so they don't affect the timer's. */
+  private void doScheduledWork() throws InterruptedException {
     var stop = new StopSignal();
     try (var _ = InterruptHandler.asking(stop, () -> {})) {
+      if (request instanceof Request.Reconcile all
+          && all.resources().contains(ResourceKinds.GUESTS)
+          && all.guests().isEmpty()) {
+        Inventory seen = outcome().run() == null ? outcome().prepared().planned().inventory() : null;
+        manager.carryOut(new KeepSnapshots(seen, false, stop));
+      }
       manager.carryOut(ScheduledPlans.runningDue(new RunObserver(stop)));
     } catch (PivmException | ProxmoxException | IOException | UncheckedIOException later) {
       call.printProgress("warning: a scheduled plan can't start yet: " + later.getMessage());

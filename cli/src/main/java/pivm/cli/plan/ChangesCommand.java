@@ -1,5 +1,7 @@
 package pivm.cli.plan;
 
+import java.util.stream.Stream;
+import java.util.Comparator;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -57,18 +59,30 @@ public final class ChangesCommand implements Command {
       ChangesQuery.Changes changes =
           manager.ask(new ChangesQuery(since, guests(call.parsed().parameters(), manager), null));
       Timeline all = changes.timeline();
+      Predicate<TimelineRow> wanted =
+          selected(call.parsed().parameters(), manager, all)
+              .and(row -> isBy(row, call.parsed().text("--by")));
+      boolean others = call.parsed().has("--others");
+      List<TimelineRow> scheduled =
+          others ? List.of() : changes.scheduled().stream().filter(wanted).toList();
       List<TimelineRow> rows =
-          (call.output().json() ? all.rows() : all.brief())
-              .stream()
-                  .filter(selected(call.parsed().parameters(), manager, all))
-                  .filter(row -> !call.parsed().has("--others") || !row.isPivms())
-                  .filter(row -> isBy(row, call.parsed().text("--by")))
-                  .toList();
+          (call.output().json()
+                  ? Stream.concat(all.rows().stream(), scheduled.stream())
+                      .sorted(Comparator.comparing(TimelineRow::at).reversed())
+                  : all.brief().stream())
+              .filter(wanted.and(row -> !others || !row.isPivms()))
+              .toList();
       TimelineUndos undos = changes.undos();
       if (call.output().json()) {
         call.output().json(Json.array(rows, undos::json));
       } else {
         show(call, since, rows, undos);
+        if (!scheduled.isEmpty()) {
+          call.printProgress(
+              "Left out: "
+                  + CountedNouns.of(scheduled.size(), "task")
+                  + " of scheduled snapshots. To include them, add -o json.");
+        }
       }
       if (!all.gaps().isEmpty()) {
         call.printProgress("\nNot known:");

@@ -40,19 +40,23 @@ public record ScheduledSnapshot(int vmid, Instant taken, long number) {
   }
 
   public static @Nullable ScheduledSnapshot of(int vmid, String name, String description) {
-    if (!name.startsWith(PREFIX)) {
-      return null;
-    }
+    Instant taken = timeIn(name);
     Matcher number = NUMBER.matcher(description);
-    if (!number.find()) {
+    if (taken == null || !number.find()) {
       return null;
     }
+    var found = new ScheduledSnapshot(vmid, taken, Long.parseLong(number.group(1)));
+    // Proxmox may end a description with a line break.
+    return found.name().equals(name) && found.description().equals(description.strip())
+        ? found
+        : null;
+  }
+
+  /** Returns null unless a schedule gives such names. The name alone proves no ownership. */
+  public static @Nullable Instant timeIn(String name) {
     try {
-      Instant taken = TIME.parse(name.substring(PREFIX.length()), Instant::from);
-      var found = new ScheduledSnapshot(vmid, taken, Long.parseLong(number.group(1)));
-      // Proxmox may end a description with a line break.
-      return found.name().equals(name) && found.description().equals(description.strip())
-          ? found
+      return name.startsWith(PREFIX)
+          ? TIME.parse(name.substring(PREFIX.length()), Instant::from)
           : null;
     } catch (DateTimeException other) {
       return null;

@@ -1,5 +1,6 @@
 package pivm.engine.rails;
 
+import pivm.engine.model.manifest.SnapshotSchedule;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -112,6 +113,7 @@ final class SampleGuests {
         NeededGuests.NONE,
         NamedBackupJob.NONE,
         GuestReplication.UNDECLARED,
+        SnapshotSchedule.OFF,
         DeclaredFirewall.NONE,
         GuestFiles.NONE,
         null);

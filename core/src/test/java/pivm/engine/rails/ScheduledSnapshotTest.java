@@ -1,8 +1,6 @@
 package pivm.engine.rails;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -13,23 +11,22 @@ class ScheduledSnapshotTest {
 
   @Test
   void itIsRecognizedByItsStoredNameAndDescription() {
-    assertEquals(
-        own,
+    assertThat(
         ScheduledSnapshot.of(
             210,
             "scheduled_20270109T170012Z",
             "PIVM took scheduled_20270109T170012Z as number 12 of guest 210, for keep_snapshots."
-                + " Edit this text to keep it.\n"));
-    assertFalse(OwnSnapshot.is(own.name(), own.description()));
+                + " Edit this text to keep it.\n")).isEqualTo(own);
+    assertThat(OwnSnapshot.is(own.name(), own.description())).isFalse();
   }
 
   @Test
   void aRenamedEditedOrForeignOneIsTheUsers() {
-    assertNull(ScheduledSnapshot.of(211, own.name(), own.description()));
-    assertNull(ScheduledSnapshot.of(210, "good", own.description()));
-    assertNull(ScheduledSnapshot.of(210, "scheduled_20270109T170013Z", own.description()));
-    assertNull(ScheduledSnapshot.of(210, "scheduled_soon", own.description()));
-    assertNull(ScheduledSnapshot.of(210, own.name(), own.description() + "\nbefore the import"));
-    assertNull(ScheduledSnapshot.of(210, "autohourly270109170012", "cv4pve-autosnap"));
+    assertThat(ScheduledSnapshot.of(211, own.name(), own.description())).isNull();
+    assertThat(ScheduledSnapshot.of(210, "good", own.description())).isNull();
+    assertThat(ScheduledSnapshot.of(210, "scheduled_20270109T170013Z", own.description())).isNull();
+    assertThat(ScheduledSnapshot.of(210, "scheduled_soon", own.description())).isNull();
+    assertThat(ScheduledSnapshot.of(210, own.name(), own.description() + "\nbefore the import")).isNull();
+    assertThat(ScheduledSnapshot.of(210, "autohourly270109170012", "cv4pve-autosnap")).isNull();
   }
 }

@@ -1,5 +1,10 @@
 package pivm.engine.answers;
 
+import pivm.engine.answers.timeline.TimelineRow;
+import pivm.engine.answers.timeline.ScheduledTasks;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.plan.snapshots.SnapshotRound;
+import pivm.engine.store.Store;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,7 +29,10 @@ import pivm.engine.store.observed.ChangeLog;
  */
 public record ChangesQuery(Instant since, SortedSet<Integer> guests, @Nullable Inventory seen)
     implements Query<ChangesQuery.Changes> {
-  public record Changes(Timeline timeline, TimelineUndos undos) {}
+  /**
+   * @param scheduled the tasks of scheduled snapshots, which the timeline leaves out
+   */
+  public record Changes(Timeline timeline, TimelineUndos undos, List<TimelineRow> scheduled) {}
 
   @Override
   public Changes answer(ClusterSession cluster, Visibility viewer) throws InterruptedException {
@@ -40,7 +48,16 @@ public record ChangesQuery(Instant since, SortedSet<Integer> guests, @Nullable I
             ? new Timeline(
                 all.rows().stream().map(row -> row.shownTo(viewer)).toList(), all.unread())
             : new Timeline(all.seenBy(viewer.rights()), List.of());
-    return new Changes(all, TimelineUndos.of(all, cluster.context().records().undoneSince(since)));
+    Store store = cluster.context().store();
+    List<TimelineRow> scheduled =
+        ScheduledTasks.among(
+            all.rows(),
+            SnapshotRound.scheduled(cluster.declared().ifValid(ResourceKinds.GUESTS)),
+            SnapshotRound.latestKnown(store, read),
+            SnapshotRound.knownZone(store));
+    all = all.without(scheduled);
+    return new Changes(
+        all, TimelineUndos.of(all, cluster.context().records().undoneSince(since)), scheduled);
   }
 
   /** Differs whenever a change has been recorded. */

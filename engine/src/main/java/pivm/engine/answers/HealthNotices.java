@@ -151,6 +151,8 @@ public final class HealthNotices {
       case BACKUP_FAILED -> "A backup has failed.";
       case BACKUP_DAMAGED -> "A backup is damaged.";
       case BACKUP_SERVER_JOB -> "A backup server's job has failed or is overdue.";
+      case SNAPSHOTS_STOPPED -> "Scheduled snapshots have stopped.";
+      case SNAPSHOTS_NOT_TAKEN -> "A guest gets no scheduled snapshots.";
       case HA_ERROR -> "HA has given up on a guest.";
       case ADDRESS_USED_TWICE -> "Two running guests have one address.";
       case NODES_DIFFER -> "HA may move a guest to a node that is set up differently.";

@@ -1,5 +1,7 @@
 package pivm.engine.answers;
 
+import pivm.engine.plan.snapshots.ScheduleTroubles;
+import pivm.engine.kinds.ResourceKinds;
 import java.util.List;
 import java.util.Optional;
 import pivm.engine.answers.timeline.PrecedingChanges;
@@ -78,6 +80,12 @@ public record HealthQuery(Inventory seen, TroubleReader.Depth depth)
         store,
         cluster.workspace().settings(),
         cluster.time().now(),
+        seen ->
+            ScheduleTroubles.risks(
+                cluster.context(),
+                cluster.workspace(),
+                cluster.declared().ifValid(ResourceKinds.GUESTS),
+                seen),
         (risks, seen) ->
             new PrecedingChanges(store, seen, seen.rights(), Readings.now())
                 .explain(risks, connection));

@@ -1,5 +1,6 @@
 package pivm.engine.orders;
 
+import pivm.engine.model.manifest.SnapshotSchedule;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;
@@ -52,6 +53,7 @@ public record ShellEdits(Workspace workspace, ManagerCaller caller, List<Store> 
     DesiredState after = edited.guests();
     checkHealthCommands(before, after);
     checkUpdateCommands(before, after);
+    checkSnapshotSchedules(before, after);
     DesiredFirewall firewalls = declared.ifValid(ResourceKinds.FIREWALL).with(before);
     List<AssistantEdits> records = stores.stream().map(AssistantEdits::new).toList();
     var doubtful = new TreeMap<Integer, Set<String>>();
@@ -95,6 +97,18 @@ public record ShellEdits(Workspace workspace, ManagerCaller caller, List<Store> 
           && (was == null ? before.guests() : List.of(was))
               .stream().map(DesiredGuest::update).noneMatch(command::equals)) {
         throw refused("set the update command of guest " + now.vmid());
+      }
+    }
+  }
+
+  /** Timers take and prune snapshots without any apply. A new entry may inherit a schedule. */
+  private static void checkSnapshotSchedules(DesiredState before, DesiredState after) {
+    for (DesiredGuest now : after.guests()) {
+      DesiredGuest was = before.guest(now.vmid());
+      if ((was != null || now.keepSnapshots().isOn())
+          && (was == null ? before.guests() : List.of(was))
+              .stream().map(DesiredGuest::keepSnapshots).noneMatch(now.keepSnapshots()::equals)) {
+        throw refused("set " + SnapshotSchedule.FIELD + " of guest " + now.vmid());
       }
     }
   }

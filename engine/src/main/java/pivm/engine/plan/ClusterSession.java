@@ -1,5 +1,7 @@
 package pivm.engine.plan;
 
+import pivm.engine.plan.snapshots.ScheduleTroubles;
+import pivm.engine.model.inventory.Inventory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -212,6 +214,9 @@ public class ClusterSession implements AutoCloseable {
     changes.beforePlan();
     PreparedPlan prepared = unrecordedPlan(request, answers, earlier);
     changes.afterPlan(prepared.planned().inventory());
+    if (request instanceof Request.Reconcile reconcile) {
+      prepared = prepared.remarking(scheduleRemarks(reconcile, prepared.planned().inventory()));
+    }
     return RootFiles.addTo(prepared, workspace, declared.systems(context().shell()));
   }
 
@@ -245,6 +250,14 @@ public class ClusterSession implements AutoCloseable {
       base.planned(prepared);
       return prepared;
     }
+  }
+
+  /** Timers and pages have these among the troubles. */
+  private List<String> scheduleRemarks(Request.Reconcile request, Inventory seen) {
+    return caller.actor() instanceof Actor.Timer || !request.resources().contains(ResourceKinds.GUESTS)
+        ? List.of()
+        : ScheduleTroubles.remarks(
+            context(), workspace, declared.guests().only(request.guests()), seen);
   }
 
   private List<String> remarks(Request request) {

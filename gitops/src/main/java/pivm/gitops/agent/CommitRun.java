@@ -1,5 +1,6 @@
 package pivm.gitops.agent;
 
+import pivm.engine.orders.KeepSnapshots;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -159,6 +160,21 @@ record CommitRun(
     } catch (IOException
         | PivmException
         | ProxmoxException later) { // The planning step that follows will report the cause.
+    }
+  }
+
+  /** Makes a round with the applied commit, and returns false if that has no schedule. */
+  boolean keepSnapshots(ShutdownSignal shutdown) throws InterruptedException {
+    var stop = new StopSignal();
+    shutdown.during(stop);
+    try (Manager manager =
+        Manager.open(new FollowedManifests(settings, store).applied().workspace(), ownCaller())) {
+      return manager.carryOut(new KeepSnapshots(null, true, stop));
+    } catch (IOException | PivmException | ProxmoxException later) {
+      // The status says why the commit or the cluster can't be read.
+      return true;
+    } finally {
+      shutdown.after();
     }
   }
 

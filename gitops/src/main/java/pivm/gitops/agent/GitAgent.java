@@ -1,5 +1,6 @@
 package pivm.gitops.agent;
 
+import java.time.Instant;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -36,6 +37,7 @@ import pivm.proxmox.TimeSource;
 public final class GitAgent {
   private static final Duration RETENTION = Duration.ofDays(8);
   private static final int MOST_COMMITS = 100;
+  private static final Duration BETWEEN_ROUNDS = Duration.ofMinutes(5);
 
   private final Workspace settings;
   private final RepositorySettings repository;
@@ -46,6 +48,10 @@ public final class GitAgent {
   private final DriftWatch drift;
   private final CommitSchedules schedules;
   private boolean unread;
+  private Instant lastRound = Instant.EPOCH;
+
+  /** A commit that is known to have no scheduled snapshots. */
+  private @Nullable String unscheduled;
 
   /** The newest commit when the current check began; null if it couldn't be fetched. */
   private @Nullable String fetched;
@@ -113,7 +119,20 @@ public final class GitAgent {
     if (!scheduled.due(time.now()).isEmpty() || !scheduled.running().isEmpty()) {
       runs.startDue(shutdown);
     }
+    keepSnapshots(after.applied(), shutdown, asked);
     return after.status();
+  }
+
+  private void keepSnapshots(@Nullable String applied, ShutdownSignal shutdown, boolean asked)
+      throws InterruptedException {
+    Instant now = time.now();
+    if (applied != null
+        && !applied.equals(unscheduled)
+        && !shutdown.asked()
+        && (asked || Duration.between(lastRound, now).abs().compareTo(BETWEEN_ROUNDS) >= 0)) {
+      lastRound = now;
+      unscheduled = runs.keepSnapshots(shutdown) ? null : applied;
+    }
   }
 
   /**

@@ -21,6 +21,7 @@ public final class Guest {
   private int memoryPercent;
   private long mostNeeded = Long.MAX_VALUE;
   private boolean paused;
+  private boolean frozen;
   private boolean cooperative = true;
   private Predicate<Guest> failsToStart = _ -> false;
   private Predicate<Guest> unhealthy = _ -> false;
@@ -122,6 +123,15 @@ public final class Guest {
   public void restored(Volume backup) {
     ContainerSystem saved = backup.savedSystem;
     system = saved == null ? null : saved.copy();
+  }
+
+  /** True while the guest agent has frozen the file systems. */
+  public boolean isFrozen() {
+    return frozen;
+  }
+
+  public void frozen(boolean on) {
+    frozen = on;
   }
 
   public boolean isPaused() {

@@ -1,5 +1,10 @@
 package pivm.server.manager;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import pivm.engine.orders.Manager;
+import pivm.engine.run.follow.StopSignal;
+import pivm.engine.orders.KeepSnapshots;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -10,7 +15,7 @@ import pivm.engine.answers.InsideWatch;
 import pivm.server.manager.cache.ClusterCache;
 
 /**
- * Keeps the record of observed changes and the looks inside guests current, whether or not a page
+ * Keeps the record of observed changes, the looks inside guests and the scheduled snapshots current, whether or not a page
  * is open.
  */
 final class ChangeWatch implements AutoCloseable {
@@ -21,6 +26,7 @@ final class ChangeWatch implements AutoCloseable {
   private static final Semaphore READERS = new Semaphore(2, true);
 
   private final ClusterCache cache;
+  private final StopSignal closing = new StopSignal();
   private volatile @Nullable Thread thread;
 
   ChangeWatch(ClusterCache cache) {
@@ -58,10 +64,24 @@ final class ChangeWatch implements AutoCloseable {
     } finally {
       READERS.release();
     }
+    try {
+      cache.read(this::keepSnapshots);
+    } catch (RuntimeException away) {
+      // The next tick tries again.
+    }
+  }
+
+  private boolean keepSnapshots(Manager manager) throws InterruptedException {
+    try {
+      return manager.carryOut(new KeepSnapshots(null, false, closing));
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
   }
 
   @Override
   public void close() {
+    closing.ask();
     Optional.ofNullable(thread).ifPresent(Thread::interrupt);
   }
 }

@@ -112,7 +112,11 @@ public record ClusterHealth(
     /** A service or Docker container in a guest has worked before, and no longer does. */
     GUEST_SERVICE_FAILED(Severity.BROKEN, Scope.GUEST, "has a failed service"),
     /** A guest's file system will be full within a week, if it keeps its pace. */
-    DISK_FILLING(Severity.DOUBT, Scope.GUEST, "is filling up its disk");
+    DISK_FILLING(Severity.DOUBT, Scope.GUEST, "is filling up its disk"),
+    /** Scheduled snapshots fail, or are overdue. */
+    SNAPSHOTS_STOPPED(Severity.BROKEN, Scope.GUEST),
+    /** A guest can't have scheduled snapshots, or nothing is known to take them. */
+    SNAPSHOTS_NOT_TAKEN(Severity.DOUBT, Scope.GUEST);
 
     private final Severity severity;
     private final Scope scope;

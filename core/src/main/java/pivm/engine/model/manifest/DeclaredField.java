@@ -25,6 +25,8 @@ public final class DeclaredField {
       case "node" -> entry.node();
       case "pool" -> entry.pool();
       case "backup_job" -> entry.backupJob().id().isEmpty() ? null : entry.backupJob().id();
+      case SnapshotSchedule.FIELD ->
+          entry.keepSnapshots().isOn() ? entry.keepSnapshots().toString() : null;
       case "state" -> entry.power() == DesiredGuest.Power.UNMANAGED ? null : entry.power().word();
       case "ha" -> ha == null ? null : String.valueOf(ha.state());
       default ->

@@ -82,6 +82,7 @@ public record DesiredGuest(
     NeededGuests needs,
     NamedBackupJob backupJob,
     GuestReplication replication,
+    SnapshotSchedule keepSnapshots,
     DeclaredFirewall firewall,
     GuestFiles files,
     @RecordText.OmittedIfNull Origin.@Nullable Named named) {
@@ -337,6 +338,7 @@ public record DesiredGuest(
         needs,
         backupJob,
         replication,
+        keepSnapshots,
         draft.firewall,
         draft.files,
         named);

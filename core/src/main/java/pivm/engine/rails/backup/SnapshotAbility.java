@@ -1,5 +1,9 @@
 package pivm.engine.rails.backup;
 
+import java.util.TreeSet;
+import pivm.engine.rails.space.SpaceClaim;
+import pivm.engine.model.inventory.HealthLimits;
+import pivm.engine.model.inventory.StoragePlace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -60,6 +64,38 @@ public record SnapshotAbility(List<String> obstacles) {
                 .shortages(new SnapshotData(guest, inventory).needed(true)).stream()
                     .map(SpaceShortage::figures)
                     .toList());
+  }
+
+  /** Checks the volumes for scheduled snapshots, which must never pause a VM for long. */
+  public static SnapshotAbility forSchedule(ObservedGuest guest, Inventory inventory) {
+    SnapshotAbility volumes = ofUnshared(guest, inventory);
+    return !volumes.possible()
+        ? volumes
+        : new SnapshotAbility(
+            pausing(guest, inventory).stream()
+                .map(disk ->
+                    "%s is qcow2 on %s, where each would pause the VM"
+                        .formatted(disk.key(), disk.storage()))
+                .toList());
+  }
+
+  /** Checks the free space for a scheduled snapshot. The reasons have no figures that change. */
+  public static SnapshotAbility roomForSchedule(
+      ObservedGuest guest, Inventory inventory, HealthLimits limits) {
+    var full = new TreeSet<String>();
+    for (GuestDisk disk : GuestDisk.of(guest)) {
+      Storage storage = inventory.storageOf(disk);
+      if (storage != null && StoragePlace.of(storage, guest.node()).isFull(limits)) {
+        full.add(storage.id());
+      }
+    }
+    for (SpaceClaim claim : new SnapshotData(guest, inventory).needed(true)) {
+      if (!new StorageSpace(inventory).shortages(List.of(claim)).isEmpty()) {
+        full.add(claim.storage());
+      }
+    }
+    return new SnapshotAbility(
+        full.stream().map(id -> "the storage " + id + " is nearly full").toList());
   }
 
   private static SnapshotAbility ofUnshared(ObservedGuest guest, Inventory inventory) {

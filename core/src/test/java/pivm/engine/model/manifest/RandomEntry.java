@@ -86,6 +86,7 @@ public final class RandomEntry {
         NeededGuests.NONE,
         NamedBackupJob.NONE,
         GuestReplication.UNDECLARED,
+        SnapshotSchedule.OFF,
         DeclaredFirewall.NONE,
         GuestFiles.NONE,
         null);

@@ -45,6 +45,12 @@ public record Timeline(List<TimelineRow> rows, List<ClusterActivity.Gap> unread)
             .toList());
   }
 
+  public Timeline without(List<TimelineRow> some) {
+    Set<TimelineRow> gone = Collections.newSetFromMap(new IdentityHashMap<>());
+    gone.addAll(some);
+    return new Timeline(rows.stream().filter(row -> !gone.contains(row)).toList(), unread);
+  }
+
   /** Returns the rows with only one for each safety snapshot that a run has renewed. */
   public List<TimelineRow> brief() {
     Set<TimelineRow> extra = Collections.newSetFromMap(new IdentityHashMap<>());

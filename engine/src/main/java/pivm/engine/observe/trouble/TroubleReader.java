@@ -1,5 +1,7 @@
 package pivm.engine.observe.trouble;
 
+import java.util.function.Function;
+import java.util.Map;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -51,6 +53,7 @@ import pivm.proxmox.tasklog.TaskFailure;
 /**
  * Reads the one list of what is broken or near a limit.
  *
+ * @param schedules finds the troubles of scheduled snapshots
  * @param explanation adds the changes that came before the risks
  */
 public record TroubleReader(
@@ -61,6 +64,7 @@ public record TroubleReader(
     Store store,
     Settings settings,
     Instant now,
+    Function<Inventory, List<Risk>> schedules,
     BiFunction<List<Risk>, Inventory, List<Risk>> explanation) {
   private static final Duration SSD_READING = Duration.ofMinutes(10);
 
@@ -169,6 +173,9 @@ public record TroubleReader(
     var servers = new BackupServers(store, seen, now);
     servers.read(depth == Depth.QUICK, unread::add);
     troubles.addAll(servers.risks());
+    troubles.addAll(
+        Reading.attempt(() -> schedules.apply(configured))
+            .orReport("scheduled snapshots", unread::add, List.of()));
     if (asRoot != null) {
       troubles.addAll(new NodeDifferences(hosted, asRoot, unread::add).of(guests));
     }
@@ -285,12 +292,14 @@ public record TroubleReader(
                 new FailedStarts(failedTasks(seen, _ -> {})).explained(hosted),
                 new GuestTroubles(proxmox, observer, hasRoot).of(List.of(guest), hosted, _ -> {})),
             new InsideRecords(store).findings());
+    Inventory alone = seen.withGuests(new TreeMap<>(Map.of(guest.vmid(), guest)));
     List<Risk> risks =
-        Stream.concat(
+        Stream.of(
                 ClusterHealth.of(hosted, same -> same, settings.healthLimits(), conditions, now)
-                    .risks()
-                    .stream(),
-                new BackupServers(store, seen, now).risksOf(guest).stream())
+                    .risks(),
+                new BackupServers(store, seen, now).risksOf(guest),
+                Reading.attempt(() -> schedules.apply(alone)).orElse(List.of()))
+            .flatMap(List::stream)
             .filter(one -> one.guests().contains(guest.vmid()) && !InsideRisks.isInLoad(one, guest))
             .toList();
     return explanation.apply(risks, hosted);

@@ -1,5 +1,6 @@
 package pivm.engine.orders.assistant;
 
+import pivm.engine.model.manifest.SnapshotSchedule;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -86,6 +87,9 @@ public record EntryChange(DesiredGuest before, DesiredGuest after) {
     }
     if (!entry.replication().asBefore()) {
       values.put("replicate", FieldSelection.SET);
+    }
+    if (entry.keepSnapshots().isOn()) {
+      values.put(SnapshotSchedule.FIELD, entry.keepSnapshots().toString());
     }
     if (entry.health() != null) {
       // Timers run its command as root in the guest.

@@ -1,5 +1,6 @@
 package pivm.engine.plan.edit;
 
+import pivm.engine.model.manifest.SnapshotSchedule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -358,16 +359,23 @@ public final class ManifestTexts {
     }
   }
 
-  /** Edits the entries of some guests in a file, and notes the edits that will have no effect. */
+  /** Edits the entries of some guests in a file, and notes the edits that have no effect, or prune snapshots. */
   private void editEntries(Map.Entry<Path, SortedSet<Integer>> place, UnaryOperator<String> edit) {
-    // Reading all entries takes time, and few of them ignore anything.
+    // Reading all entries takes time, and few of them ignore anything or have a schedule.
+    String text = texts.text(place.getKey());
     DesiredState before =
-        texts.text(place.getKey()).contains("\"ignore\"") ? entries.desired() : null;
+        text.contains("\"ignore\"") || text.contains(SnapshotSchedule.FIELD)
+            ? entries.desired()
+            : null;
     entries.edit(place.getKey(), edit);
     if (before != null) {
       for (DesiredGuest now : entries.desired().only(place.getValue()).guests()) {
         DesiredGuest was = before.guest(now.vmid());
         notes.addAll(was == null ? List.of() : IgnoredEdits.between(was, now));
+        if (was != null) {
+          Optional.ofNullable(now.keepSnapshots().lossAfter(was.keepSnapshots()))
+              .ifPresent(notes::add);
+        }
       }
     }
   }

@@ -1,5 +1,8 @@
 package pivm.engine.plan.edit;
 
+import java.util.Objects;
+import pivm.engine.model.manifest.SnapshotSchedule;
+import java.util.Optional;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -225,6 +228,13 @@ public record UnplannedEdits(
             field -> notes.add("the new " + field + " " + EffectTable.atCreation(entry, field)));
     if (entry.update() != null && !entry.update().equals(old.update())) {
       notes.add("updates also run this as root, once a person has approved it: " + entry.update());
+    }
+    SnapshotSchedule schedule = entry.keepSnapshots();
+    if (!schedule.equals(old.keepSnapshots())) {
+      notes.add(
+          Objects.requireNonNullElse(
+              schedule.lossAfter(old.keepSnapshots()),
+              "snapshots are taken and pruned unattended: " + schedule));
     }
     notes.addAll(weakerSafeguards(old, entry));
     return List.copyOf(notes);

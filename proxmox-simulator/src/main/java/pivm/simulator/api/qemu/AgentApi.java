@@ -41,9 +41,17 @@ final class AgentApi {
     router.get(agent + "file-read", AgentApi::readFile);
     router.post(agent + "exec", AgentExec::start);
     router.get(agent + "exec-status", AgentExec::status);
-    router.post(agent + "fsfreeze-freeze", c -> result(c, 1));
-    router.post(agent + "fsfreeze-thaw", c -> result(c, 1));
+    router.post(agent + "fsfreeze-freeze", c -> freeze(c, true));
+    router.post(agent + "fsfreeze-thaw", c -> freeze(c, false));
+    router.post(
+        agent + "fsfreeze-status", c -> result(c, QemuApi.guest(c).isFrozen() ? "frozen" : "thawed"));
     router.post(agent + "fstrim", c -> result(c, Doc.of("paths", List.of())));
+  }
+
+  private static Doc freeze(Call call, boolean frozen) {
+    Doc answer = result(call, 1);
+    QemuApi.guest(call).frozen(frozen);
+    return answer;
   }
 
   private static Doc readFile(Call call) {

@@ -215,7 +215,8 @@ public record HistoryApi(ClusterCache cache, ClusterIndex index, TimeSource time
                   new Timeline(
                       all.rows().stream().filter(row -> !isOfRun(row, runs, view)).toList(),
                       all.unread()),
-                  changes.undos());
+                  changes.undos(),
+                  List.of());
             });
   }
 

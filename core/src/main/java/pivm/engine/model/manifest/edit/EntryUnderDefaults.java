@@ -48,6 +48,7 @@ public final class EntryUnderDefaults {
           "needs",
           "replicate",
           "replicate_schedule",
+          "keep_snapshots",
           "snapshot");
 
   /** A container's login credentials are only set at creation and are never compared. */

@@ -1,5 +1,6 @@
 package pivm.engine.model.manifest.read;
 
+import pivm.engine.model.manifest.SnapshotSchedule;
 import java.util.List;
 import java.util.Locale;
 import java.util.SequencedMap;
@@ -142,6 +143,7 @@ final class EntryReader {
         backupJob(),
         new ReplicationReader(findings, reader)
             .read(fields.get("replicate"), fields.get("replicate_schedule")),
+        keepSnapshots(),
         firewall,
         files,
         origin instanceof Origin.Named name ? name : null);
@@ -160,6 +162,23 @@ final class EntryReader {
   private NamedBackupJob backupJob() {
     String id = reader.text(fields.get("backup_job"));
     return id == null ? NamedBackupJob.NONE : new NamedBackupJob(id);
+  }
+
+  private SnapshotSchedule keepSnapshots() {
+    JsonTree.Member member = fields.get(SnapshotSchedule.FIELD);
+    String text = reader.text(member);
+    if (member == null || text == null) {
+      return SnapshotSchedule.OFF;
+    }
+    try {
+      return SnapshotSchedule.parse(text);
+    } catch (IllegalArgumentException wrong) {
+      findings.wrong(
+          member.value(),
+          member.name(),
+          wrong.getMessage() + "; write for example hourly=24,daily=7, or off");
+      return SnapshotSchedule.OFF;
+    }
   }
 
   private NeededGuests needs() {

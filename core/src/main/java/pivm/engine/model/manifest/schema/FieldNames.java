@@ -47,6 +47,8 @@ public final class FieldNames {
           "options.description",
           "backup",
           "backup_job",
+          "snapshots",
+          "keep_snapshots",
           "os",
           "template");
 

@@ -1,5 +1,6 @@
 package pivm.engine.model.manifest.schema;
 
+import pivm.engine.model.manifest.SnapshotSchedule;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -313,6 +314,11 @@ public final class SchemaFields {
             new FieldShape.Choice(List.of("required", "disks-only", "unavailable-accepted")),
             BOTH,
             "How to protect changes if a snapshot isn't possible. required: a backup is needed first; disks-only: a backup is needed only before changes to disks or secrets; unavailable-accepted: use a backup if possible, and otherwise proceed without one")
+        .nullable(
+            SnapshotSchedule.FIELD,
+            new FieldShape.Pattern(".{1,128}", "a text such as hourly=24,daily=7, or off", true),
+            BOTH,
+            "Scheduled snapshots to take and keep: hourly=24,daily=7; also weekly and monthly, or off")
         .add(
             "except",
             new FieldShape.Exceptions(),

@@ -1,0 +1,158 @@
+package pivm.engine.plan.snapshots;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.plan.snapshots.RoundNotes.Note;
+import pivm.engine.plan.snapshots.RoundNotes.Result;
+import pivm.engine.rails.ScheduledSnapshot;
+import pivm.engine.rails.backup.SnapshotRotation;
+import pivm.engine.run.settle.GuestUnlocker;
+import pivm.proxmox.ProxmoxException;
+
+/** One guest's part of a round: mend what a killed task has left, prune, take, and thaw. */
+final class GuestTurn {
+  private final SnapshotCalls calls;
+  private final ObservedGuest guest;
+  private final SnapshotRotation rotation;
+  private final GuestUnlocker unlocker;
+  private final BooleanSupplier hasStaleLock;
+  private final Instant now;
+  private Note note;
+
+  /**
+   * @param hasStaleLock checks whether the guest now has a lock that no task will remove
+   */
+  GuestTurn(
+      SnapshotCalls calls,
+      SnapshotRotation rotation,
+      GuestUnlocker unlocker,
+      BooleanSupplier hasStaleLock,
+      Note note,
+      Instant now) {
+    this.calls = calls;
+    this.guest = calls.guest();
+    this.rotation = rotation;
+    this.unlocker = unlocker;
+    this.hasStaleLock = hasStaleLock;
+    this.note = note;
+    this.now = now;
+  }
+
+  /**
+   * @param obstacle why no snapshot may be taken; null if one may
+   * @param mayPrune false if a deletion would pause the guest
+   */
+  Note run(@Nullable String obstacle, boolean mayPrune) {
+    try {
+      List<Snapshot> all = calls.list();
+      if (guest.lock() != null && !isLeftByRound(all)) {
+        return note.ended(Result.EXCUSED, now, "");
+      }
+      note = guest.lock() == null || unlock() ? rotate(all, obstacle, mayPrune) : stillLocked();
+    } catch (ProxmoxException.Locked meanwhile) {
+      return note.ended(Result.EXCUSED, now, "");
+    } catch (SnapshotCalls.Failed | ProxmoxException failed) {
+      note = note.ended(Result.FAILED, now, String.valueOf(failed.getMessage()).strip());
+      unlockAfterFailure();
+    }
+    return calls.thaw()
+        ? note
+        : note.ended(
+            Result.FROZEN,
+            now,
+            "its file systems are still frozen after a snapshot; run on %s: qm guest cmd %d fsfreeze-thaw"
+                .formatted(guest.node(), guest.vmid()));
+  }
+
+  private Note stillLocked() {
+    return note.ended(Result.PREVENTED, now, "an interrupted snapshot has left it locked");
+  }
+
+  private Note rotate(List<Snapshot> all, @Nullable String obstacle, boolean mayPrune) {
+    List<ScheduledSnapshot> own = ScheduledSnapshot.among(guest.vmid(), all);
+    var kept =
+        new ArrayList<>(
+            ScheduledSnapshot.among(
+                guest.vmid(), all.stream().filter(Snapshot::complete).toList()));
+    note = note.having(kept.isEmpty() ? null : kept.getLast().taken());
+    if (mayPrune) {
+      all.stream().filter(this::isHalfDone).forEach(this::deleteHalf);
+    }
+    if (!kept.isEmpty() && !rotation.isDue(kept.getLast().taken(), now)) {
+      prune(mayPrune ? rotation.spent(kept, 0, now) : List.of(), kept);
+      return note.ended(Result.DONE, now, "");
+    }
+    if (obstacle != null) {
+      note = rotation.isDue(note.lastLeftOut(), now) ? note.leavingOut(now) : note;
+      prune(mayPrune ? rotation.spent(kept, note.leftOut(), now) : List.of(), kept);
+      return note.ended(Result.PREVENTED, now, obstacle);
+    }
+    prune(rotation.spentBeforeTaking(kept, now), kept);
+    var next =
+        new ScheduledSnapshot(guest.vmid(), now, own.isEmpty() ? 1 : own.getLast().number() + 1);
+    calls.take(next);
+    kept.add(next);
+    note = note.having(next.taken());
+    prune(rotation.spent(kept, 0, now), kept);
+    return note.ended(Result.DONE, now, "");
+  }
+
+  private void prune(List<ScheduledSnapshot> spent, List<ScheduledSnapshot> kept) {
+    for (int at = 0; at < spent.size(); at++) {
+      ScheduledSnapshot one = spent.get(at);
+      calls.waits().checkNotStopping();
+      // While an earlier one was deleted, somebody may have made this one their own.
+      if (at == 0 || ScheduledSnapshot.among(guest.vmid(), calls.list()).contains(one)) {
+        calls.delete(one.name(), false);
+      }
+      kept.remove(one);
+    }
+  }
+
+  /**
+   * Forcing leaves a busy snapshot on its storage, where nobody sees it. So an interrupted deletion
+   * is first repeated as it was.
+   */
+  private void deleteHalf(Snapshot half) {
+    calls.delete(
+        half.name(), !"delete".equals(half.state()) || SnapshotCalls.meansGone(note.why()));
+  }
+
+  private boolean isHalfDone(Snapshot snapshot) {
+    return !snapshot.complete() && ScheduledSnapshot.is(guest.vmid(), snapshot);
+  }
+
+  /** A lock is only a round's if all that was interrupted is a scheduled snapshot. */
+  private boolean isLeftByRound(List<Snapshot> all) {
+    return all.stream().anyMatch(this::isHalfDone)
+        && all.stream().allMatch(one -> one.complete() || isHalfDone(one))
+        && hasStaleLock.getAsBoolean();
+  }
+
+  private boolean unlock() {
+    boolean unlocked = unlocker.unlock(guest.node(), guest.type(), guest.vmid());
+    if (unlocked) {
+      calls.resumeAfterKilledTask();
+    }
+    return unlocked;
+  }
+
+  /**
+   * A failed deletion keeps its lock, which would make the next backup fail (pve-guest-common,
+   * src/PVE/AbstractConfig.pm {@code snapshot_delete}).
+   */
+  private void unlockAfterFailure() {
+    try {
+      if (isLeftByRound(calls.list())) {
+        var _ = unlock();
+      }
+    } catch (ProxmoxException away) {
+      // The next round finds the lock.
+    }
+  }
+}

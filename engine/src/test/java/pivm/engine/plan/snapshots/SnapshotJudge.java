@@ -1,0 +1,165 @@
+package pivm.engine.plan.snapshots;
+
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.Set;
+import java.util.HashMap;
+import pivm.simulator.SimulatedCluster;
+import java.util.HashSet;
+import java.time.Duration;
+import java.util.List;
+import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
+
+/**
+ * Judges {@code hourly=24,daily=7} and {@code daily=7,weekly=4} in UTC, with none of the product's
+ * code. It remembers every snapshot that a round has ever taken, with the true time.
+ */
+final class SnapshotJudge {
+  private static final long HOUR = 3600;
+  private static final long DAY = 24 * HOUR;
+
+  /**
+   * @param time the true time, in seconds
+   * @param shown what the clocks showed
+   */
+  private record Taken(String name, long time, long shown) {}
+
+  private record Rule(long seconds, int count) {
+    /** The epoch is a Thursday. */
+    long period(long time) {
+      return (time + 3 * DAY) / seconds;
+    }
+  }
+
+  private final SimulatedCluster cluster;
+  private final Set<Integer> hourly;
+  private final Map<Integer, List<Taken>> taken = new TreeMap<>();
+  private final Map<Integer, Set<String>> users = new HashMap<>();
+  private final Map<Integer, Set<String>> before = new HashMap<>();
+  private final Set<Integer> full = new HashSet<>();
+  private int pruned;
+
+  SnapshotJudge(SimulatedCluster cluster, List<Integer> all, Set<Integer> hourly) {
+    this.cluster = cluster;
+    this.hourly = hourly;
+    for (int vmid : all) {
+      taken.put(vmid, new ArrayList<>());
+      users.put(vmid, new HashSet<>());
+      before.put(vmid, Set.of());
+    }
+  }
+
+  private List<Rule> rules(int vmid) {
+    return hourly.contains(vmid)
+        ? List.of(new Rule(HOUR, 24), new Rule(DAY, 7))
+        : List.of(new Rule(DAY, 7), new Rule(7 * DAY, 4));
+  }
+
+  private Set<String> present(int vmid) {
+    return cluster.with(all -> new HashSet<>(all.findGuest(vmid).config().snapshotNames()));
+  }
+
+  int pruned() {
+    return pruned;
+  }
+
+  /** Notes that a person has just made or edited snapshots. */
+  void noteUsers() {
+    taken.forEach((vmid, all) -> {
+      Set<String> now = present(vmid);
+      users.get(vmid).retainAll(now);
+      now.stream().filter(name -> !before.get(vmid).contains(name)).forEach(users.get(vmid)::add);
+      assertThat(now).containsAll(before.get(vmid).stream().filter(name -> !name.startsWith("pre_")).toList());
+      before.put(vmid, now);
+    });
+  }
+
+  /** Returns a scheduled snapshot, which is the user's from now on. */
+  String anyButLatest(int vmid, Random random) {
+    List<Taken> all = taken.get(vmid);
+    List<Taken> left = all.stream().filter(one -> before.get(vmid).contains(one.name)).toList();
+    Taken chosen = left.get(random.nextInt(left.size() - 1));
+    all.retainAll(left);
+    all.remove(chosen);
+    users.get(vmid).add(chosen.name);
+    return chosen.name;
+  }
+
+  void storageIsFull(Set<Integer> guests, boolean isFull) {
+    for (int vmid : guests) {
+      if (isFull) {
+        full.add(vmid);
+      } else {
+        full.remove(vmid);
+        assertThat(taken.get(vmid).stream().filter(one -> before.get(vmid).contains(one.name)))
+            .as("three days on a full storage let all hours and some days expire")
+            .hasSizeBetween(1, 8);
+        taken.get(vmid).removeIf(one -> !before.get(vmid).contains(one.name));
+      }
+    }
+  }
+
+  /**
+   * @param barred the guests that may get no snapshot
+   */
+  void checkRound(Duration clockError, Set<Integer> barred, String when) {
+    long time = cluster.now().getEpochSecond();
+    long shown = time + clockError.toSeconds();
+    taken.forEach((vmid, all) -> {
+      String what = "guest " + vmid + ", " + when;
+      Set<String> now = present(vmid);
+      Set<String> earlier = before.put(vmid, now);
+      Rule shortest = rules(vmid).getFirst();
+      boolean due =
+          !barred.contains(vmid)
+              && (all.isEmpty() || shortest.period(all.getLast().shown) != shortest.period(shown));
+      if (!due && now.equals(earlier)) {
+        return;
+      }
+      List<String> added = now.stream().filter(name -> !earlier.contains(name)).toList();
+      assertThat(added).as("taken of " + what).hasSize(due ? 1 : 0);
+      assertThat(now).as("the user's of " + what).containsAll(users.get(vmid));
+      assertThat(cluster.<String>with(one -> one.findGuest(vmid).config().get("lock"))).isNull();
+      for (Taken one : all) {
+        if (earlier.contains(one.name) && !now.contains(one.name)) {
+          pruned++;
+          assertThat(due || full.contains(vmid)).as("a reason to prune " + what).isTrue();
+          // A clock that jumps there and back may cost two periods.
+          assertThat(time - one.time)
+              .as("the true age of " + one.name + " of " + what)
+              .isGreaterThan((shortest.count - 3) * shortest.seconds);
+        }
+      }
+      added.forEach(name -> all.add(new Taken(name, time, shown)));
+    });
+  }
+
+  /** Each rule has the first snapshot of its last periods; any other must still be within one. */
+  void checkKept(String when) {
+    long time = cluster.now().getEpochSecond();
+    taken.forEach((vmid, all) -> {
+      Set<String> wanted = new HashSet<>(users.get(vmid));
+      Set<String> allowed = new HashSet<>();
+      for (Rule rule : rules(vmid)) {
+        List<Taken> firsts = new ArrayList<>();
+        for (Taken one : all) {
+          if (firsts.isEmpty() || rule.period(firsts.getLast().shown) != rule.period(one.shown)) {
+            firsts.add(one);
+          }
+        }
+        firsts.reversed().stream().limit(rule.count).forEach(one -> wanted.add(one.name));
+        firsts.stream()
+            .filter(one -> time - one.time < rule.count * rule.seconds)
+            .forEach(one -> allowed.add(one.name));
+      }
+      allowed.addAll(wanted);
+      assertThat(present(vmid))
+          .as("guest " + vmid + ", " + when)
+          .containsAll(full.contains(vmid) ? users.get(vmid) : wanted)
+          .isSubsetOf(allowed);
+    });
+  }
+}

@@ -1,0 +1,225 @@
+package pivm.engine.plan.snapshots;
+
+import pivm.engine.model.inventory.HealthLimits;
+import java.util.TreeMap;
+import pivm.engine.run.settle.GuestUnlocker;
+import pivm.engine.model.manifest.DesiredState;
+import java.time.Duration;
+import java.util.Map;
+import pivm.simulator.fault.Faults;
+import pivm.simulator.fault.Fault;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.run.follow.StopSignal;
+import pivm.simulator.config.Kind;
+import java.nio.file.Path;
+import pivm.proxmox.GuestType;
+import pivm.simulator.SimulatedCluster;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import pivm.engine.plan.pipeline.Manager;
+import pivm.simulator.state.Guest;
+import java.util.function.Consumer;
+
+class SnapshotRoundTest {
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  @TempDir Path folder;
+
+  private final SimulatedCluster cluster =
+      Manager.cluster()
+          .guest(Kind.LXC, 101, "pve-01", "hostname: db\nrootfs: local-lvm:vm-101-disk-0,size=4G\n", true)
+          .guest(Kind.QEMU, 102, "pve-01", "name: app\nagent: 1\nscsi0: local-lvm:vm-102-disk-0,size=4G\n", true)
+          .build();
+  private final DesiredState declared = schedule("hourly=2");
+  private boolean root = true;
+  private RoundMaker timer;
+
+  @BeforeEach
+  void start() {
+    timer = machine("timer");
+    cluster.advance(Duration.ofMinutes(1));
+  }
+
+  private RoundMaker machine(String name) {
+    return new RoundMaker(
+        cluster,
+        folder.resolve(name),
+        new GuestUnlocker() {
+          @Override
+          public boolean unlock(String node, GuestType type, int vmid) {
+            if (root) {
+              change(vmid, guest -> guest.config().remove("lock"));
+            }
+            return root;
+          }
+
+          @Override
+          public boolean destroyLocked(String node, int vmid) {
+            throw new AssertionError("a round destroys nothing");
+          }
+        });
+  }
+
+  private static DesiredState schedule(String value) {
+    return RoundMaker.declare(
+        "[{'type': 'lxc', 'vmid': 101, 'template': 'EXISTING', 'keep_snapshots': '%s'}, {'type': 'vm', 'vmid': 102, 'template': 'EXISTING', 'keep_snapshots': '%<s'}]"
+            .formatted(value));
+  }
+
+  private void change(int vmid, Consumer<Guest> change) {
+    cluster.change(all -> change.accept(all.findGuest(vmid)));
+  }
+
+  private List<String> snapshots(int vmid) {
+    return cluster.with(all -> all.findGuest(vmid).config().snapshotNames().stream().sorted().toList());
+  }
+
+  private String lock(int vmid) {
+    return cluster.with(all -> all.findGuest(vmid).config().get("lock"));
+  }
+
+  private void hours(int count, DesiredState with) throws InterruptedException {
+    for (int hour = 0; hour < count; hour++) {
+      timer.round(with);
+      cluster.advance(HOUR);
+    }
+  }
+
+  /** Leaves what Proxmox leaves if its task is killed. */
+  private void interrupt(int vmid, String name, String lock, String state) {
+    change(
+        vmid,
+        guest -> {
+          var section = new TreeMap<>(guest.config().snapshot(name));
+          section.put("snapstate", state);
+          guest.config().putSnapshot(name, section);
+          guest.config().put("lock", lock);
+        });
+  }
+
+  @Test
+  void aRoundWithNothingDueMakesNoCall() throws InterruptedException {
+    timer.round(declared);
+    cluster.advance(Duration.ofMinutes(15));
+    RoundMaker other = machine("other");
+    Inventory seen = other.context.observer().observe(List.of(101, 102));
+    timer.calls.set(0);
+    other.calls.set(0);
+
+    timer.round(declared);
+    var round = new SnapshotRound(other.context, declared, RoundMaker.LIMITS, new StopSignal());
+
+    assertThat(round.findDue(seen)).isFalse();
+    assertThat(timer.calls.get() + other.calls.get()).isZero();
+  }
+
+  @Test
+  void aSecondMachineAddsNone() throws InterruptedException {
+    timer.round(declared);
+    cluster.advance(Duration.ofMinutes(15));
+    machine("other").round(declared);
+
+    assertThat(snapshots(101)).hasSize(1);
+  }
+
+  @Test
+  void noneIsTakenDuringAnotherMachinesRun() throws InterruptedException {
+    try (var _ = machine("laptop").context.clusterLock().take(Duration.ZERO, _ -> false)) {
+      timer.round(declared);
+      assertThat(snapshots(101)).isEmpty();
+    }
+    timer.round(declared);
+    assertThat(snapshots(101)).hasSize(1);
+  }
+
+  @Test
+  void aRunThatWaitsOnThisMachineGoesFirst() throws InterruptedException {
+    try (var place = timer.context.store().enqueue(false)) {
+      assertThat(place.ahead()).isZero();
+      timer.round(declared);
+    }
+    assertThat(snapshots(101)).isEmpty();
+  }
+
+  @Test
+  void theEmergencyStopEndsTakingAndPruning() throws InterruptedException {
+    hours(2, declared);
+    List<String> before = snapshots(101);
+    timer.context.books().stopAssistants(true);
+
+    hours(2, schedule("hourly=1"));
+
+    assertThat(snapshots(101)).isEqualTo(before);
+  }
+
+  @Test
+  void aLowerNumberPrunesAndOffLeavesAll() throws InterruptedException {
+    hours(4, schedule("hourly=4"));
+    hours(2, schedule("off"));
+    assertThat(snapshots(101)).hasSize(4);
+
+    hours(1, schedule("hourly=1"));
+    assertThat(snapshots(101)).singleElement().asString().startsWith("scheduled_20261124T18");
+  }
+
+  @Test
+  void aKilledTasksLockAndHalfSnapshotGoAndItsVmIsThawed() throws InterruptedException {
+    hours(2, declared);
+    String half = snapshots(102).getLast();
+    interrupt(102, half, "snapshot", "prepare");
+    change(102, guest -> guest.frozen(true));
+
+    timer.round(declared);
+
+    assertThat(lock(102)).isNull();
+    assertThat(snapshots(102)).hasSize(2).doesNotContain(half);
+    assertThat(cluster.<Boolean>with(all -> all.findGuest(102).isFrozen())).isFalse();
+  }
+
+  @Test
+  void aTokenThatCantUnlockStillThaws() throws InterruptedException {
+    root = false;
+    hours(1, declared);
+    interrupt(102, snapshots(102).getLast(), "snapshot", "prepare");
+    change(102, guest -> guest.frozen(true));
+
+    timer.round(declared);
+
+    assertThat(lock(102)).isEqualTo("snapshot");
+    assertThat(cluster.<Boolean>with(all -> all.findGuest(102).isFrozen())).isFalse();
+  }
+
+  @Test
+  void theLockOfAUsersSnapshotStays() throws InterruptedException {
+    hours(1, declared);
+    change(101, guest -> guest.config().putSnapshot("mine", Map.of("snaptime", "1")));
+    interrupt(101, "mine", "snapshot", "prepare");
+
+    timer.round(declared);
+
+    assertThat(lock(101)).isEqualTo("snapshot");
+    assertThat(snapshots(101)).hasSize(2).contains("mine");
+  }
+
+  @Test
+  void noneIsTakenWhileAnOldOneCantBePruned() throws InterruptedException {
+    hours(2, declared);
+    List<String> before = snapshots(101);
+    Faults.in(cluster)
+        .once(request -> request.path().contains("/101/snapshot/"), new Fault.FailTask("dataset is busy"));
+
+    timer.round(declared);
+    cluster.advance(Duration.ofMinutes(15));
+    timer.round(declared);
+    assertThat(snapshots(101)).isEqualTo(before);
+    assertThat(snapshots(102)).doesNotContain(before.getFirst());
+
+    cluster.advance(HOUR);
+    timer.round(declared);
+    assertThat(snapshots(101)).hasSize(2).doesNotContain(before.getFirst());
+  }
+}
