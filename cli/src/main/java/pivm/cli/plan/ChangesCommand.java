@@ -81,7 +81,7 @@ public final class ChangesCommand implements Command {
           call.printProgress(
               "Left out: "
                   + CountedNouns.of(scheduled.size(), "task")
-                  + " of scheduled snapshots. To include them, add -o json.");
+                  + " of scheduled snapshots. To include them, add --output json.");
         }
       }
       if (!all.gaps().isEmpty()) {

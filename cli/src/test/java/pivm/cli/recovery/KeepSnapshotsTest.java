@@ -49,7 +49,7 @@ class KeepSnapshotsTest extends CollectionsFixture {
     assertThat(pivm("plan") + pivm("status")).doesNotContain("keep_snapshots");
     assertThat(pivm("history")).doesNotContain("pivm-guests");
     assertThat(pivm("changes")).doesNotContain("snapshot taken").contains("Left out: 1 task");
-    assertThat(pivm("changes", "-o", "json")).contains("snapshot taken");
+    assertThat(pivm("changes", "--output", "json")).contains("snapshot taken");
   }
 
   @Test
