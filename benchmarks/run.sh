@@ -9,7 +9,7 @@ here=$(cd -P -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd)
 root=${here%/*}
 rounds=${1:-5}
 released=30be8bc40
-all=(plans start release release-pages sizes datacenter firewall timers clusters fleet runs ssh system store images page idle planner needs)
+all=(plans start release release-pages sizes datacenter firewall timers snapshots clusters fleet runs ssh system store images page idle planner needs)
 parts=("${@:2}")
 ((${#parts[@]})) || parts=("${all[@]}")
 for part in "${parts[@]}"; do

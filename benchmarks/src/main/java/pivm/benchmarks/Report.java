@@ -83,6 +83,7 @@ public final class Report {
         byTimer();
         new WatchReport(processes, rounds).measure();
       }
+      case "snapshots" -> new SnapshotReport(processes, rounds).measure();
       case "clusters" -> manyClusters();
       case "fleet" ->
           new FleetReport(processes, launcher, Files.createDirectories(work.resolve("fleet")))

@@ -283,8 +283,8 @@ class ArchitectureTest {
                     call.getTargetOwner().getSimpleName().equals("OperationCalls")
                         && call.getName().equals("of"),
                 "pivm."))
-        .as("StepCommand only prints the calls")
-        .containsExactly("CallSender", "StepCommand");
+        .as("StepCommand only prints the calls; scheduled snapshots have no run and no journal")
+        .containsExactly("CallSender", "SnapshotCalls", "StepCommand");
     assertThat(
             callers(
                 call ->

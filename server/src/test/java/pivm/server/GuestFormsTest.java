@@ -222,6 +222,18 @@ class GuestFormsTest {
   }
 
   @Test
+  void theServerTakesScheduledSnapshots() throws Exception {
+    Path manifest = folder.resolve(MANIFEST);
+    Files.writeString(
+        manifest, Files.readString(manifest).replace("201,", "201, \"keep_snapshots\": \"daily=7\","));
+
+    site.recordChanges();
+
+    assertThat(site.simulation.cluster().<String>with(all -> all.findGuest(201).config().get("parent")))
+        .startsWith("scheduled_");
+  }
+
+  @Test
   void aGuestsRevertAlsoTakesBackWhatItsEntryLacks() throws Exception {
     apply(form(root, "/guests/201/edit").type("f.memory", "768"));
     site.await(() -> root.get("/history").body().contains("<ins>768 MiB</ins>"));

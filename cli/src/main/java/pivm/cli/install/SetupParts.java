@@ -238,7 +238,7 @@ final class SetupParts {
       }
     }
     var privileges = new ArrayList<>(PivmRole.PRIVILEGES);
-    privileges.addAll(PivmRole.FOR_READING);
+    privileges.addAll(PivmRole.FOR_EXTRAS);
     privileges.addAll(more);
     return privileges;
   }

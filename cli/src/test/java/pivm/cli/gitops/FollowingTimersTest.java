@@ -93,6 +93,31 @@ class FollowingTimersTest extends FollowedScene {
   }
 
   @Test
+  void onlyAnAppliedCommitSchedulesSnapshots() throws Exception {
+    String hourly = "\"keep_snapshots\": \"hourly=2\"";
+    write(installed, ResourceKinds.GUESTS.path(), "[" + CONTAINER.formatted(102, hourly) + "]");
+    timer(false, "apply", "guests", "--yes", "--quiet");
+    commit("Broken", CONTAINER.formatted(100, hourly), CONTAINER.formatted(102, "\"cores\": -1"));
+    look(ExitCode.BAD_MANIFEST);
+    assertThat(withScheduledSnapshots()).isEmpty();
+
+    commit("Snapshots", CONTAINER.formatted(100, hourly));
+    look(ExitCode.DONE);
+
+    assertThat(withScheduledSnapshots()).containsExactly(100);
+  }
+
+  private List<Integer> withScheduledSnapshots() {
+    return simulation
+        .cluster()
+        .with(cluster ->
+            cluster.guests().stream()
+                .filter(guest -> guest.config().get("parent", "").startsWith("scheduled_"))
+                .map(guest -> guest.vmid())
+                .toList());
+  }
+
+  @Test
   void soDoAnAssistantsUpdates() throws Exception {
     assertThat(assistantsUpdate()).contains("lxc 100").doesNotContain("lxc 102");
   }

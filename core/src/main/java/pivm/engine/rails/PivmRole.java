@@ -57,9 +57,11 @@ public final class PivmRole {
           "VM.Snapshot.Rollback");
 
   /**
-   * The role also has these, which are only needed to compare and import the datacenter's objects.
+   * The role also has these, which are only needed to compare and import the datacenter's objects,
+   * and to thaw a VM that a scheduled snapshot has left frozen.
    */
-  public static final List<String> FOR_READING = List.of("Mapping.Audit", "SDN.Audit");
+  public static final List<String> FOR_EXTRAS =
+      List.of("Mapping.Audit", "SDN.Audit", "VM.GuestAgent.FileSystemMgmt");
 
   /** The optional privileges, each listed with the feature that needs it. */
   public static final SequencedMap<String, String> OPTIONAL = optional();

@@ -1,5 +1,7 @@
 package pivm.engine.rails;
 
+import java.util.function.IntUnaryOperator;
+import java.time.LocalDate;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -28,6 +30,8 @@ public record ScheduledSnapshot(int vmid, Instant taken, long number) {
   private static final String PREFIX = "scheduled_";
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+  private static final Pattern NAME =
+      Pattern.compile(PREFIX + "(\\d{4})(\\d\\d)(\\d\\d)T(\\d\\d)(\\d\\d)(\\d\\d)Z");
   private static final Pattern NUMBER = Pattern.compile(" as number (\\d{1,18}) ");
 
   public ScheduledSnapshot {
@@ -54,10 +58,16 @@ public record ScheduledSnapshot(int vmid, Instant taken, long number) {
 
   /** Returns null unless a schedule gives such names. The name alone proves no ownership. */
   public static @Nullable Instant timeIn(String name) {
+    // A formatter would take a noticeable part of a large cluster's check.
+    Matcher parts = NAME.matcher(name);
+    if (!parts.matches()) {
+      return null;
+    }
+    IntUnaryOperator part = group -> Integer.parseInt(parts.group(group));
     try {
-      return name.startsWith(PREFIX)
-          ? TIME.parse(name.substring(PREFIX.length()), Instant::from)
-          : null;
+      return LocalDate.of(part.applyAsInt(1), part.applyAsInt(2), part.applyAsInt(3))
+          .atTime(part.applyAsInt(4), part.applyAsInt(5), part.applyAsInt(6))
+          .toInstant(ZoneOffset.UTC);
     } catch (DateTimeException other) {
       return null;
     }

@@ -36,7 +36,7 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * Sends a call about a guest once and determines the result. A journal entry is written before the
- * call. No other class sends such calls.
+ * call. No other class sends such calls, except for scheduled snapshots.
  */
 final class CallSender {
 

@@ -95,7 +95,12 @@ public final class Tasks {
   void ended(Task task) {
     ended.addLast(task);
     cluster.changed();
-    while (ended.size() > MAX_FINISHED) {
+    keepFinished(MAX_FINISHED);
+  }
+
+  /** Forgets all but the latest finished tasks, as the rotation of a node's task log does. */
+  public void keepFinished(int most) {
+    while (ended.size() > most) {
       byUpid.remove(Objects.requireNonNull(ended.pollFirst()).upid());
     }
   }

@@ -1,5 +1,7 @@
 package pivm.engine.model.manifest;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import java.time.DayOfWeek;
 import java.time.Instant;
@@ -30,6 +32,9 @@ public record SnapshotSchedule(SortedMap<Period, Integer> counts) implements Rec
   private static final int MOST = 200;
 
   private static final Pattern RULE = Pattern.compile("(?:keep[-_])?([a-z]+)[=:](.*)");
+
+  /** Thousands of entries share a few texts. */
+  private static final Map<String, SnapshotSchedule> PARSED = new ConcurrentHashMap<>();
 
   /** The shortest first. Days are those of the cluster's time zone. */
   public enum Period {
@@ -75,6 +80,13 @@ public record SnapshotSchedule(SortedMap<Period, Integer> counts) implements Rec
    * @throws IllegalArgumentException with the reason
    */
   public static SnapshotSchedule parse(String text) {
+    if (PARSED.size() > MOST) {
+      PARSED.clear();
+    }
+    return PARSED.computeIfAbsent(text, SnapshotSchedule::read);
+  }
+
+  private static SnapshotSchedule read(String text) {
     String plain = text.strip().toLowerCase(Locale.ROOT).replaceAll("\\s*([=:])\\s*", "$1");
     if (plain.matches("off|none|no|false|0")) {
       return OFF;

@@ -103,8 +103,10 @@ public final class ScheduleTroubles {
         continue;
       }
       Note note = notes.of(vmid);
+      Instant shown = RoundNotes.shownBy(guest);
+      boolean current = shown != null && !rotation(guest, zone).isDue(shown, now);
       SnapshotAbility ability =
-          guest.config() == null ? null : SnapshotAbility.forSchedule(guest, seen);
+          current || guest.config() == null ? null : SnapshotAbility.forSchedule(guest, seen);
       if (note.result() == Result.FROZEN && guest.running()) {
         add(guest, Cause.SNAPSHOTS_STOPPED, note.why(), "");
       } else if (ability != null && !ability.possible()) {
@@ -113,8 +115,9 @@ public final class ScheduleTroubles {
             Cause.SNAPSHOTS_NOT_TAKEN,
             "can't have scheduled snapshots: " + ability.reason(),
             "pivm guest set " + vmid + " " + SnapshotSchedule.FIELD + "=off");
-      } else if (guest.lock() == null
-          && isLate(guest, RoundNotes.shownBy(guest), note, zone)
+      } else if (!current
+          && guest.lock() == null
+          && isLate(guest, shown, note, zone)
           && isLate(guest, note.latest(), note, zone)) {
         suspects.add(guest);
       }
@@ -204,7 +207,7 @@ public final class ScheduleTroubles {
       return true;
     }
     return Stream.of(
-            new SnapshotRotation(entry(guest).keepSnapshots(), zone).dueAfter(latest).plus(GRACE),
+            rotation(guest, zone).dueAfter(latest).plus(GRACE),
             note.result() == Result.EXCUSED ? note.at().plus(Duration.ofHours(1)) : Instant.EPOCH,
             afterBoot(guest))
         .allMatch(now::isAfter);
@@ -235,6 +238,10 @@ public final class ScheduleTroubles {
         + (timers.workIn(workspace.selectedManifests())
             ? "; as root: systemctl enable --now " + timer
             : ", which needs " + timer + ", pivm serve or the git agent");
+  }
+
+  private SnapshotRotation rotation(ObservedGuest guest, ZoneId zone) {
+    return new SnapshotRotation(entry(guest).keepSnapshots(), zone);
   }
 
   private DesiredGuest entry(ObservedGuest guest) {

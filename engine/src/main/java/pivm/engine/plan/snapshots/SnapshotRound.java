@@ -120,8 +120,8 @@ public final class SnapshotRound {
     Instant now = now();
     entries.forEach((vmid, entry) -> {
       ObservedGuest guest = seen == null ? null : seen.guest(vmid);
-      if ((seen == null || (guest != null && !isHopeless(guest, seen)))
-          && mayBeDue(new SnapshotRotation(entry.keepSnapshots(), zone), notes.of(vmid), guest, now)) {
+      if (mayBeDue(new SnapshotRotation(entry.keepSnapshots(), zone), notes.of(vmid), guest, now)
+ && (seen == null || (guest != null && !isHopeless(guest, seen)))) {
         waiting.add(vmid);
       }
     });

@@ -106,7 +106,10 @@ class NinetyDaysTest {
       for (int hour = 0; hour < 24; hour++) {
         Instant time = START.plus(Duration.ofDays(day).plusHours(hour));
         assertThat(cluster.now()).isBeforeOrEqualTo(time);
-        cluster.change(all -> all.time().skipTo(time));
+        cluster.change(all -> {
+ all.time().skipTo(time);
+ all.tasks().keepFinished(20);
+});
         hour(day, hour);
       }
       judge.checkKept("day " + day);
