@@ -1,29 +1,29 @@
 package pivm.benchmarks;
 
-import java.util.HashMap;
-import java.util.ArrayList;
-import java.util.TreeMap;
-import java.io.IOException;
-import java.nio.file.Files;
-import pivm.engine.rails.ScheduledSnapshot;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
-import java.util.Map;
-import java.time.Instant;
-import pivm.simulator.Simulation;
-import java.util.List;
-import java.nio.file.Path;
 import static pivm.benchmarks.Rows.median;
 import static pivm.benchmarks.Rows.row;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import pivm.engine.rails.ScheduledSnapshot;
+import pivm.simulator.Simulation;
 import pivm.simulator.state.Guest;
 
 /**
- * What scheduled snapshots cost with 1,000 guests. Two equal clusters take turns; in one, each guest
- * has a schedule and 24 snapshots.
+ * What scheduled snapshots cost with 1,000 guests. Two equal clusters take turns; in one, each
+ * guest has a schedule and 24 snapshots.
  */
 final class SnapshotReport {
   private static final int KEPT = 24;
@@ -117,7 +117,8 @@ final class SnapshotReport {
             "PIVM_TOKEN", simulation.token(),
             "PIVM_FINGERPRINT", simulation.fingerprint());
     String entries = own.run(work, environment, "import", "--print").output();
-    Path folder = own.manifest(name, scheduled ? entries.replace("\"vmid\"", FIELD + "\"vmid\"") : entries);
+    Path folder =
+        own.manifest(name, scheduled ? entries.replace("\"vmid\"", FIELD + "\"vmid\"") : entries);
     var onNode = new HashMap<>(environment);
     onNode.put("PIVM_ACTOR", "timer:pivm-guests");
     Path pmxcfs = work.resolve("pve");

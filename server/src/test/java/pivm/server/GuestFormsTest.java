@@ -1,5 +1,6 @@
 package pivm.server;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;
@@ -225,11 +226,15 @@ class GuestFormsTest {
   void theServerTakesScheduledSnapshots() throws Exception {
     Path manifest = folder.resolve(MANIFEST);
     Files.writeString(
-        manifest, Files.readString(manifest).replace("201,", "201, \"keep_snapshots\": \"daily=7\","));
+        manifest,
+        Files.readString(manifest).replace("201,", "201, \"keep_snapshots\": \"daily=7\","));
 
     site.recordChanges();
 
-    assertThat(site.simulation.cluster().<String>with(all -> all.findGuest(201).config().get("parent")))
+    assertThat(
+            site.simulation
+                .cluster()
+                .<String>with(all -> requireNonNull(all.findGuest(201)).config().get("parent", "")))
         .startsWith("scheduled_");
   }
 

@@ -1,8 +1,5 @@
 package pivm.cli.plan;
 
-import pivm.engine.orders.KeepSnapshots;
-import pivm.engine.model.inventory.Inventory;
-import pivm.engine.kinds.ResourceKinds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -20,9 +17,12 @@ import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.connect.OwnLogin;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.orders.Decision;
 import pivm.engine.orders.EditRun;
+import pivm.engine.orders.KeepSnapshots;
 import pivm.engine.orders.Manager;
 import pivm.engine.orders.RunObserver;
 import pivm.engine.orders.ScheduledPlans;
@@ -275,7 +275,8 @@ public final class ApplyFlow implements ApplyClient {
       if (request instanceof Request.Reconcile all
           && all.resources().contains(ResourceKinds.GUESTS)
           && all.guests().isEmpty()) {
-        Inventory seen = outcome().run() == null ? outcome().prepared().planned().inventory() : null;
+        Inventory seen =
+            outcome().run() == null ? outcome().prepared().planned().inventory() : null;
         manager.carryOut(new KeepSnapshots(seen, false, stop));
       }
       manager.carryOut(ScheduledPlans.runningDue(new RunObserver(stop)));

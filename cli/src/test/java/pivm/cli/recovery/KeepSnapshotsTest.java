@@ -1,17 +1,19 @@
 package pivm.cli.recovery;
 
-import pivm.cli.InProcess;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
-import pivm.cli.fixture.CollectionsFixture;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
+import pivm.cli.InProcess;
+import pivm.cli.fixture.CollectionsFixture;
 import pivm.engine.ExitCode;
 import pivm.engine.rails.ScheduledSnapshot;
-import java.util.HashMap;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class KeepSnapshotsTest extends CollectionsFixture {
   private static final String HOURLY = "'keep_snapshots': 'hourly=24'";
@@ -30,7 +32,7 @@ class KeepSnapshotsTest extends CollectionsFixture {
   private List<String> snapshots(int vmid) {
     return simulation
         .cluster()
-        .with(all -> List.copyOf(all.findGuest(vmid).config().snapshotNames()));
+        .with(all -> List.copyOf(requireNonNull(all.findGuest(vmid)).config().snapshotNames()));
   }
 
   @Test
@@ -56,7 +58,8 @@ class KeepSnapshotsTest extends CollectionsFixture {
   void aGuestThatCantHaveThemIsNamed() throws IOException {
     simulation
         .cluster()
-        .change(all -> all.findGuest(101).config().put("mp0", "/srv/media,mp=/media"));
+        .change(
+            all -> requireNonNull(all.findGuest(101)).config().put("mp0", "/srv/media,mp=/media"));
     guests(existing(101, HOURLY));
 
     timer();
@@ -73,7 +76,7 @@ class KeepSnapshotsTest extends CollectionsFixture {
         .cluster()
         .change(all -> {
           all.node("pve-1").booted(all.time().millis() - Duration.ofDays(1).toMillis());
-          var config = all.findGuest(101).config();
+          var config = requireNonNull(all.findGuest(101)).config();
           config.putSnapshot(last.name(), Map.of("description", last.description()));
           config.put("parent", last.name());
           all.statistics().update();
@@ -106,7 +109,8 @@ class KeepSnapshotsTest extends CollectionsFixture {
     guests(existing(101, HOURLY) + "," + existing(102, "'memory': 512"));
 
     for (String guest : List.of("101", "102")) {
-      InProcess.Result result = as("assistant:test", "guest", "set", guest, "keep_snapshots=daily=1");
+      InProcess.Result result =
+          as("assistant:test", "guest", "set", guest, "keep_snapshots=daily=1");
       assertThat(result.exit()).as(result.toString()).isNotEqualTo(ExitCode.DONE);
       assertThat(result.err()).contains("set keep_snapshots of guest " + guest);
     }

@@ -32,7 +32,15 @@ public final class EarlierTexts {
 
   /** No plan shows these, so next to a hand edit they may be the work of somebody else. */
   private static final Set<String> UNPLANNED =
-      Set.of("health", "update", "needs", "snapshot", "immovable", "image_updates", "ignore", "keep_snapshots");
+      Set.of(
+          "health",
+          "update",
+          "needs",
+          "snapshot",
+          "immovable",
+          "image_updates",
+          "ignore",
+          "keep_snapshots");
 
   /** Tells what texts mean. */
   public interface Judge {

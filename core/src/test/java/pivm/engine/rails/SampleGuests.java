@@ -1,6 +1,5 @@
 package pivm.engine.rails;
 
-import pivm.engine.model.manifest.SnapshotSchedule;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -15,6 +14,7 @@ import pivm.engine.model.manifest.NamedBackupJob;
 import pivm.engine.model.manifest.NeededGuests;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Place;
+import pivm.engine.model.manifest.SnapshotSchedule;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 

@@ -12,11 +12,12 @@ class ScheduledSnapshotTest {
   @Test
   void itIsRecognizedByItsStoredNameAndDescription() {
     assertThat(
-        ScheduledSnapshot.of(
-            210,
-            "scheduled_20270109T170012Z",
-            "PIVM took scheduled_20270109T170012Z as number 12 of guest 210, for keep_snapshots."
-                + " Edit this text to keep it.\n")).isEqualTo(own);
+            ScheduledSnapshot.of(
+                210,
+                "scheduled_20270109T170012Z",
+                "PIVM took scheduled_20270109T170012Z as number 12 of guest 210, for keep_snapshots."
+                    + " Edit this text to keep it.\n"))
+        .isEqualTo(own);
     assertThat(OwnSnapshot.is(own.name(), own.description())).isFalse();
   }
 
@@ -26,7 +27,8 @@ class ScheduledSnapshotTest {
     assertThat(ScheduledSnapshot.of(210, "good", own.description())).isNull();
     assertThat(ScheduledSnapshot.of(210, "scheduled_20270109T170013Z", own.description())).isNull();
     assertThat(ScheduledSnapshot.of(210, "scheduled_soon", own.description())).isNull();
-    assertThat(ScheduledSnapshot.of(210, own.name(), own.description() + "\nbefore the import")).isNull();
+    assertThat(ScheduledSnapshot.of(210, own.name(), own.description() + "\nbefore the import"))
+        .isNull();
     assertThat(ScheduledSnapshot.of(210, "autohourly270109170012", "cv4pve-autosnap")).isNull();
   }
 }

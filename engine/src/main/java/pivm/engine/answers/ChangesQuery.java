@@ -1,24 +1,24 @@
 package pivm.engine.answers;
 
-import pivm.engine.answers.timeline.TimelineRow;
-import pivm.engine.answers.timeline.ScheduledTasks;
-import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.plan.snapshots.SnapshotRound;
-import pivm.engine.store.Store;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.timeline.ScheduledTasks;
 import pivm.engine.answers.timeline.Timeline;
 import pivm.engine.answers.timeline.TimelineReader;
+import pivm.engine.answers.timeline.TimelineRow;
 import pivm.engine.answers.timeline.TimelineUndos;
 import pivm.engine.answers.viewer.Visibility;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.plan.ClusterSession;
+import pivm.engine.plan.snapshots.SnapshotRound;
+import pivm.engine.store.Store;
 import pivm.engine.store.observed.ChangeLog;
 
 /**

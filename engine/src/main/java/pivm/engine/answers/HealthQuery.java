@@ -1,12 +1,11 @@
 package pivm.engine.answers;
 
-import pivm.engine.plan.snapshots.ScheduleTroubles;
-import pivm.engine.kinds.ResourceKinds;
 import java.util.List;
 import java.util.Optional;
 import pivm.engine.answers.timeline.PrecedingChanges;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.connect.ClusterConnection;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.model.inside.InsideFindings;
@@ -18,6 +17,7 @@ import pivm.engine.observe.trouble.InsideRecords;
 import pivm.engine.observe.trouble.TroubleReader;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.observed.Readings;
+import pivm.engine.plan.snapshots.ScheduleTroubles;
 import pivm.engine.run.workers.system.SystemReading;
 import pivm.engine.store.Store;
 import pivm.engine.store.observed.ChangeLog;

@@ -1,8 +1,8 @@
 package pivm.engine.orders;
 
-import pivm.engine.PivmException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.PivmException;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.plan.snapshots.SnapshotRound;
@@ -35,7 +35,9 @@ public record KeepSnapshots(@Nullable Inventory seen, boolean ofCommit, StopSign
         round.run();
       }
     } catch (PivmException | ProxmoxException | UncheckedIOException later) {
-      manager.workspace().remark("warning: scheduled snapshots have to wait: " + later.getMessage());
+      manager
+          .workspace()
+          .remark("warning: scheduled snapshots have to wait: " + later.getMessage());
     }
     return true;
   }

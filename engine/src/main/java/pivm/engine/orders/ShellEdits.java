@@ -1,6 +1,5 @@
 package pivm.engine.orders;
 
-import pivm.engine.model.manifest.SnapshotSchedule;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;
@@ -22,6 +21,7 @@ import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.DesiredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.SnapshotSchedule;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldChange;

@@ -1,7 +1,5 @@
 package pivm.engine.plan;
 
-import pivm.engine.plan.snapshots.ScheduleTroubles;
-import pivm.engine.model.inventory.Inventory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +19,7 @@ import pivm.engine.manifests.GuestManifests;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.migration.MigratingStore;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.plan.Plan;
@@ -39,6 +38,7 @@ import pivm.engine.plan.pipeline.NamedTemplates;
 import pivm.engine.plan.pipeline.PipelineContext;
 import pivm.engine.plan.record.RebuildRecord;
 import pivm.engine.plan.result.PreparedPlan;
+import pivm.engine.plan.snapshots.ScheduleTroubles;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.engine.run.history.History;
@@ -254,7 +254,8 @@ public class ClusterSession implements AutoCloseable {
 
   /** Timers and pages have these among the troubles. */
   private List<String> scheduleRemarks(Request.Reconcile request, Inventory seen) {
-    return caller.actor() instanceof Actor.Timer || !request.resources().contains(ResourceKinds.GUESTS)
+    return caller.actor() instanceof Actor.Timer
+            || !request.resources().contains(ResourceKinds.GUESTS)
         ? List.of()
         : ScheduleTroubles.remarks(
             context(), workspace, declared.guests().only(request.guests()), seen);

@@ -1,6 +1,5 @@
 package pivm.gitops.agent;
 
-import pivm.engine.orders.KeepSnapshots;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -22,6 +21,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.orders.Decision;
+import pivm.engine.orders.KeepSnapshots;
 import pivm.engine.orders.Manager;
 import pivm.engine.orders.Resumption;
 import pivm.engine.orders.RunObserver;

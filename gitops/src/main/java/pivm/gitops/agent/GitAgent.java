@@ -1,9 +1,9 @@
 package pivm.gitops.agent;
 
-import java.time.Instant;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;

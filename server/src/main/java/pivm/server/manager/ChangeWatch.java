@@ -2,9 +2,6 @@ package pivm.server.manager;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import pivm.engine.orders.Manager;
-import pivm.engine.run.follow.StopSignal;
-import pivm.engine.orders.KeepSnapshots;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -12,11 +9,14 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.CatchUp;
 import pivm.engine.answers.InsideWatch;
+import pivm.engine.orders.KeepSnapshots;
+import pivm.engine.orders.Manager;
+import pivm.engine.run.follow.StopSignal;
 import pivm.server.manager.cache.ClusterCache;
 
 /**
- * Keeps the record of observed changes, the looks inside guests and the scheduled snapshots current, whether or not a page
- * is open.
+ * Keeps the record of observed changes, the looks inside guests and the scheduled snapshots
+ * current, whether or not a page is open.
  */
 final class ChangeWatch implements AutoCloseable {
   private static final Duration FIRST = Duration.ofSeconds(10);

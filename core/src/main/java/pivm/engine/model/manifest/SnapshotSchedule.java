@@ -1,8 +1,5 @@
 package pivm.engine.model.manifest;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -12,11 +9,14 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The value of {@code keep_snapshots}: for how many hours, days, weeks and months a guest keeps the
@@ -26,6 +26,11 @@ import java.util.stream.Collectors;
  */
 public record SnapshotSchedule(SortedMap<Period, Integer> counts) implements RecordText.Added {
   public static final String FIELD = "keep_snapshots";
+
+  /** For the JSON Schema, whose patterns can't ignore case. */
+  public static final String FORM =
+      "[,; ]*([Oo][Ff][Ff]|[Nn]o|[Nn]one|false|([A-Za-z_-]+(ly|LY) *[=:] *[0-9]+[,; ]*)+) *";
+
   public static final SnapshotSchedule OFF = new SnapshotSchedule(new TreeMap<>());
 
   /** Each snapshot repeats the guest's configuration in a file that may have 1 MiB. */
@@ -88,7 +93,7 @@ public record SnapshotSchedule(SortedMap<Period, Integer> counts) implements Rec
 
   private static SnapshotSchedule read(String text) {
     String plain = text.strip().toLowerCase(Locale.ROOT).replaceAll("\\s*([=:])\\s*", "$1");
-    if (plain.matches("off|none|no|false|0")) {
+    if (plain.matches("off|none|no|false")) {
       return OFF;
     }
     var counts = new TreeMap<Period, Integer>();
@@ -121,7 +126,8 @@ public record SnapshotSchedule(SortedMap<Period, Integer> counts) implements Rec
   private static Period period(String word) {
     List<String> words = Arrays.stream(Period.values()).map(Period::word).toList();
     if (!words.contains(word)) {
-      throw new IllegalArgumentException("'" + word + "' is not one of " + String.join(", ", words));
+      throw new IllegalArgumentException(
+          "'" + word + "' is not one of " + String.join(", ", words));
     }
     return Period.valueOf(word.toUpperCase(Locale.ROOT));
   }

@@ -1,14 +1,15 @@
 package pivm.engine.rails.backup;
 
-import java.util.List;
-import pivm.engine.model.manifest.SnapshotSchedule;
-import java.time.ZoneId;
-import pivm.engine.rails.ScheduledSnapshot;
-import java.time.Instant;
-import org.junit.jupiter.api.Test;
-import java.util.ArrayList;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import pivm.engine.model.manifest.SnapshotSchedule;
+import pivm.engine.rails.ScheduledSnapshot;
 
 class SnapshotRotationTest {
   private final List<ScheduledSnapshot> kept = new ArrayList<>();
@@ -74,6 +75,7 @@ class SnapshotRotationTest {
     quarters(4 * 6);
 
     assertThat(rotation.spent(kept, 2, now.plusSeconds(3600))).isEqualTo(kept.subList(0, 2));
-    assertThat(rotation.spent(kept, 50, now.plus(Duration.ofDays(3)))).isEqualTo(kept.subList(0, 3));
+    assertThat(rotation.spent(kept, 50, now.plus(Duration.ofDays(3))))
+        .isEqualTo(kept.subList(0, 3));
   }
 }

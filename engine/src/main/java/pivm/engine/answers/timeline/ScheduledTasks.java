@@ -1,19 +1,19 @@
 package pivm.engine.answers.timeline;
 
-import pivm.engine.model.manifest.DesiredGuest;
-import org.jspecify.annotations.Nullable;
-import pivm.engine.rails.backup.SnapshotRotation;
-import java.util.Objects;
-import java.util.TreeSet;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntFunction;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.rails.backup.SnapshotRotation;
 
 /**
  * Finds the tasks of scheduled snapshots among the changes.
@@ -63,7 +63,8 @@ public final class ScheduledTasks {
           }
           own.stream()
               .filter(row -> !is(row, TAKING))
-              .filter(row -> isClose(row, taken.floor(row.at())) || isClose(row, taken.ceiling(row.at())))
+              .filter(row ->
+                  isClose(row, taken.floor(row.at())) || isClose(row, taken.ceiling(row.at())))
               .forEach(found::add);
         });
     return found;

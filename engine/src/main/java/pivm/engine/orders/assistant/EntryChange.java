@@ -1,6 +1,5 @@
 package pivm.engine.orders.assistant;
 
-import pivm.engine.model.manifest.SnapshotSchedule;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +14,7 @@ import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.SnapshotSchedule;
 import pivm.engine.model.plan.FieldSelection;
 
 /**

@@ -1,6 +1,5 @@
 package pivm.engine.plan.edit;
 
-import pivm.engine.model.manifest.SnapshotSchedule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,6 +61,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.SnapshotSchedule;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.EntryFields;
 import pivm.engine.model.manifest.edit.FirewallEditor;
@@ -359,7 +359,10 @@ public final class ManifestTexts {
     }
   }
 
-  /** Edits the entries of some guests in a file, and notes the edits that have no effect, or prune snapshots. */
+  /**
+   * Edits the entries of some guests in a file, and notes the edits that have no effect, or prune
+   * snapshots.
+   */
   private void editEntries(Map.Entry<Path, SortedSet<Integer>> place, UnaryOperator<String> edit) {
     // Reading all entries takes time, and few of them ignore anything or have a schedule.
     String text = texts.text(place.getKey());

@@ -1,12 +1,10 @@
 package pivm.engine.plan.edit;
 
-import java.util.Objects;
-import pivm.engine.model.manifest.SnapshotSchedule;
-import java.util.Optional;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +30,7 @@ import pivm.engine.model.manifest.GuestFile;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.Promises;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.SnapshotSchedule;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.plan.EffectTable;
 import pivm.engine.model.plan.FieldSelection;

@@ -1,7 +1,5 @@
 package pivm.engine.plan.snapshots;
 
-import pivm.engine.model.reach.ConnectionWords;
-import pivm.engine.model.plan.PlanningNeeds;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -26,6 +24,8 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.SnapshotSchedule;
+import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.reach.ConnectionWords;
 import pivm.engine.model.settings.UnitKeys;
 import pivm.engine.plan.pipeline.PipelineContext;
 import pivm.engine.plan.snapshots.RoundNotes.Note;
@@ -139,7 +139,7 @@ public final class ScheduleTroubles {
                 guests.stream().map(ObservedGuest::vmid).toList(),
                 null,
                 finding.next())));
-    return risks;
+    return List.copyOf(risks);
   }
 
   /** Leaves out held guests, and those of nodes that are making a backup. */
@@ -184,7 +184,11 @@ public final class ScheduleTroubles {
           add(guest, Cause.SNAPSHOTS_NOT_TAKEN, "no scheduled snapshot yet; " + nothingRuns(), "");
         }
       } else if (isLate(guest, own.isEmpty() ? null : own.getLast().taken(), note, zone)) {
-        add(guest, Cause.SNAPSHOTS_STOPPED, "scheduled snapshots are overdue: " + why(guest, note), "");
+        add(
+            guest,
+            Cause.SNAPSHOTS_STOPPED,
+            "scheduled snapshots are overdue: " + why(guest, note),
+            "");
       }
     }
   }

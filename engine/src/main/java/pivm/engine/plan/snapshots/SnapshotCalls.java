@@ -1,7 +1,5 @@
 package pivm.engine.plan.snapshots;
 
-import pivm.proxmox.Upid;
-import pivm.proxmox.GuestType;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -16,8 +14,10 @@ import pivm.engine.run.follow.RunWaits;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.follow.TaskFollower;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.Upid;
 
 /** The calls by which a round changes one guest. */
 record SnapshotCalls(Proxmox proxmox, RunWaits waits, ObservedGuest guest) {

@@ -1,6 +1,5 @@
 package pivm.engine.plan.snapshots;
 
-import java.util.function.IntFunction;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -13,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.HealthLimits;
@@ -121,7 +121,7 @@ public final class SnapshotRound {
     entries.forEach((vmid, entry) -> {
       ObservedGuest guest = seen == null ? null : seen.guest(vmid);
       if (mayBeDue(new SnapshotRotation(entry.keepSnapshots(), zone), notes.of(vmid), guest, now)
- && (seen == null || (guest != null && !isHopeless(guest, seen)))) {
+          && (seen == null || (guest != null && !isHopeless(guest, seen)))) {
         waiting.add(vmid);
       }
     });

@@ -1,32 +1,34 @@
 package pivm.engine.plan.snapshots;
 
-import pivm.engine.plan.books.ClusterBooks;
-import org.junit.jupiter.api.Test;
-import java.util.Random;
-import java.util.stream.IntStream;
-import pivm.simulator.state.SimulatedTime;
-import java.util.HashSet;
-import java.time.Duration;
-import org.junit.jupiter.api.io.TempDir;
-import pivm.simulator.config.Kind;
-import pivm.engine.testing.Seeds;
-import java.util.stream.Stream;
-import java.util.List;
-import java.nio.file.Path;
-import pivm.simulator.SimulatedCluster;
-import pivm.engine.run.settle.GuestUnlocker;
-import pivm.engine.rails.ScheduledSnapshot;
-import pivm.engine.rails.Hold;
-import java.util.Map;
-import pivm.proxmox.ApiCall;
-import java.util.Set;
-import java.util.stream.Collectors;
-import pivm.engine.model.manifest.DesiredState;
-import java.time.Instant;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.plan.books.ClusterBooks;
 import pivm.engine.plan.pipeline.Manager;
+import pivm.engine.rails.Hold;
+import pivm.engine.rails.ScheduledSnapshot;
+import pivm.engine.run.settle.GuestUnlocker;
+import pivm.engine.testing.Seeds;
+import pivm.proxmox.ApiCall;
+import pivm.simulator.SimulatedCluster;
+import pivm.simulator.config.Kind;
+import pivm.simulator.state.SimulatedTime;
 
 /**
  * Two machines keep the snapshots of 50 guests for ninety days, through all that disturbs a
@@ -95,21 +97,25 @@ class NinetyDaysTest {
         .replace('\'', '"');
   }
 
-  @Test
-  void theRightSnapshotsAreKeptAndNothingOfTheUsersIsGone() throws InterruptedException {
+  @BeforeEach
+  void start() {
     machines =
         Stream.of("one", "two")
             .map(name -> new RoundMaker(cluster, folder.resolve(name), GuestUnlocker.none()))
             .toList();
     person = new Manager(cluster, folder.resolve("laptop"));
+  }
+
+  @Test
+  void theRightSnapshotsAreKeptAndNothingOfTheUsersIsGone() throws InterruptedException {
     for (int day = 0; day < 90; day++) {
       for (int hour = 0; hour < 24; hour++) {
         Instant time = START.plus(Duration.ofDays(day).plusHours(hour));
         assertThat(cluster.now()).isBeforeOrEqualTo(time);
         cluster.change(all -> {
- all.time().skipTo(time);
- all.tasks().keepFinished(20);
-});
+          all.time().skipTo(time);
+          all.tasks().keepFinished(20);
+        });
         hour(day, hour);
       }
       judge.checkKept("day " + day);
@@ -141,14 +147,20 @@ class NinetyDaysTest {
       ALL.stream().filter(vmid -> node(vmid).equals("pve-01")).forEach(barred::add);
       cluster.change(all ->
           all.tasks()
-              .start("pve-01", "vzdump", "", "root@pam", task -> task.after(Duration.ofMinutes(55), _ -> {})));
+              .start(
+                  "pve-01",
+                  "vzdump",
+                  "",
+                  "root@pam",
+                  task -> task.after(Duration.ofMinutes(55), _ -> {})));
     }
     RoundMaker first = machines.get(random.nextInt(2));
     if (random.nextInt(hour == 0 ? 3 : 20) == 0) {
       first.killedRound(declared, 1 + random.nextInt(hour == 0 ? 80 : 12));
       cluster.advance(Duration.ofMinutes(5));
     }
-    for (RoundMaker machine : random.nextInt(8) == 0 ? machines : List.of(machines.get(random.nextInt(2)))) {
+    for (RoundMaker machine :
+        random.nextInt(8) == 0 ? machines : List.of(machines.get(random.nextInt(2)))) {
       machine.round(declared);
     }
     judge.checkRound(clockError, barred, "day " + day + ", hour " + hour);
@@ -179,7 +191,7 @@ class NinetyDaysTest {
       case 30, 33 -> {
         judge.storageIsFull(ON_SMALL, day == 30);
         cluster.change(all -> {
-          var small = all.storages().find("small");
+          var small = requireNonNull(all.storages().find("small"));
           small.space("pve-01").occupy((day == 30 ? 17 : -17) * GIB);
           all.statistics().update();
         });
@@ -211,10 +223,11 @@ class NinetyDaysTest {
     Map.of(foreign.name(), foreign.description(), "autohourly2701" + day, "cv4pve-autosnap")
         .forEach((name, text) ->
             cluster.await(
-                person
-                    .proxmox
-                    .call(ApiCall.post(path).with("snapname", name).with("description", text))
-                    .asText()));
+                requireNonNull(
+                    person
+                        .proxmox
+                        .call(ApiCall.post(path).with("snapname", name).with("description", text))
+                        .asText())));
     String edited = judge.anyButLatest(vmid, random);
     person.proxmox.call(ApiCall.put(path + "/" + edited + "/config").with("description", "good"));
     judge.noteUsers();

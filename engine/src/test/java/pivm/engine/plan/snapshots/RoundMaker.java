@@ -1,43 +1,44 @@
 package pivm.engine.plan.snapshots;
 
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicInteger;
 import pivm.engine.model.inside.AcceptedTroubles;
 import pivm.engine.model.inventory.HealthLimits;
-import pivm.engine.observe.GuestRoles;
-import pivm.proxmox.json.Json;
-import pivm.engine.run.settle.GuestUnlocker;
-import java.time.Instant;
 import pivm.engine.model.manifest.DesiredState;
-import java.time.Duration;
-import pivm.engine.rails.Actor;
-import pivm.engine.run.work.OperationWorkers;
-import pivm.engine.store.Store;
-import pivm.engine.store.FileStore;
-import pivm.engine.plan.pipeline.PipelineContext;
-import pivm.proxmox.Proxmox;
-import pivm.engine.run.lock.PoolLock;
-import pivm.engine.run.follow.WaitLimits;
-import pivm.engine.run.follow.StopSignal;
-import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.model.manifest.read.ManifestReader;
-import pivm.engine.testing.SimulatedProxmox;
-import java.nio.file.Path;
-import pivm.proxmox.ApiCall;
-import java.util.concurrent.atomic.AtomicInteger;
-import pivm.simulator.SimulatedCluster;
-import pivm.engine.run.RunSettings;
-import pivm.proxmox.TimeSource;
-import pivm.engine.run.RunServices;
 import pivm.engine.model.settings.RailPolicy;
-import pivm.engine.run.RunConnection;
+import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.Observer;
+import pivm.engine.observe.preflight.PreflightReader;
+import pivm.engine.plan.pipeline.PipelineContext;
+import pivm.engine.rails.Actor;
+import pivm.engine.run.RunConnection;
+import pivm.engine.run.RunServices;
+import pivm.engine.run.RunSettings;
+import pivm.engine.run.follow.StopSignal;
+import pivm.engine.run.follow.WaitLimits;
+import pivm.engine.run.lock.PoolLock;
+import pivm.engine.run.settle.GuestUnlocker;
+import pivm.engine.run.work.OperationWorkers;
+import pivm.engine.store.FileStore;
+import pivm.engine.store.Store;
+import pivm.engine.testing.SimulatedProxmox;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.json.Json;
+import pivm.simulator.SimulatedCluster;
 
 /** A machine that makes rounds on a simulated cluster. It has a clock of its own, and can die. */
 final class RoundMaker implements Proxmox, TimeSource {
   private static final String TOKEN = "root@pam!pivm";
 
   static final HealthLimits LIMITS =
-      new HealthLimits(1, 1, 1, 0.85, Duration.ofHours(1), RailPolicy.defaults(), AcceptedTroubles.NONE);
+      new HealthLimits(
+          1, 1, 1, 0.85, Duration.ofHours(1), RailPolicy.defaults(), AcceptedTroubles.NONE);
 
   /** Ends a round like a kill: no later call reaches the cluster. */
   static final class Killed extends RuntimeException {}
@@ -61,11 +62,19 @@ final class RoundMaker implements Proxmox, TimeSource {
         new PipelineContext(
             new RunConnection(this, Observer.over(this), TOKEN, null),
             new RunSettings(
-                new Actor.Timer("pivm-guests"), "test", RailPolicy.defaults(), WaitLimits.defaults()),
+                new Actor.Timer("pivm-guests"),
+                "test",
+                RailPolicy.defaults(),
+                WaitLimits.defaults()),
             new RunServices(_ -> "", unlocker, OperationWorkers.none()),
             this,
             store,
-            new PreflightReader(this, NodeShell.none(), this, new GuestRoles(null, GuestRoles.LocalNetwork.NONE))::read,
+            new PreflightReader(
+                    this,
+                    NodeShell.none(),
+                    this,
+                    new GuestRoles(null, GuestRoles.LocalNetwork.NONE))
+                ::read,
             PoolLock.over(this, proxmox, "timer on " + state.getFileName(), store),
             NodeShell.none());
     store.change("time-zone", _ -> Json.object().put("zone", "UTC").build());

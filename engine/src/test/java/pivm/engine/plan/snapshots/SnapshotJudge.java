@@ -1,17 +1,18 @@
 package pivm.engine.plan.snapshots;
 
-import java.util.Map;
-import java.util.Random;
-import java.util.TreeMap;
-import java.util.Set;
-import java.util.HashMap;
-import pivm.simulator.SimulatedCluster;
-import java.util.HashSet;
-import java.time.Duration;
-import java.util.List;
-import java.util.ArrayList;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import pivm.simulator.SimulatedCluster;
 
 /**
  * Judges {@code hourly=24,daily=7} and {@code daily=7,weekly=4} in UTC, with none of the product's
@@ -59,7 +60,12 @@ final class SnapshotJudge {
   }
 
   private Set<String> present(int vmid) {
-    return cluster.with(all -> new HashSet<>(all.findGuest(vmid).config().snapshotNames()));
+    return cluster.with(
+        all -> new HashSet<>(requireNonNull(all.findGuest(vmid)).config().snapshotNames()));
+  }
+
+  private static <T> T of(Map<Integer, T> byGuest, int vmid) {
+    return requireNonNull(byGuest.get(vmid));
   }
 
   int pruned() {
@@ -70,21 +76,22 @@ final class SnapshotJudge {
   void noteUsers() {
     taken.forEach((vmid, all) -> {
       Set<String> now = present(vmid);
-      users.get(vmid).retainAll(now);
-      now.stream().filter(name -> !before.get(vmid).contains(name)).forEach(users.get(vmid)::add);
-      assertThat(now).containsAll(before.get(vmid).stream().filter(name -> !name.startsWith("pre_")).toList());
+      of(users, vmid).retainAll(now);
+      now.stream().filter(name -> !of(before, vmid).contains(name)).forEach(of(users, vmid)::add);
+      assertThat(now)
+          .containsAll(of(before, vmid).stream().filter(name -> !name.startsWith("pre_")).toList());
       before.put(vmid, now);
     });
   }
 
   /** Returns a scheduled snapshot, which is the user's from now on. */
   String anyButLatest(int vmid, Random random) {
-    List<Taken> all = taken.get(vmid);
-    List<Taken> left = all.stream().filter(one -> before.get(vmid).contains(one.name)).toList();
+    List<Taken> all = of(taken, vmid);
+    List<Taken> left = all.stream().filter(one -> of(before, vmid).contains(one.name)).toList();
     Taken chosen = left.get(random.nextInt(left.size() - 1));
     all.retainAll(left);
     all.remove(chosen);
-    users.get(vmid).add(chosen.name);
+    of(users, vmid).add(chosen.name);
     return chosen.name;
   }
 
@@ -94,10 +101,10 @@ final class SnapshotJudge {
         full.add(vmid);
       } else {
         full.remove(vmid);
-        assertThat(taken.get(vmid).stream().filter(one -> before.get(vmid).contains(one.name)))
+        assertThat(of(taken, vmid).stream().filter(one -> of(before, vmid).contains(one.name)))
             .as("three days on a full storage let all hours and some days expire")
             .hasSizeBetween(1, 8);
-        taken.get(vmid).removeIf(one -> !before.get(vmid).contains(one.name));
+        of(taken, vmid).removeIf(one -> !of(before, vmid).contains(one.name));
       }
     }
   }
@@ -111,7 +118,8 @@ final class SnapshotJudge {
     taken.forEach((vmid, all) -> {
       String what = "guest " + vmid + ", " + when;
       Set<String> now = present(vmid);
-      Set<String> earlier = before.put(vmid, now);
+      Set<String> earlier = of(before, vmid);
+      before.put(vmid, now);
       Rule shortest = rules(vmid).getFirst();
       boolean due =
           !barred.contains(vmid)
@@ -121,8 +129,11 @@ final class SnapshotJudge {
       }
       List<String> added = now.stream().filter(name -> !earlier.contains(name)).toList();
       assertThat(added).as("taken of " + what).hasSize(due ? 1 : 0);
-      assertThat(now).as("the user's of " + what).containsAll(users.get(vmid));
-      assertThat(cluster.<String>with(one -> one.findGuest(vmid).config().get("lock"))).isNull();
+      assertThat(now).as("the user's of " + what).containsAll(of(users, vmid));
+      assertThat(
+              cluster.<String>with(
+                  one -> requireNonNull(one.findGuest(vmid)).config().get("lock", "")))
+          .isEmpty();
       for (Taken one : all) {
         if (earlier.contains(one.name) && !now.contains(one.name)) {
           pruned++;
@@ -141,7 +152,7 @@ final class SnapshotJudge {
   void checkKept(String when) {
     long time = cluster.now().getEpochSecond();
     taken.forEach((vmid, all) -> {
-      Set<String> wanted = new HashSet<>(users.get(vmid));
+      Set<String> wanted = new HashSet<>(of(users, vmid));
       Set<String> allowed = new HashSet<>();
       for (Rule rule : rules(vmid)) {
         List<Taken> firsts = new ArrayList<>();
@@ -158,7 +169,7 @@ final class SnapshotJudge {
       allowed.addAll(wanted);
       assertThat(present(vmid))
           .as("guest " + vmid + ", " + when)
-          .containsAll(full.contains(vmid) ? users.get(vmid) : wanted)
+          .containsAll(full.contains(vmid) ? of(users, vmid) : wanted)
           .isSubsetOf(allowed);
     });
   }

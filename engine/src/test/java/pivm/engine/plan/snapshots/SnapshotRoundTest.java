@@ -1,28 +1,28 @@
 package pivm.engine.plan.snapshots;
 
-import pivm.engine.model.inventory.HealthLimits;
-import java.util.TreeMap;
-import pivm.engine.run.settle.GuestUnlocker;
-import pivm.engine.model.manifest.DesiredState;
-import java.time.Duration;
-import java.util.Map;
-import pivm.simulator.fault.Faults;
-import pivm.simulator.fault.Fault;
-import pivm.engine.model.inventory.Inventory;
-import pivm.engine.run.follow.StopSignal;
-import pivm.simulator.config.Kind;
-import java.nio.file.Path;
-import pivm.proxmox.GuestType;
-import pivm.simulator.SimulatedCluster;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import pivm.engine.plan.pipeline.Manager;
-import pivm.simulator.state.Guest;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.plan.pipeline.Manager;
+import pivm.engine.run.follow.StopSignal;
+import pivm.engine.run.settle.GuestUnlocker;
+import pivm.proxmox.GuestType;
+import pivm.simulator.SimulatedCluster;
+import pivm.simulator.config.Kind;
+import pivm.simulator.fault.Fault;
+import pivm.simulator.fault.Faults;
+import pivm.simulator.state.Guest;
 
 class SnapshotRoundTest {
   private static final Duration HOUR = Duration.ofHours(1);
@@ -31,8 +31,18 @@ class SnapshotRoundTest {
 
   private final SimulatedCluster cluster =
       Manager.cluster()
-          .guest(Kind.LXC, 101, "pve-01", "hostname: db\nrootfs: local-lvm:vm-101-disk-0,size=4G\n", true)
-          .guest(Kind.QEMU, 102, "pve-01", "name: app\nagent: 1\nscsi0: local-lvm:vm-102-disk-0,size=4G\n", true)
+          .guest(
+              Kind.LXC,
+              101,
+              "pve-01",
+              "hostname: db\nrootfs: local-lvm:vm-101-disk-0,size=4G\n",
+              true)
+          .guest(
+              Kind.QEMU,
+              102,
+              "pve-01",
+              "name: app\nagent: 1\nscsi0: local-lvm:vm-102-disk-0,size=4G\n",
+              true)
           .build();
   private final DesiredState declared = schedule("hourly=2");
   private boolean root = true;
@@ -71,15 +81,16 @@ class SnapshotRoundTest {
   }
 
   private void change(int vmid, Consumer<Guest> change) {
-    cluster.change(all -> change.accept(all.findGuest(vmid)));
+    cluster.change(all -> change.accept(requireNonNull(all.findGuest(vmid))));
   }
 
   private List<String> snapshots(int vmid) {
-    return cluster.with(all -> all.findGuest(vmid).config().snapshotNames().stream().sorted().toList());
+    return cluster.with(all ->
+        requireNonNull(all.findGuest(vmid)).config().snapshotNames().stream().sorted().toList());
   }
 
   private String lock(int vmid) {
-    return cluster.with(all -> all.findGuest(vmid).config().get("lock"));
+    return cluster.with(all -> requireNonNull(all.findGuest(vmid)).config().get("lock", ""));
   }
 
   private void hours(int count, DesiredState with) throws InterruptedException {
@@ -175,9 +186,10 @@ class SnapshotRoundTest {
 
     timer.round(declared);
 
-    assertThat(lock(102)).isNull();
+    assertThat(lock(102)).isEmpty();
     assertThat(snapshots(102)).hasSize(2).doesNotContain(half);
-    assertThat(cluster.<Boolean>with(all -> all.findGuest(102).isFrozen())).isFalse();
+    assertThat(cluster.<Boolean>with(all -> requireNonNull(all.findGuest(102)).isFrozen()))
+        .isFalse();
   }
 
   @Test
@@ -190,7 +202,8 @@ class SnapshotRoundTest {
     timer.round(declared);
 
     assertThat(lock(102)).isEqualTo("snapshot");
-    assertThat(cluster.<Boolean>with(all -> all.findGuest(102).isFrozen())).isFalse();
+    assertThat(cluster.<Boolean>with(all -> requireNonNull(all.findGuest(102)).isFrozen()))
+        .isFalse();
   }
 
   @Test
@@ -210,7 +223,9 @@ class SnapshotRoundTest {
     hours(2, declared);
     List<String> before = snapshots(101);
     Faults.in(cluster)
-        .once(request -> request.path().contains("/101/snapshot/"), new Fault.FailTask("dataset is busy"));
+        .once(
+            request -> request.path().contains("/101/snapshot/"),
+            new Fault.FailTask("dataset is busy"));
 
     timer.round(declared);
     cluster.advance(Duration.ofMinutes(15));

@@ -44,7 +44,8 @@ final class AgentApi {
     router.post(agent + "fsfreeze-freeze", c -> freeze(c, true));
     router.post(agent + "fsfreeze-thaw", c -> freeze(c, false));
     router.post(
-        agent + "fsfreeze-status", c -> result(c, QemuApi.guest(c).isFrozen() ? "frozen" : "thawed"));
+        agent + "fsfreeze-status",
+        c -> result(c, QemuApi.guest(c).isFrozen() ? "frozen" : "thawed"));
     router.post(agent + "fstrim", c -> result(c, Doc.of("paths", List.of())));
   }
 

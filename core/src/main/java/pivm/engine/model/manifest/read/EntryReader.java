@@ -1,6 +1,5 @@
 package pivm.engine.model.manifest.read;
 
-import pivm.engine.model.manifest.SnapshotSchedule;
 import java.util.List;
 import java.util.Locale;
 import java.util.SequencedMap;
@@ -19,6 +18,7 @@ import pivm.engine.model.manifest.NeededGuests;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.SecretVariables;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.SnapshotSchedule;
 import pivm.engine.model.manifest.schema.FieldShape;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.manifest.schema.OptionNames;
@@ -166,7 +166,11 @@ final class EntryReader {
 
   private SnapshotSchedule keepSnapshots() {
     JsonTree.Member member = fields.get(SnapshotSchedule.FIELD);
-    String text = reader.text(member);
+    // The parser names a mistake better than the field's pattern.
+    String text =
+        member != null && member.value() instanceof JsonTree.Text written
+            ? written.value()
+            : reader.text(member);
     if (member == null || text == null) {
       return SnapshotSchedule.OFF;
     }

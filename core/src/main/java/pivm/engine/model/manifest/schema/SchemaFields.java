@@ -1,6 +1,5 @@
 package pivm.engine.model.manifest.schema;
 
-import pivm.engine.model.manifest.SnapshotSchedule;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.SnapshotSchedule;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.KeyNumber;
 
@@ -316,7 +316,8 @@ public final class SchemaFields {
             "How to protect changes if a snapshot isn't possible. required: a backup is needed first; disks-only: a backup is needed only before changes to disks or secrets; unavailable-accepted: use a backup if possible, and otherwise proceed without one")
         .nullable(
             SnapshotSchedule.FIELD,
-            new FieldShape.Pattern(".{1,128}", "a text such as hourly=24,daily=7, or off", true),
+            new FieldShape.Pattern(
+                SnapshotSchedule.FORM, "a text such as hourly=24,daily=7, or off"),
             BOTH,
             "Scheduled snapshots to take and keep: hourly=24,daily=7; also weekly and monthly, or off")
         .add(
