@@ -151,6 +151,11 @@ record StatusTool(ToolContext context, Visibility reader) {
                     + ", until plan_task bring_back_node."));
     lines.addAll(busy(seen));
     lines.addAll(storages(context.manager().ask(new StorageQuery(seen))));
+    String leftovers =
+        status.leftovers() == null ? "" : status.leftovers().summary(context.dates());
+    if (!leftovers.isEmpty()) {
+      lines.add("Leftovers: " + leftovers + ". Only a person cleans: pivm clean");
+    }
     lines.add(guests(status.guests()));
     lines.addAll(HoldNotes.of(status.guests(), _ -> true));
     if (status.git() != null) {

@@ -262,6 +262,17 @@ public final class GuestCommands {
             "pivm snapshot expire --before 7d --guest wiki",
             "one guest's, after a week"),
         CommandEntry.of(
+            "clean",
+            "delete leftovers: disks, old snapshots, restored copies, images",
+            "One plan for all storages. Each item says where it came from, and whether a backup holds it. What may still be needed is left out, with the reason. This can't be undone.",
+            CleanCommand::new,
+            "pivm clean --dry-run",
+            "see what there is",
+            "pivm clean",
+            "delete all of it, or pick",
+            "pivm clean --only snapshots --before 7d --guest wiki",
+            "one guest's snapshots, after a week"),
+        CommandEntry.of(
             "snapshot list",
             "list snapshots",
             "",

@@ -15,6 +15,7 @@ import pivm.engine.answers.ExpiredCopies;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.orders.Manager;
+import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.request.Request;
 
 /** {@code pivm snapshot expire}: deletes old safety copies. */
@@ -26,7 +27,7 @@ final class SnapshotExpireCommand implements Command {
             "--before",
             "TIME",
             "an age such as 7d, or a day such as 2026-12-17 (default: rails.expireSafetyCopies, or "
-                + ExpiredCopies.USUAL_DAYS
+                + SafetyCopies.USUAL_DAYS
                 + "d)")
         .values("--guest", "GUEST", "only this guest, tag:NAME or pool:NAME");
     ApplyFlow.declare(options).manifest();

@@ -10,8 +10,6 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
-import pivm.engine.answers.ClusterCopies;
-import pivm.engine.answers.ExpiredCopies;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.PromiseReport;
 import pivm.engine.answers.cluster.HealthReport;
@@ -38,7 +36,6 @@ import pivm.engine.report.RebuildReport;
 import pivm.engine.report.SameReasons;
 import pivm.engine.report.TextTable;
 import pivm.engine.report.TroubleText;
-import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
 /**
@@ -89,14 +86,10 @@ public final class HealthCommand implements Command {
             : new OutageOutput(call, report.outages());
     show(call, report, outages, omits(call, StandingAdvice.REBUILD) ? null : report.rebuild());
     if (!call.output().json()) {
-      ClusterCopies snapshots = report.snapshots();
-      if (snapshots != null) {
-        String cost =
-            snapshots.cost(ExpiredCopies.cutOff(call.settings(), TimeSource.system().now()));
-        if (!cost.isEmpty()) {
-          call.output().line("\n" + cost + " To delete them: pivm snapshot expire");
-        }
-        SameReasons.unread(snapshots.unread()).forEach(call::printProgress);
+      String leftovers =
+          report.leftovers() == null ? "" : report.leftovers().summary(call.output().dates());
+      if (!leftovers.isEmpty()) {
+        call.output().line("\nLeftovers: " + leftovers + ". To choose what goes: pivm clean");
       }
       footnotes(call, report);
       if (health.risks().stream()

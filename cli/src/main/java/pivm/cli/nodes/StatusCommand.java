@@ -31,6 +31,7 @@ import pivm.engine.report.BackupJson;
 import pivm.engine.report.BackupText;
 import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
+import pivm.engine.report.LeftoverReport;
 import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.SameReasons;
@@ -126,6 +127,12 @@ public final class StatusCommand implements Command {
         .forEach(one -> rows.add("Backups", one));
     SameReasons.ofLines(work.waiting())
         .forEach(one -> rows.add(work.ended().contains(one) ? "Ended" : "Open", one));
+    LeftoverReport leftovers = status.leftovers();
+    if (leftovers == null) {
+      rows.add("Leftovers", "not searched for yet; pivm clean --dry-run does that");
+    } else if (!leftovers.summary(output.dates()).isEmpty()) {
+      rows.add("Leftovers", leftovers.summary(output.dates()) + ": pivm clean");
+    }
     NoticeSender.undelivered(call.workspace()).forEach(one -> rows.add("Notices", one));
     if (work.last() != null) {
       rows.add("Last run", lastRun(call, work.last(), work.holder()));
@@ -248,6 +255,9 @@ public final class StatusCommand implements Command {
         .put("broken", TroubleText.json(health.broken()))
         .put("inside", TroubleText.json(health.inside()))
         .put("notChecked", HealthCommand.form(health.unknown()))
+        .put(
+            "leftovers",
+            status.leftovers() == null ? Json.Null.NULL : status.leftovers().totals().build())
         .put("lastRun", work.last() == null ? null : work.last().id())
         .put("backups", BackupJson.gaps(Objects.requireNonNull(status.troubles().backups())))
         .put("outOfService", Json.array(work.outOfService(), OutOfService::form))

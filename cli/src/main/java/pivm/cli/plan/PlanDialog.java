@@ -110,6 +110,7 @@ final class PlanDialog {
     remarks(prepared);
     if (brief) {
       call.output().text(PlanText.brief(planned.report(), call.output().screen()));
+      PlanPrinter.leftovers(call, prepared);
     } else if (manner.offered && planned.report().inSync()) {
       call.output().line(PlanPrinter.NO_EFFECT);
     } else if (manner.shows
@@ -344,10 +345,12 @@ final class PlanDialog {
     }
     Instant opens = planned.request().window().open() ? null : planned.request().window().opens();
     List<Answer> answers =
-        prompt.confirm(
-            planned,
-            request instanceof Request.Reconcile,
-            opens == null ? null : call.output().dates().next(opens));
+        request instanceof Request.Clean
+            ? prompt.confirmDeletions(planned)
+            : prompt.confirm(
+                planned,
+                request instanceof Request.Reconcile,
+                opens == null ? null : call.output().dates().next(opens));
     var chosen = new PlanDecision.Run(answers, Prompt.leftOut(answers, planned.plan()));
     someLeftOut = !chosen.leftOut().isEmpty();
     List<String> declined =
@@ -355,7 +358,8 @@ final class PlanDialog {
     if (declined.isEmpty()) {
       return chosen;
     }
-    boolean some = !chosen.given().isEmpty() || !reviewed.runnable().isEmpty();
+    boolean some =
+        !chosen.given().isEmpty() || (!reviewed.runnable().isEmpty() && !prompt.declined());
     String left = String.join(", ", declined) + (declined.size() == 1 ? " is" : " are");
     String held = HeldBack.by(chosen.leftOut(), planned);
     if (atomic || !some || !prompt.yes(left + " left alone" + held + ". Apply the rest?")) {

@@ -105,10 +105,33 @@ public final class PlanPrinter {
         && !call.output().json()
         && prepared.planned().report().isEmpty()) {
       call.output().line("No backup can be rehearsed.");
+    } else if (prepared.leftovers() != null && call.output().json()) {
+      call.output()
+          .json(
+              PlanJson.of(prepared.planned().report())
+                  .with("leftovers", prepared.leftovers().json()));
+    } else if (prepared.leftovers() != null) {
+      if (!prepared.planned().report().isEmpty()) {
+        show(call, prepared.planned());
+      }
+      leftovers(call, prepared);
     } else if (prepared.revertsNothing() && !call.output().json()) {
       call.output().line("Nothing in the cluster can be reverted.");
     } else {
       show(call, prepared.planned());
+    }
+  }
+
+  /** Prints the total of a clean-up, and what it leaves out; nothing for other plans. */
+  static void leftovers(CommandCall call, PreparedPlan prepared) {
+    if (prepared.leftovers() != null) {
+      if (!prepared.planned().report().isEmpty()) {
+        call.output().line("");
+      }
+      prepared
+          .leftovers()
+          .lines(call.output().dates())
+          .forEach(one -> call.output().line(PrintableText.line(one)));
     }
   }
 

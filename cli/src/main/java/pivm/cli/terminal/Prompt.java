@@ -33,6 +33,7 @@ public final class Prompt {
   /** Scripts may give this option; it asks for what happens anyway. */
   public static final String BACKUP_FIRST = "--backup-first";
 
+  private static final String DELETE = "delete";
   private static final String NO_BACKUP = " without backup";
 
   private final CommandCall call;
@@ -148,7 +149,6 @@ public final class Prompt {
    */
   public List<Answer> confirm(PlanningResult planned, boolean waits, @Nullable String window) {
     List<Question> open = planned.reviewed().openConfirmations();
-    List<Answer> answers = new ArrayList<>();
     showRootEffects(planned);
     announceConfirmations(planned);
     if (brief && open.size() == 1 && !(waits && open.getFirst().restart())) {
@@ -157,7 +157,31 @@ public final class Prompt {
       boolean repeats = only.takesName() && !only.question().endsWith(" restore it from a backup");
       return List.of(confirm(only, planned.request(), repeats));
     }
-    Together together = askTogether(open, window);
+    return answers(planned, askTogether(open, window), waits, window);
+  }
+
+  /** Asks once about all of a clean-up, whose plan has just listed each loss. */
+  public List<Answer> confirmDeletions(PlanningResult planned) {
+    List<Question> open = planned.reviewed().openConfirmations();
+    if (open.size() < 2) {
+      return confirm(planned, false, null);
+    }
+    String typed =
+        ask(
+            "\nType "
+                + DELETE
+                + " to delete all of this, pick to choose, or press Enter to decline: ");
+    if (DELETE.equals(typed)) {
+      return open.stream().map(one -> approved(one, one.word(), planned.request())).toList();
+    }
+    declined = !"pick".equalsIgnoreCase(typed);
+    return answers(planned, declined ? Together.DECLINED : Together.ONE_BY_ONE, false, null);
+  }
+
+  private List<Answer> answers(
+      PlanningResult planned, Together together, boolean waits, @Nullable String window) {
+    List<Question> open = planned.reviewed().openConfirmations();
+    List<Answer> answers = new ArrayList<>();
     if (together == Together.DECLINED) {
       return open.stream().map(one -> Answer.inThisRun(one, Answer.When.NEVER)).toList();
     }

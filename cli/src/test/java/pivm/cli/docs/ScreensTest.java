@@ -88,6 +88,7 @@ class ScreensTest {
               Not declared    3  vm101, ct102, vm105
               Inside          not looked at; pivm health does that
               Backups         6 guests are in no backup job
+              Leftovers       not searched for yet; pivm clean --dry-run does that
 
             Next: pivm plan
             $ pivm plan

@@ -184,8 +184,7 @@ class SingleNodeChoresTest {
               return old;
             });
       }
-      assertThat(scene.run("health"))
-          .contains("Old safety snapshots of wiki keep", "at most 8 GiB");
+      assertThat(scene.run("health")).contains("2 old snapshots", "pivm clean");
       assertThat(scene.run("snapshot expire --yes")).endsWith("exit DONE");
       assertThat(scene.run("snapshot list wiki")).contains("mine").doesNotContain(OwnSnapshot.NAME);
       assertThat(scene.run("snapshot list db")).contains(OwnSnapshot.NAME);

@@ -13,6 +13,8 @@ import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.restore.RebuildPlanner;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
+import pivm.engine.model.inventory.Leftover;
+import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.plan.Difference;
 import pivm.engine.model.plan.ManualChoice;
 import pivm.engine.model.plan.RequestedFields;
@@ -303,6 +305,41 @@ public sealed interface Request {
 
     public DeleteVolumes {
       volumes = List.copyOf(volumes);
+    }
+  }
+
+  /**
+   * Deletes leftovers. Only a person may ask for that.
+   *
+   * @param guests selected guests, which may be gone; empty for all, and for images
+   * @param storage null for all
+   * @param only empty for all
+   * @param before snapshots, copies and images from before this time are old; null for the usual
+   *     age
+   */
+  record Clean(
+      SortedSet<Integer> guests,
+      @Nullable String storage,
+      List<Leftover.Group> only,
+      @Nullable Instant before)
+      implements Request {
+    public static final Clean ALL = new Clean(new TreeSet<>(), null, List.of(), null);
+
+    public Clean {
+      guests = Collections.unmodifiableSortedSet(new TreeSet<>(guests));
+      only = List.copyOf(only);
+    }
+
+    public boolean covers(int vmid) {
+      return guests.isEmpty() || guests.contains(vmid);
+    }
+
+    public boolean covers(Storage one) {
+      return storage == null || storage.equals(one.id());
+    }
+
+    public boolean covers(Leftover.Group group) {
+      return only.isEmpty() || only.contains(group);
     }
   }
 

@@ -1,18 +1,14 @@
 package pivm.engine.answers;
 
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.RollbackTarget;
-import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
@@ -22,8 +18,6 @@ import pivm.engine.plan.edit.NamedGuest;
 import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.report.DateText;
-import pivm.engine.report.NameList;
-import pivm.engine.text.SpelledNumbers;
 
 /** The safety copies of some guests, as read from the cluster. */
 public record ClusterCopies(
@@ -46,28 +40,19 @@ public record ClusterCopies(
             .filter(seen::online)
             .toList();
     Inventory listed = observer.details(seen, PlanningNeeds.backupsOn(nodes, seen).ofGuests(vmids));
-    ClusterCopies copies = snapshots(observer, listed, vmids, _ -> true);
+    ClusterCopies copies = snapshots(observer, listed, vmids);
     Stream<UnreadPart> unlisted =
         listed.unknown().stream().filter(one -> !seen.unknown().contains(one));
     return new ClusterCopies(
         copies.inventory, copies.guests, Stream.concat(copies.unread.stream(), unlisted).toList());
   }
 
-  /** Only reads snapshots. A guest whose configuration names none as its parent isn't asked. */
-  public static ClusterCopies snapshots(
-      Observer observer, Inventory seen, Collection<Integer> vmids) {
-    return snapshots(observer, seen, vmids, one -> one.value("parent") != null);
-  }
-
   private static ClusterCopies snapshots(
-      Observer observer,
-      Inventory seen,
-      Collection<Integer> vmids,
-      Predicate<ObservedGuest> mayHave) {
+      Observer observer, Inventory seen, Collection<Integer> vmids) {
     var asked = new TreeSet<Integer>();
     vmids.stream()
         .map(vmid -> NamedGuest.in(seen, vmid))
-        .filter(one -> !one.template() && mayHave.test(one))
+        .filter(one -> !one.template())
         .forEach(one -> asked.add(one.vmid()));
     Inventory detailed =
         asked.isEmpty() ? seen : observer.details(seen, PlanningNeeds.snapshotsOf(asked));
@@ -110,29 +95,5 @@ public record ClusterCopies(
             one.snapshots() != null && !SafetyCopies.of(one, inventory).expired(before).isEmpty())
         .map(ObservedGuest::vmid)
         .collect(Collectors.toCollection(TreeSet::new));
-  }
-
-  /**
-   * Says what the expired snapshots cost; empty if there are none. Proxmox doesn't tell their size.
-   * Each keeps the blocks that have changed since, so its disks' size is the limit.
-   */
-  public String cost(Instant before) {
-    long bytes = 0;
-    List<String> names = new ArrayList<>();
-    for (ObservedGuest guest : guests) {
-      int count = SafetyCopies.among(guest.snapshots()).expired(before).size();
-      if (count > 0) {
-        names.add(guest.asSubject().shortName());
-        bytes +=
-            count
-                * GuestDisk.of(guest).stream()
-                    .mapToLong(disk -> Objects.requireNonNullElse(disk.size(), 0L))
-                    .sum();
-      }
-    }
-    return names.isEmpty()
-        ? ""
-        : "Old safety snapshots of %s keep all data that has changed since, at most %s."
-            .formatted(NameList.some(names, 3), SpelledNumbers.size(bytes));
   }
 }

@@ -1,19 +1,16 @@
 package pivm.engine.answers;
 
-import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.TreeSet;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.plan.Step;
-import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.model.settings.Settings;
 import pivm.engine.observe.NodeClock;
 import pivm.engine.observe.Observer;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.plan.result.PlanningResult;
+import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.request.Request;
 import pivm.proxmox.TimeSource;
 
@@ -22,23 +19,14 @@ import pivm.proxmox.TimeSource;
  * guests that are on hold, or whose copies only go with an approval.
  */
 public record ExpiredCopies() implements Query<Optional<Request.Act>> {
-  /** The age of an old copy, in a folder that doesn't let them expire. */
-  public static final int USUAL_DAYS = 30;
-
   /** Asks for the time before which copies count as old, by the nodes' clock. */
   public record OldBefore() implements Query<Instant> {
     @Override
     public Instant answer(ClusterSession cluster, Visibility viewer) {
-      return cutOff(
+      return SafetyCopies.oldBefore(
           cluster.workspace().settings(),
           NodeClock.agreed(cluster.connection().proxmox(), TimeSource.system().now()));
     }
-  }
-
-  public static Instant cutOff(Settings settings, Instant now) {
-    Duration age = settings.duration(SettingKeys.EXPIRE_COPIES);
-    return now.minus(age.isPositive() ? age : Duration.ofDays(USUAL_DAYS))
-        .truncatedTo(ChronoUnit.SECONDS);
   }
 
   @Override

@@ -396,6 +396,7 @@ public record RecoveryRequests(
             simplify(Stream.concat(edits.stream(), objects.get().memberEdits().stream()).toList()),
             objectEdits,
             PlanRenewal.none(),
+            null,
             null);
     return TextReturn.addTo(
         byFields, // An assistant's limits cover the plan's steps, but not the edits that no step

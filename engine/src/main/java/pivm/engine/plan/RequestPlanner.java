@@ -124,6 +124,9 @@ public final class RequestPlanner {
       case Request.DeleteVolumes delete ->
           PreparedPlan.of(
               delete, new VolumeRequests(parts.context(), declared).delete(delete, answers));
+      case Request.Clean clean ->
+          new CleanRequests(parts.context(), declared, workspace)
+              .plan(clean, pipeline.with(firewall.following().and(names(clean))), answers);
       case Request.UpdateSets update ->
           PreparedPlan.of(
               update,

@@ -5,11 +5,9 @@ import java.util.SortedSet;
 import pivm.engine.connect.DeclaredResources;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.image.ImageRecord;
+import pivm.engine.kinds.image.ImageUses;
 import pivm.engine.kinds.image.ImageVersions;
 import pivm.engine.model.inventory.VolumeName;
-import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.Origin;
-import pivm.engine.model.manifest.Setting;
 import pivm.engine.plan.pipeline.Pipeline;
 import pivm.engine.plan.pipeline.PipelineContext;
 import pivm.engine.plan.result.PlanningResult;
@@ -38,8 +36,10 @@ record VolumeRequests(PipelineContext context, DeclaredResources declared) {
             answers.with(guests));
   }
 
-  private boolean isDeclared(VolumeName name) {
-    return declared.guests().guests().stream().anyMatch(guest -> names(guest, name.id()))
+  boolean isDeclared(VolumeName name) {
+    return declared.guests().guests().stream()
+            .anyMatch(
+                guest -> guest.files().include(name.id()) || ImageUses.names(guest, name.id()))
         || (name.owner() == 0 && !name.isBackup() && isDeclaredImage(name));
   }
 
@@ -49,20 +49,5 @@ record VolumeRequests(PipelineContext context, DeclaredResources declared) {
             .all().stream().filter(one -> one.volume().equals(name.id())).findFirst().orElse(null);
     return declared.of(ResourceKinds.IMAGES).images().stream()
         .anyMatch(image -> ImageVersions.includes(image, name.file(), known));
-  }
-
-  private static boolean names(DesiredGuest guest, String volume) {
-    String origin =
-        switch (guest.origin()) {
-          case Origin.ContainerTemplate(String template) -> template;
-          case Origin.DiskImage(String image) -> image;
-          case Origin.Iso(String image) -> image;
-          case Origin.Clone _, Origin.Named _, Origin.Image _, Origin.Existing _, Origin.Blank _ ->
-              "";
-        };
-    return origin.equals(volume)
-        || guest.files().include(volume)
-        || Setting.values(guest.settings()).values().stream()
-            .anyMatch(value -> List.of(value.split("[,=]")).contains(volume));
   }
 }

@@ -12,6 +12,7 @@ import pivm.engine.answers.CatchUp;
 import pivm.engine.answers.DriftAuthors;
 import pivm.engine.answers.HealthNotices;
 import pivm.engine.answers.InsideWatch;
+import pivm.engine.answers.LeftoverQuery;
 import pivm.engine.answers.PromiseReport;
 import pivm.engine.answers.Query;
 import pivm.engine.answers.kind.Differences;
@@ -82,6 +83,7 @@ record DriftCheck(
     new CatchUp(CatchUp.Occasion.AGENT, planned.inventory()).answer(manager, viewer);
     new InsideWatch.Round(planned.inventory()).answer(manager, viewer);
     HealthNotices.send(manager, planned.inventory(), ClusterName.notices(settings), "");
+    new LeftoverQuery(planned.inventory().guests().size()).answer(manager, viewer);
     PromiseReport promises = PromiseReport.read(manager, planned.inventory());
     SortedSet<Field> differ = DriftLog.fields(planned.plan());
     var since =

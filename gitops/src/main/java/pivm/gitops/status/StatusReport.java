@@ -23,6 +23,7 @@ import pivm.engine.orders.InterruptedPlans;
 import pivm.engine.orders.ScheduledPlans;
 import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.plan.ClusterSession;
+import pivm.engine.plan.LastLeftovers;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.plan.stored.PlanRecords;
 import pivm.engine.procedures.maintenance.OutOfService;
@@ -30,6 +31,7 @@ import pivm.engine.procedures.rehearsal.LeftoverCopies;
 import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
 import pivm.engine.report.DateText;
+import pivm.engine.report.LeftoverReport;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.NodeOutages;
 import pivm.engine.run.workers.image.LastSourceCheck;
@@ -41,6 +43,7 @@ import pivm.gitops.agent.SyncStatus;
  *
  * @param git null if the cluster follows no repository
  * @param offlineSince when each offline node was first seen so
+ * @param leftovers from the last search; null if there was none, or the viewer sees only a part
  */
 public record StatusReport(
     ComparedGuests guests,
@@ -48,6 +51,7 @@ public record StatusReport(
     @Nullable GitStanding git,
     Map<String, Instant> offlineSince,
     Work work,
+    @Nullable LeftoverReport leftovers,
     Visibility viewer) {
 
   /** What takes further calls, and so is only read if it is asked for. */
@@ -105,6 +109,7 @@ public record StatusReport(
             GitStanding.QUERY.read(store, viewer).orElse(null),
             offlineSince,
             viewer.seesEverything() ? work : Work.UNREAD,
+            viewer.seesEverything() ? new LastLeftovers(store).read() : null,
             viewer);
   }
 

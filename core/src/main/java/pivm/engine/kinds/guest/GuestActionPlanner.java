@@ -218,19 +218,29 @@ public sealed interface GuestActionPlanner {
     }
   }
 
+  /**
+   * @param ids names of snapshots, and volumes of safety backups
+   */
+  record DeleteCopies(List<String> ids) implements GuestActionPlanner {
+    @Override
+    public ChangeAction steps(ActionSteps plan) {
+      for (String id : ids) {
+        if (SafetyCopy.Form.of(id) == SafetyCopy.Form.SNAPSHOT) {
+          plan.deleteSnapshot(id);
+        } else {
+          plan.removeBackup(id);
+        }
+      }
+      return ChangeAction.CHANGE;
+    }
+  }
+
   /** Deletes the safety copies that were taken before a time. */
   record ExpireSnapshots(Instant before) implements GuestActionPlanner {
     @Override
     public ChangeAction steps(ActionSteps plan) {
-      for (SafetyCopy copy :
-          SafetyCopies.of(plan.guest, plan.inventory).expired(before).reversed()) {
-        if (copy.form() == SafetyCopy.Form.SNAPSHOT) {
-          plan.deleteSnapshot(copy.id());
-        } else {
-          plan.removeBackup(copy.id());
-        }
-      }
-      return ChangeAction.CHANGE;
+      List<SafetyCopy> expired = SafetyCopies.of(plan.guest, plan.inventory).expired(before);
+      return new DeleteCopies(expired.reversed().stream().map(SafetyCopy::id).toList()).steps(plan);
     }
 
     @Override

@@ -16,7 +16,7 @@ import pivm.engine.model.plan.VolumeText;
  * Finds the guests that use a stored file, according to either their current configuration or their
  * manifest entries.
  */
-record ImageUses(DesiredState desired, ImageObservation.@Nullable Uses seen) {
+public record ImageUses(DesiredState desired, ImageObservation.@Nullable Uses seen) {
 
   /** Guests whose current configuration contains the file. */
   List<String> guests(ImagePlace place, String volume) {
@@ -67,7 +67,8 @@ record ImageUses(DesiredState desired, ImageObservation.@Nullable Uses seen) {
     return origins;
   }
 
-  private static boolean names(DesiredGuest guest, String volume) {
+  /** True if an entry needs a volume, to create its guest or in one of its values. */
+  public static boolean names(DesiredGuest guest, String volume) {
     String origin = guest.origin().file();
     if (origin != null && (origin.equals(volume) || origin.startsWith(volume + "/"))) {
       return true;

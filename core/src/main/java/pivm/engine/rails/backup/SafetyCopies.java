@@ -2,6 +2,7 @@ package pivm.engine.rails.backup;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +14,8 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.Settings;
 import pivm.engine.rails.CopyPurpose;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SnapshotTree;
@@ -26,6 +29,16 @@ import pivm.engine.rails.restore.UsableBackups;
  * @param newestBackup the volume of the guest's newest usable backup of any kind; empty if none
  */
 public record SafetyCopies(List<SafetyCopy> all, String newestBackup) {
+
+  /** The age of an old copy, in a folder that doesn't let them expire. */
+  public static final int USUAL_DAYS = 30;
+
+  /** Returns the time before which copies count as old. */
+  public static Instant oldBefore(Settings settings, Instant now) {
+    Duration age = settings.duration(SettingKeys.EXPIRE_COPIES);
+    return now.minus(age.isPositive() ? age : Duration.ofDays(USUAL_DAYS))
+        .truncatedTo(ChronoUnit.SECONDS);
+  }
 
   public SafetyCopies {
     all =

@@ -7,10 +7,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.answers.BackupCoverage;
-import pivm.engine.answers.ClusterCopies;
 import pivm.engine.answers.HealthQuery;
 import pivm.engine.answers.InsideWatch;
 import pivm.engine.answers.InventoryQuery;
+import pivm.engine.answers.LeftoverQuery;
 import pivm.engine.answers.PromiseReport;
 import pivm.engine.answers.Query;
 import pivm.engine.answers.forecast.RebuildForecasts;
@@ -19,7 +19,6 @@ import pivm.engine.manifests.Workspace;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.outage.OutageForecast;
 import pivm.engine.observe.Observer;
@@ -28,6 +27,7 @@ import pivm.engine.observe.trouble.SmartReadings;
 import pivm.engine.observe.trouble.TroubleReader;
 import pivm.engine.plan.ClusterSession;
 import pivm.engine.rails.rebuild.RebuildForecast;
+import pivm.engine.report.LeftoverReport;
 
 /**
  * The whole check of a cluster. The predictions are null unless they were asked for.
@@ -41,7 +41,7 @@ public record HealthReport(
     BackupStatus backups,
     @Nullable OutageForecast outages,
     @Nullable RebuildForecast rebuild,
-    @Nullable ClusterCopies snapshots,
+    @Nullable LeftoverReport leftovers,
     SortedMap<String, SmartReadings.Disks> disks,
     List<UnreadPart> skippedServers) {
 
@@ -72,20 +72,16 @@ public record HealthReport(
       Instant now = cluster.time().now();
       PromiseReport promises = PromiseReport.read(manifests, cluster.connection(), seen, now);
       BackupStatus backups = new BackupCoverage(seen, false).read(cluster);
-      ClusterCopies snapshots = null;
+      LeftoverReport leftovers = null;
       RebuildForecast rebuild = null;
       if (predicts) {
-        snapshots =
-            ClusterCopies.snapshots(
-                observer,
-                configured,
-                configured.guests().values().stream()
-                    .filter(one -> one.config() != null)
-                    .map(ObservedGuest::vmid)
-                    .toList());
         try (ClusterSession declaring = cluster.with(manifests)) {
           rebuild =
               new RebuildForecasts(declaring, RebuildForecasts.Depth.QUICK).ifReadable(configured);
+          if (viewer.seesEverything()) {
+            leftovers =
+                new LeftoverQuery(seen.guests().size()).answer(declaring, viewer).orElse(null);
+          }
         }
       }
       var store = cluster.context().store();
@@ -98,7 +94,7 @@ public record HealthReport(
           backups,
           outages,
           rebuild,
-          snapshots,
+          leftovers,
           disks,
           new BackupServers(store, seen, now).unreadByChoice());
     }

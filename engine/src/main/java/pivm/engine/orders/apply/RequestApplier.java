@@ -30,6 +30,7 @@ import pivm.engine.orders.assistant.AssistantGate;
 import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.plan.ClusterParts;
 import pivm.engine.plan.FolderBase;
+import pivm.engine.plan.LastLeftovers;
 import pivm.engine.plan.PlanApprovals;
 import pivm.engine.plan.RequestPlanner;
 import pivm.engine.plan.books.AnswerStore;
@@ -245,6 +246,8 @@ public record RequestApplier(
     List<Duty.Check> failed =
         rollback().after((back, line) -> run(turn, back, unanswered(), line), turn.hasRootLogin());
     base.applied(plan, ran.result(), failed);
+    new LastLeftovers(parts.context().store())
+        .after(plan.planned().plan().steps(), ran.result().done());
     SortedSet<Integer> off = recorder.leftOff(ran.begun());
     client.leftOff(off, ran.result());
     PlanningResult left = left(plan, answers);

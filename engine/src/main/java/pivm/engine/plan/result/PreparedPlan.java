@@ -26,6 +26,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.review.Rails;
+import pivm.engine.report.LeftoverReport;
 import pivm.engine.report.TextTable;
 import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
@@ -41,6 +42,7 @@ import pivm.engine.run.progress.RunResult;
  * @param objectEdits the entries of storages, pools and the like after the run
  * @param renewal updates the plan once its run has acquired the cluster's lock
  * @param texts how an undo gives entries their earlier text; null if it doesn't
+ * @param leftovers what a clean-up has found; null for other requests
  */
 public record PreparedPlan(
     Request request,
@@ -52,7 +54,8 @@ public record PreparedPlan(
     List<EntryEdit> edits,
     List<ManifestChange> objectEdits,
     PlanRenewal renewal,
-    @Nullable TextUndo texts) {
+    @Nullable TextUndo texts,
+    @Nullable LeftoverReport leftovers) {
   public PreparedPlan {
     settled = List.copyOf(settled);
     remains = List.copyOf(remains);
@@ -71,7 +74,7 @@ public record PreparedPlan(
       PlanRenewal renewal) {
     this(
         request, planned, settled, leftOut, packages, List.of(), List.of(), List.of(), renewal,
-        null);
+        null, null);
   }
 
   public static PreparedPlan of(Request request, PlanningResult planned) {
@@ -87,7 +90,17 @@ public record PreparedPlan(
     List<String> all = new ArrayList<>(more);
     all.addAll(settled);
     return new PreparedPlan(
-        request, planned, all, leftOut, packages, remains, edits, objectEdits, renewal, texts);
+        request,
+        planned,
+        all,
+        leftOut,
+        packages,
+        remains,
+        edits,
+        objectEdits,
+        renewal,
+        texts,
+        leftovers);
   }
 
   /**
@@ -108,7 +121,8 @@ public record PreparedPlan(
         editsWithout(steps).stream().filter(edit -> !gone.contains(edit.vmid())).toList(),
         objectEditsWithout(steps),
         renewal,
-        texts);
+        texts,
+        leftovers);
   }
 
   /** Adds a reason why an object isn't changed. */
@@ -244,7 +258,32 @@ public record PreparedPlan(
   /** Replaces the judged plan. */
   public PreparedPlan with(PlanningResult reviewed) {
     return new PreparedPlan(
-        request, reviewed, settled, leftOut, packages, remains, edits, objectEdits, renewal, texts);
+        request,
+        reviewed,
+        settled,
+        leftOut,
+        packages,
+        remains,
+        edits,
+        objectEdits,
+        renewal,
+        texts,
+        leftovers);
+  }
+
+  public PreparedPlan with(LeftoverReport found) {
+    return new PreparedPlan(
+        request,
+        planned,
+        settled,
+        leftOut,
+        packages,
+        remains,
+        edits,
+        objectEdits,
+        renewal,
+        texts,
+        found);
   }
 
   public PreparedPlan with(TextUndo earlier) {
@@ -258,7 +297,8 @@ public record PreparedPlan(
         edits,
         objectEdits,
         renewal,
-        earlier);
+        earlier,
+        leftovers);
   }
 
   /** True for an undo that has changes to revert, but can't revert any of them in the cluster. */

@@ -190,28 +190,27 @@ record VolumeCheck(VolumeSurvey survey, Found found) {
   }
 
   private @Nullable String busy() {
-    if (!survey.withoutTasks().isEmpty()) {
-      return "PIVM can't see the running tasks of "
-          + SpelledNumbers.list(survey.withoutTasks())
-          + ", which may use it";
-    }
-    String task = survey.task(this::mayUse);
-    return task == null ? null : task + " may be using it; try again when that task has ended";
+    return survey.busy(this::mayUse);
   }
 
-  /** A backup job's task has no VMID. Consoles are tasks too, but they don't touch volumes. */
   private boolean mayUse(Upid task) {
     String type = task.type();
-    String id = task.id();
-    boolean ofOwner = id.equals(Integer.toString(owner()));
     if (READERS.contains(type)) {
       return true;
     }
     if (isImage()) {
       return type.equals("download") || type.equals("ociregistrypull");
     }
-    return type.equals("vzdump")
-        ? ofOwner || id.isEmpty()
-        : isDisk() && ofOwner && !type.matches(".*(proxy|shell)");
+    return (isDisk() || type.equals("vzdump")) && worksOn(task, owner());
+  }
+
+  /**
+   * A backup job's task has no VMID, and a disk's reassignment has two. Consoles are tasks too, but
+   * they don't touch volumes.
+   */
+  static boolean worksOn(Upid task, int vmid) {
+    return (task.type().equals("vzdump") && task.id().isEmpty())
+        || (task.id().matches("(.*>)?" + vmid + "(-[a-z].*)?")
+            && !task.type().matches(".*(proxy|shell)"));
   }
 }

@@ -10,10 +10,12 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StoragePlace;
@@ -21,6 +23,7 @@ import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.FileRole;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.Observer;
+import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TaskQuery;
@@ -54,21 +57,39 @@ public final class VolumeSurvey {
    * orphaned.
    */
   public VolumeSurvey(Proxmox proxmox, Observer observer, List<VolumeName> names) {
+    this(
+        proxmox,
+        observer,
+        (storage, seen) -> names.stream().anyMatch(name -> concerns(name, storage, seen)),
+        new TreeSet<>(names.stream().map(VolumeName::owner).toList()),
+        !names.stream().allMatch(VolumeName::isBackup));
+  }
+
+  /** Reads all volumes of all storages. */
+  public static VolumeSurvey ofAll(Proxmox proxmox, Observer observer) {
+    return new VolumeSurvey(proxmox, observer, (_, _) -> true, new TreeSet<>(), true);
+  }
+
+  private VolumeSurvey(
+      Proxmox proxmox,
+      Observer observer,
+      BiPredicate<Storage, Inventory> wanted,
+      SortedSet<Integer> owners,
+      boolean withUses) {
     this.proxmox = proxmox;
     Inventory first = observer.outline();
     var places = new TreeMap<String, SortedSet<String>>();
     for (StoragePlace place : StoragePlace.of(first)) {
-      if (names.stream().anyMatch(name -> concerns(name, place.storage(), first))) {
+      if (wanted.test(place.storage(), first)) {
         places.computeIfAbsent(place.node(), _ -> new TreeSet<>()).add(place.storage().id());
       }
     }
-    var owners = new TreeSet<>(names.stream().map(VolumeName::owner).toList());
     PlanningNeeds lists =
         PlanningNeeds.listed(places).ofGuests(owners.contains(0) ? new TreeSet<>() : owners);
     Inventory listed = observer.details(first, lists);
     this.listAgain = () -> observer.details(first, lists);
     first.onlineNodes().forEach(node -> readTasks(node, first));
-    if (names.stream().allMatch(VolumeName::isBackup)) {
+    if (!withUses) {
       this.inventory = listed;
     } else {
       Inventory again = observer.outline();
@@ -100,7 +121,7 @@ public final class VolumeSurvey {
     }
   }
 
-  Inventory inventory() {
+  public Inventory inventory() {
     return inventory;
   }
 
@@ -109,12 +130,18 @@ public final class VolumeSurvey {
     return withoutTasks;
   }
 
-  /** Describes a running task that matches; null if there is none. */
-  @Nullable String task(Predicate<Upid> which) {
+  /** Says which running task may use something; null if none does. */
+  @Nullable String busy(Predicate<Upid> which) {
+    if (!withoutTasks.isEmpty()) {
+      return "PIVM can't see the running tasks of "
+          + SpelledNumbers.list(withoutTasks)
+          + ", which may use it";
+    }
     for (var ofNode : tasks.entrySet()) {
       for (Upid task : ofNode.getValue()) {
         if (which.test(task)) {
-          return "the task " + task.type() + " on " + ofNode.getKey();
+          return "the task %s on %s may be using it; try again when that task has ended"
+              .formatted(task.type(), ofNode.getKey());
         }
       }
     }
@@ -194,6 +221,34 @@ public final class VolumeSurvey {
         .filter(node ->
             storage.onNode(node) && isAt(name, storage, node) && storage.listedOn(node) == null)
         .toList();
+  }
+
+  /** Describes what is missing from the listings of some storages. */
+  List<String> gaps(Predicate<Storage> which) {
+    List<String> gaps = new ArrayList<>();
+    inventory.nodes().keySet().stream()
+        .filter(node -> !inventory.online(node))
+        .forEach(node -> gaps.add(node + " and its guests, since it is offline"));
+    for (Storage storage : inventory.storages().values().stream().filter(which).toList()) {
+      List<String> nodes =
+          unlisted(new VolumeName(storage.id() + ":", "")).stream()
+              .filter(inventory::online)
+              .toList();
+      if (!nodes.isEmpty()) {
+        gaps.add(storage.id() + ", which can't be listed on " + SpelledNumbers.list(nodes));
+      }
+    }
+    AccessRights rights = inventory.rights();
+    if (!rights.has("/vms", "VM.Audit")) {
+      gaps.add("the guests that this login can't see; it needs VM.Audit on /vms");
+    }
+    // Proxmox omits other volumes silently (pve-storage, Storage.pm check_volume_access).
+    if (!rights.has("/storage", "Datastore.Allocate")
+        && !(rights.has("/storage", "Datastore.Audit") && rights.has("/vms", "VM.Config.Disk"))) {
+      gaps.add(
+          "the disks that this login can't list; it needs Datastore.Audit on /storage and VM.Config.Disk on /vms");
+    }
+    return gaps;
   }
 
   /** Says which backup needs one of PIVM's snippets; null for none, and for other volumes. */

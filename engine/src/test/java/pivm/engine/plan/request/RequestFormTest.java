@@ -12,6 +12,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
+import pivm.engine.model.inventory.Leftover;
 import pivm.engine.model.manifest.GuestSetup;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
@@ -72,6 +73,7 @@ class RequestFormTest {
           new Request.Restore(
               210, new RestoreOptions(null, null, Instant.EPOCH, "900", "pve-2", true)),
           new Request.BackUp(GUESTS, "nas", null),
+          new Request.Clean(GUESTS, "nas", List.of(Leftover.Group.DISKS), Instant.EPOCH),
           new Request.Maintenance(
               "pve-2",
               false,

@@ -41,6 +41,7 @@ import pivm.proxmox.config.GuestConfig;
  * @param byAssistant true if the copy's name and tags must show that an assistant created it
  */
 public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean byAssistant) {
+  private static final String INFIX = "-copy-";
 
   public Plan plan(
       DesiredState desired, Inventory inventory, RestorePlanner.BackupConfigReader reader) {
@@ -148,13 +149,24 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
         backup);
   }
 
+  /** True for a guest with the name and the disconnected cards that a copy gets. */
+  public static boolean isAsRestored(ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    return config != null
+        && guest.name().endsWith(INFIX + guest.vmid())
+        && config.nextValues().entrySet().stream()
+            .filter(one -> GuestCopy.isCard(one.getKey()))
+            .map(one -> GuestCopy.card(guest.type(), one.getKey(), one.getValue()))
+            .allMatch(card -> "1".equals(card.get("link_down")));
+  }
+
   private String name(GuestConfig saved) {
     String old = Objects.requireNonNullElse(saved.name(), "guest").replaceFirst("\\..*", "");
     String given = choices.newName();
     if (byAssistant) {
       return AutoName.closest(given == null ? old : given, copy);
     }
-    return given != null ? given : old + "-copy-" + copy;
+    return given != null ? given : old + INFIX + copy;
   }
 
   private List<String> notes(

@@ -1,0 +1,76 @@
+package pivm.cli.guests;
+
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import pivm.cli.plan.ApplyFlow;
+import pivm.cli.terminal.Command;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOptions;
+import pivm.engine.ExitCode;
+import pivm.engine.model.inventory.Leftover;
+import pivm.engine.orders.Manager;
+import pivm.engine.rails.backup.SafetyCopies;
+import pivm.engine.request.Request;
+
+/** {@code pivm clean}: deletes leftovers. */
+final class CleanCommand implements Command {
+  private static final String GROUPS = "disks, snapshots, copies or images";
+
+  @Override
+  public void declare(CommandOptions options) {
+    options
+        .values(
+            "--guest",
+            "GUEST",
+            "only this guest, tag:NAME or pool:NAME; it may be a VMID that is gone")
+        .value("--storage", "STORAGE", "only this storage")
+        .values("--only", "KIND", GROUPS)
+        .value(
+            "--before",
+            "TIME",
+            "snapshots, restored guests and images count from this age or day (default: rails.expireSafetyCopies, or "
+                + SafetyCopies.USUAL_DAYS
+                + "d)");
+    ApplyFlow.declare(options).manifest();
+  }
+
+  @Override
+  public ExitCode run(CommandCall call) throws InterruptedException {
+    var before =
+        call.parsed().has("--before")
+            ? call.parsed()
+                .moment("--before", "", call.output().dates())
+                .truncatedTo(ChronoUnit.SECONDS)
+            : null;
+    List<Leftover.Group> only = words(call, "--only").map(word -> group(call, word)).toList();
+    try (Manager manager = call.followed().acting()) {
+      var guests = new TreeSet<Integer>();
+      for (String word : words(call, "--guest").toList()) {
+        guests.addAll(
+            word.matches("[1-9]\\d{2,8}")
+                ? List.of(Integer.valueOf(word))
+                : manager.guests(List.of(word)));
+      }
+      var request = new Request.Clean(guests, call.parsed().given("--storage"), only, before);
+      return new ApplyFlow(call, manager, request).apply();
+    }
+  }
+
+  private static Stream<String> words(CommandCall call, String option) {
+    return call.parsed().texts(option).stream()
+        .flatMap(text -> Stream.of(text.split(",", -1)))
+        .map(String::strip);
+  }
+
+  private static Leftover.Group group(CommandCall call, String word) {
+    String plural =
+        word.toLowerCase(Locale.ROOT).replace("copy", "copies").replaceFirst("s?$", "s");
+    return Stream.of(Leftover.Group.values())
+        .filter(one -> one.word().equals(plural))
+        .findFirst()
+        .orElseThrow(() -> call.parsed().usage("--only takes " + GROUPS + ", not " + word));
+  }
+}
