@@ -73,6 +73,7 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
     BACKUPS,
     REACH,
     WHO_CAN,
+    VERSIONS,
     HARDWARE,
     IMAGE,
     NETWORK,
@@ -95,6 +96,7 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
                   : new BackupsText(context, reader).each(context.manager().guest(id));
       case REACH -> recorded(new QuestionTools(context, reader).reach(id), data);
       case WHO_CAN -> recorded(new QuestionTools(context, reader).whoCan(id), data);
+      case VERSIONS -> recorded(new VersionsText(context, reader).lines(id), data);
       case HARDWARE -> recorded(new HardwareText(context).devices(id, reader.rights()), data);
       case IMAGE -> images(id, data);
       case NETWORK -> networks(id, data);

@@ -187,6 +187,7 @@ final class PlanStatus {
     return storedPlan.progress().runs().size() == 1
         && !storedPlan.order().is(Action.SNAPSHOT)
         && !storedPlan.order().is(Action.EXEC)
+        && !storedPlan.order().is(Action.RESTORE_PATH)
         && !storedPlan.order().isOnlyScripts()
         && context.manager().ask(RunQueries.one(storedPlan.run())).map(this::canUndo).orElse(false);
   }

@@ -32,6 +32,8 @@ import pivm.engine.orders.PlanRuns;
 import pivm.engine.orders.assistant.AssistantPolicy;
 import pivm.engine.orders.edit.OpenSecret;
 import pivm.engine.orders.edit.SecretEdits;
+import pivm.engine.orders.inside.PathReturn;
+import pivm.engine.orders.inside.PathSearch;
 import pivm.engine.orders.records.StoredPlans;
 import pivm.engine.plan.ManagerCaller;
 import pivm.engine.plan.stored.Edit;
@@ -327,6 +329,17 @@ final class PlanTools {
     }
     if (task.action() == Action.ROLL_BACK) {
       return withTarget(task);
+    }
+    String source = task.values().get(Parameter.SOURCE);
+    if (source != null && !detail.isEmpty() && task.targets().size() == 1) {
+      // Even whether a path exists is only for a user who may read it.
+      var search =
+          new PathSearch(
+              context.manager().guest(task.targets().getFirst()), detail, source, null, _ -> {});
+      var viewer = new Visibility(callerRights.user().rights());
+      return task.with(
+          Parameter.SOURCE,
+          context.manager().ask(new PathReturn(search, true), viewer).source().name());
     }
     if (task.values().containsKey(Parameter.BACKUP) && !detail.contains(":backup/")) {
       try {

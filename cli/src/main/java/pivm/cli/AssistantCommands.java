@@ -36,6 +36,7 @@ final class AssistantCommands {
           "reach",
           "metrics",
           "preflight",
+          "guest versions",
           "approvals",
           "network plan",
           "gitops status",

@@ -1,5 +1,7 @@
 package pivm.proxmox;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -52,6 +54,16 @@ public interface Proxmox extends AutoCloseable {
    */
   default Response upload(ApiCall call, FileUpload file) {
     throw new UnsupportedOperationException("this connection can't upload files");
+  }
+
+  /**
+   * Sends a call whose answer is a file, and passes that on as it arrives.
+   *
+   * @throws IOException if the transfer breaks off, or the stream fails
+   * @throws UnsupportedOperationException if this connection can't download files
+   */
+  default void download(ApiCall call, OutputStream to) throws IOException {
+    throw new UnsupportedOperationException("this connection can't download files");
   }
 
   /** Returns the version of the node that answers, which shows that the connection works. */

@@ -130,18 +130,24 @@ public final class GuestCopyCommand implements Command {
                 FileDelivery.Compared::difference,
                 LinkedHashMap::new,
                 Collectors.mapping(compared -> name(compared.guest()), Collectors.joining(", "))))
-        .forEach((difference, names) -> {
-          if (!call.quiet()) {
-            call.shell().err().println(names + ": " + PrintableText.line(difference.summary()));
-            difference.lines().forEach(line -> call.shell().err().println("  " + line));
-          }
-        });
+        .forEach((difference, names) -> show(call, names, difference));
     Request.Act request = prepared.request();
     if (request != null) {
       return new CommandFlow(call, manager, request.in(RunOptionFlags.of(call)))
           .attached(one)
           .run();
     }
+    return withoutRun(call);
+  }
+
+  static void show(CommandCall call, String subject, FileDelivery.Difference difference) {
+    if (!call.quiet()) {
+      call.shell().err().println(PrintableText.line(subject + ": " + difference.summary()));
+      difference.lines().forEach(line -> call.shell().err().println("  " + line));
+    }
+  }
+
+  static ExitCode withoutRun(CommandCall call) {
     if (call.output().json()) {
       call.output()
           .json(

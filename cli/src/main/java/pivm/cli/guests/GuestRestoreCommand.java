@@ -26,7 +26,7 @@ public final class GuestRestoreCommand implements Command {
         .value(
             "--from",
             "DATE",
-            "use the latest backup made on or before this date: 2026-12-24, yesterday, 3d")
+            "use the latest backup made on or before this date: 2026-12-24, yesterday, 3d. With --path, also a snapshot's or backup's name, or the word snapshot or backup")
         .value(
             "--as",
             "NEW",
@@ -34,7 +34,7 @@ public final class GuestRestoreCommand implements Command {
         .value(
             "--to",
             "NODE",
-            "the node to restore it on (default: its own, or the one that can read --backup)")
+            "the node to restore it on (default: its own, or the one that can read --backup). With --path: a free name or a folder here")
         .flag("--live", "start a VM while it is being restored; requires a Proxmox Backup Server")
         .flag("--start", "start it afterwards")
         .value(
@@ -44,11 +44,16 @@ public final class GuestRestoreCommand implements Command {
         .flag(
             "--" + RestoreOptions.SKIP_FILES,
             "restore a container without the files that can't be unpacked, such as device nodes");
+    PathRestoreFlow.declare(options);
     ApplyFlow.declare(options, CommandOptions.CONFIRM, "--without-backup").manifest();
   }
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
+    if (call.parsed().has(PathRestoreFlow.PATH)) {
+      return new PathRestoreFlow(call).run();
+    }
+    PathRestoreFlow.checkWithoutPath(call.parsed());
     RestoreOptions options = options(call);
     try (Manager manager = call.followed().acting()) {
       Request.Restore restore =

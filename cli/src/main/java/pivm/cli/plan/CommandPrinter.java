@@ -9,6 +9,7 @@ import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.PipedOutput;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.plan.result.ApplyOutcome;
@@ -48,7 +49,8 @@ final class CommandPrinter {
   /** True if the command is PIVM's own, whose exit code only says whether it has worked. */
   static boolean writesFile(Request request) {
     var action = request.commanding();
-    return action != null && action.command().file() != null;
+    return action != null
+        && (action.command().file() != null || action instanceof GuestActionPlanner.RestorePath);
   }
 
   /** Adds what the command's own output doesn't tell, and returns the exit code. */

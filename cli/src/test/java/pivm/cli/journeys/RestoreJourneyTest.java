@@ -27,6 +27,27 @@ class RestoreJourneyTest extends Journey {
   }
 
   @Test
+  void aFolderComesBackFromASnapshotAndFromAnArchive() throws Exception {
+    Guest wiki = container("journey-wiki");
+    wiki.run(
+        """
+        mkdir /srv/app && cd /srv/app
+        head -c 1M /dev/urandom >'ä b' && chown 33:34 'ä b' && chmod 640 'ä b'
+        ln /etc/issue.net hard && ln -s /etc/shadow soft\
+        """);
+    String look = "cd /srv/app && stat -c '%N %u:%g %a %Y' * && sha256sum 'ä b' hard";
+    String before = wiki.run(look);
+    type("pivm snapshot journey-wiki good");
+    type("pivm guest backup journey-wiki");
+
+    for (String source : new String[] {"good", "backup"}) {
+      wiki.run("rm -r /srv/app");
+      type("pivm guest restore journey-wiki --path /srv/app --in-place --from " + source);
+      assertThat(wiki.run(look)).isEqualTo(before);
+    }
+  }
+
+  @Test
   void aVmWithAnUnreadableBlockComesBack() throws Exception {
     Guest db = vm("journey-db", "scsi1=journey-folder:1,format=qcow2");
     String data = backUpAndOverwrite(db);

@@ -26,7 +26,7 @@ class TablesTest {
    * their own tests kill and repeat them.
    */
   private static final List<String> LEFT_OUT =
-      List.of("Rebuild", "ShutDownCluster", "StartCluster", "EXEC", "RESTART_UNIT");
+      List.of("Rebuild", "ShutDownCluster", "StartCluster", "EXEC", "RESTART_UNIT", "RESTORE_PATH");
 
   @Test
   void everyActionRequestAndKindTakesPart() {

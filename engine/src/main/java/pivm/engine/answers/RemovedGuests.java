@@ -43,6 +43,12 @@ public record RemovedGuests(ClusterSession manager) {
     return (cluster, _) -> new RemovedGuests(cluster).restore(word, options);
   }
 
+  /** Returns the VMID of a guest, or the one that it had. */
+  public static Query.Brief<Integer> vmid(String word) {
+    var anyVmid = new RestoreOptions(null, null, null, null, null, null).asCopy();
+    return (cluster, _) -> new RemovedGuests(cluster).restore(word, anyVmid).vmid();
+  }
+
   private Request.Restore restore(String word, RestoreOptions options) {
     try {
       return new Request.Restore(manager.guest(word), options);

@@ -1,6 +1,7 @@
 package pivm.engine.connect;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -178,6 +179,11 @@ public final class ConfiguredEndpoints {
     @Override
     public Response answer(ApiCall site) {
       return proxmox.answer(site);
+    }
+
+    @Override
+    public void download(ApiCall call, OutputStream to) throws IOException {
+      proxmox.download(call, to);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package pivm.engine.connect;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -39,6 +41,12 @@ public final class CountedProxmox implements Proxmox {
   public Response answer(ApiCall call, Consumer<String> lines) {
     callCount.increment();
     return proxmox.answer(call, lines);
+  }
+
+  @Override
+  public void download(ApiCall call, OutputStream to) throws IOException {
+    callCount.increment();
+    proxmox.download(call, to);
   }
 
   @Override

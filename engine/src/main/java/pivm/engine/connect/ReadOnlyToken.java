@@ -1,5 +1,7 @@
 package pivm.engine.connect;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -92,6 +94,11 @@ final class ReadOnlyToken implements Proxmox {
   @Override
   public Response answer(ApiCall call, Consumer<String> lines) {
     return call.method() == ApiCall.Method.GET ? answer(call) : changing().answer(call, lines);
+  }
+
+  @Override
+  public void download(ApiCall call, OutputStream to) throws IOException {
+    changing().download(call, to);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package pivm.engine.connect;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,6 +101,11 @@ final class TimerConnection implements Proxmox {
     } catch (IOException | JsonText.Malformed none) {
       return null;
     }
+  }
+
+  @Override
+  public void download(ApiCall call, OutputStream to) throws IOException {
+    api().download(call, to);
   }
 
   @Override

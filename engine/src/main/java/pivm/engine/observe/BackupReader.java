@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -151,16 +152,29 @@ public final class BackupReader {
    * @param unread is filled by several threads
    */
   public List<Storage.Volume> volumes(int vmid, Inventory seen, List<UnreadPart> unread) {
-    noteOffline(seen, unread);
-    return ParallelReads.mapSlow(
-            places(seen),
-            place ->
-                Objects.requireNonNullElse(list(place, vmid, unread), List.<Storage.Volume>of()))
-        .stream()
+    return byPlace(vmid, seen, unread).values().stream()
         .flatMap(List::stream)
-        .filter(one -> Objects.equals(one.owner(), vmid))
         .sorted(Comparator.comparingLong(Storage.Volume::created).reversed())
         .toList();
+  }
+
+  /** Does the same, by the places where they are. */
+  public Map<StoragePlace, List<Storage.Volume>> byPlace(
+      int vmid, Inventory seen, List<UnreadPart> unread) {
+    noteOffline(seen, unread);
+    List<StoragePlace> places = places(seen);
+    List<List<Storage.Volume>> listed =
+        ParallelReads.mapSlow(
+            places,
+            place ->
+                Objects.requireNonNullElse(list(place, vmid, unread), List.<Storage.Volume>of()));
+    var found = new LinkedHashMap<StoragePlace, List<Storage.Volume>>();
+    for (int i = 0; i < places.size(); i++) {
+      found.put(
+          places.get(i),
+          listed.get(i).stream().filter(one -> Objects.equals(one.owner(), vmid)).toList());
+    }
+    return found;
   }
 
   private @Nullable List<JobContent> jobs(List<UnreadPart> unread) {

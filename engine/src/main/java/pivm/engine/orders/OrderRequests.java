@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
@@ -18,10 +19,13 @@ import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.plan.RunOptions;
+import pivm.engine.orders.inside.PathReturn;
+import pivm.engine.orders.inside.PathSearch;
 import pivm.engine.plan.ActionRequests;
 import pivm.engine.plan.ActionRequests.Details;
 import pivm.engine.plan.ClusterSession;
@@ -135,6 +139,8 @@ public final class OrderRequests {
                   NetworkOptions.unattended(manager.workspace().settings()),
                   StayingGuests.NONE));
       return switch (request) {
+        case Request.Act(var vmids, GuestActionPlanner.RestorePath path, _) ->
+            compared(vmids.first(), path, manager);
         case Request.Maintenance node -> node.withStopped();
         case Request.Restore(int vmid, var options) when action == Action.RESTORE ->
             new Request.Restore(vmid, options.startingAgain());
@@ -142,6 +148,24 @@ public final class OrderRequests {
       };
     } catch (IllegalArgumentException wrong) {
       throw Order.refused(action.task() + ": " + wrong.getMessage() + ".");
+    }
+  }
+
+  private static Request compared(
+      int vmid, GuestActionPlanner.RestorePath asked, ClusterSession manager) {
+    var search = new PathSearch(vmid, asked.path(), asked.source(), null, _ -> {});
+    try {
+      Request request =
+          new PathReturn(search, true)
+              .answer(manager, new Visibility(AccessRights.all()))
+              .request();
+      if (request == null) {
+        throw Order.refused("The guest has all of that already.");
+      }
+      return request;
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw Order.refused("The comparison was interrupted.");
     }
   }
 

@@ -128,6 +128,11 @@ public final class ActionRequests {
       case TRY -> new Request.TryOut(guests, false);
       case RESTORE -> new Request.Restore(guests.first(), restore(details));
       case RESTORE_COPY -> new Request.Restore(guests.first(), restore(details).asCopy());
+      case RESTORE_PATH ->
+          new Request.Act(
+              guests,
+              new GuestActionPlanner.RestorePath(
+                  details.value(Parameter.PATH), details.value(Parameter.SOURCE), true, null));
       case FETCH_IMAGES -> Request.Reconcile.of(ResourceKinds.IMAGES);
       case APPLY_NETWORK -> Request.Reconcile.of(ResourceKinds.NETWORK);
       case REVERT_NETWORK ->

@@ -51,6 +51,7 @@ import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.observe.GuestRoles;
 import pivm.engine.observe.VmidPolicy;
+import pivm.engine.observe.files.Replacement;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.observe.preflight.ThisMachine;
 import pivm.engine.plan.books.ClusterBooks;
@@ -123,6 +124,7 @@ public final class ClusterParts {
   private final ClusterPower power;
   private final ClusterLock lock;
   private final CommandWorker commands;
+  private final PathRestores restores;
   private final boolean rebuilds;
   private final List<PlannedKind> kinds;
 
@@ -263,7 +265,9 @@ public final class ClusterParts {
             () -> healthChecks(connection.observer().outline().rights()),
             caller.actor(),
             null,
+            null,
             null);
+    this.restores = new PathRestores(connection, TimeSource.system());
     workers.put(CommandRun.KIND, commands);
     kinds.forEach(kind -> workers.put(kind.kind().object(), kind.worker()));
     BaseStore base = FolderBase.open(workspace, store);
@@ -411,8 +415,16 @@ public final class ClusterParts {
       return context(request);
     }
     var workers = new HashMap<>(context.services().workers().byKind());
-    workers.put(CommandRun.KIND, commands.of(command, client));
+    Replacement input =
+        request instanceof Request.Act(var vmids, GuestActionPlanner.RestorePath path, _)
+            ? restores.of(vmids.first(), path)
+            : null;
+    workers.put(CommandRun.KIND, commands.of(command, client, input));
     return context.withWorkers(new OperationWorkers(workers));
+  }
+
+  public PathRestores restores() {
+    return restores;
   }
 
   public ClusterPower power() {

@@ -440,6 +440,9 @@ public class ClusterSession implements AutoCloseable {
       if (parts != null && !forPower) {
         changes.record();
       }
+      if (parts != null) {
+        parts.restores().close();
+      }
       base.settle();
       beforeClosing();
     }

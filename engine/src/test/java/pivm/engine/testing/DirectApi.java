@@ -1,6 +1,7 @@
 package pivm.engine.testing;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.ref.WeakReference;
 import java.net.URI;
 import java.nio.file.Path;
@@ -73,6 +74,13 @@ public final class DirectApi implements Proxmox {
     }
     try (var https = new HttpsProxmox(settings)) {
       return https.answer(call);
+    }
+  }
+
+  @Override
+  public void download(ApiCall call, OutputStream to) throws IOException {
+    try (var https = new HttpsProxmox(settings)) {
+      https.download(call, to);
     }
   }
 

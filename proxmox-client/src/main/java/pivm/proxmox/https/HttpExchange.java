@@ -2,6 +2,7 @@ package pivm.proxmox.https;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
@@ -87,6 +88,26 @@ final class HttpExchange {
       return new Response(json);
     }
     throw refusal(endpoint.endpoint(), call, response, content);
+  }
+
+  /** Sends the request, and passes the answer's body on. The caller closes the connection. */
+  static void download(
+      Endpoint endpoint,
+      ConnectionPool.Connection connection,
+      ClassicHttpRequest request,
+      ApiCall call,
+      OutputStream to)
+      throws IOException, HttpException {
+    connection.http.sendRequestHeader(request);
+    send(connection, request);
+    ClassicHttpResponse response = connection.http.receiveResponseHeader();
+    connection.http.receiveResponseEntity(response);
+    HttpEntity entity = response.getEntity();
+    if (response.getCode() != 200 || entity == null) {
+      throw refusal(endpoint, call, response, content(entity, 1 << 20));
+    }
+    // Closing this stream would first read the rest of a file that is no longer wanted.
+    entity.getContent().transferTo(to);
   }
 
   /**

@@ -1,6 +1,7 @@
 package pivm.proxmox.https;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
@@ -234,6 +235,22 @@ public final class HttpsProxmox implements Proxmox {
       return node.open();
     } catch (IOException failed) {
       throw new CallFailure(failed, false);
+    }
+  }
+
+  @Override
+  public void download(ApiCall call, OutputStream to) throws IOException {
+    ConnectionPool node = route.first();
+    ClassicHttpRequest request = HttpExchange.request(node.endpoint(), call);
+    session.sign(request, call);
+    ConnectionPool.Connection connection = node.open();
+    try {
+      connection.until(null);
+      HttpExchange.download(node.endpoint(), connection, request, call, to);
+    } catch (HttpException broken) {
+      throw new IOException(broken.getMessage(), broken);
+    } finally {
+      connection.close();
     }
   }
 

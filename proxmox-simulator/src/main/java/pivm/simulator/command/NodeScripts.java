@@ -11,11 +11,13 @@ import pivm.simulator.json.JsonOut;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.ContainerSystem;
+import pivm.simulator.state.GuestFile;
 import pivm.simulator.state.NetworkRollbackTimer;
 import pivm.simulator.state.Node;
 import pivm.simulator.state.NodeFiles;
 import pivm.simulator.state.NodeNetwork;
 import pivm.simulator.state.Storage;
+import pivm.simulator.state.Tar;
 import pivm.simulator.state.UpgradeScript;
 import pivm.simulator.state.Volume;
 
@@ -68,10 +70,30 @@ final class NodeScripts {
         case "pivm-system-state" -> new HostState(cluster, node, terminal).run(verb);
         case "pivm-system-work", "pivm-system" -> new HostWork(cluster, node, terminal).run(verb);
         case "pivm-paths" -> new PathCommands(new NodeFiles(cluster, node)).look(verb, terminal);
+        case "pivm-past" -> past(cluster, node, verb.subList(1, verb.size()), terminal);
         case "pivm-snippet" -> snippet(cluster, node, verb, terminal);
         default -> unknown(terminal);
       };
     });
+  }
+
+  /** {@code snapshot VMID NAME} and {@code archive VOLUME}, with one path as input. */
+  private static int past(Cluster cluster, Node node, List<String> words, Terminal terminal) {
+    String path = text(terminal).replaceFirst("(?s)\0.*", "");
+    Map<String, GuestFile> files;
+    if (words.getFirst().equals("snapshot")) {
+      var guest = Objects.requireNonNull(cluster.findGuest(Integer.parseInt(words.get(1))));
+      files = guest.system().filesIn(words.get(2));
+    } else {
+      Volume archive = cluster.storages().find(node.name(), words.get(1));
+      if (archive == null || archive.isDamaged() || !words.getFirst().equals("archive")) {
+        terminal.err("the archive is damaged or cut off\n");
+        return 1;
+      }
+      files = archive.savedFiles();
+    }
+    terminal.out(Tar.of(files, path, "." + path));
+    return 0;
   }
 
   private static int unknown(Terminal terminal) {

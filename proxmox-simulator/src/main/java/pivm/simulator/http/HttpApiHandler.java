@@ -187,7 +187,10 @@ final class HttpApiHandler implements HttpRequestHandler {
     if (answer.status() == 401) {
       pause();
     }
-    if (extjs && answer.body() != null) {
+    if (answer.data() instanceof byte[] file) {
+      response.setEntity(new ByteArrayEntity(file, null));
+      response.setHeader("Content-Type", "application/octet-stream");
+    } else if (extjs && answer.body() != null) {
       json(response, 200, "OK", extjs(answer, answer.body()));
     } else if (answer.body() == null) {
       status(response, answer.status(), answer.reason());

@@ -67,7 +67,7 @@ record FileScript(GuestProcess process) {
     return Mirror.sha256(file.bytes());
   }
 
-  private boolean isFolder(String path) {
+  boolean isFolder(String path) {
     String plain = Programs.absolute(path);
     return FOLDERS.contains(plain)
         || files().keySet().stream().anyMatch(one -> one.startsWith(plain + "/"));

@@ -42,6 +42,7 @@ final class GuestScripts {
       case "pivm-grow" -> () -> grow(text);
       case "pivm-stop" -> () -> stop(Long.parseLong(words.getFirst()));
       case "pivm-file" -> () -> new FileScript(process).run(words);
+      case "pivm-tree" -> () -> new TreeScript(process).run(words);
       case "pivm-stage" -> () -> stage(words.getFirst());
       case "pivm-script" -> ShellScript.onInput(process, words);
       case "pivm-restart" ->

@@ -365,6 +365,10 @@ public final class ContainerSystem {
     savedApplications.put(snapshot, applications.copyFor(this));
   }
 
+  public Map<String, GuestFile> filesIn(String snapshot) {
+    return savedFiles.getOrDefault(snapshot, Map.of());
+  }
+
   /** Restores the state of a snapshot. */
   public void restore(String snapshot) {
     SortedMap<String, String> then = saved.get(snapshot);

@@ -176,6 +176,11 @@ public final class Volume {
     savedConfig = text;
   }
 
+  /** The guest's files in a backup. */
+  public Map<String, GuestFile> savedFiles() {
+    return savedSystem == null ? Map.of() : savedSystem.files();
+  }
+
   public void savedSystem(ContainerSystem system) {
     savedSystem = system.copy();
   }

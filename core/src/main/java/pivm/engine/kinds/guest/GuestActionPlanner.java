@@ -361,7 +361,8 @@ public sealed interface GuestActionPlanner {
               this instanceof RestartUnit,
               snapshot(),
               false,
-              null);
+              null,
+              this instanceof RestorePath restore ? restore.source() : null);
       plan.add("command", run, NONE);
       plan.fields.add(FieldChange.ofCommand(shown));
       return ChangeAction.CHANGE;
@@ -393,6 +394,35 @@ public sealed interface GuestActionPlanner {
   /** Any command. */
   record Exec(GuestCommand command, boolean snapshot, @Nullable Duration limit)
       implements Commanding {}
+
+  /**
+   * Writes a file or a folder back from a snapshot or a backup.
+   *
+   * @param source the snapshot's name or the backup's volume; before the comparison, anything that
+   *     selects one
+   * @param writing takes only the content that was compared; null before the comparison
+   */
+  record RestorePath(String path, String source, boolean snapshot, @Nullable GuestCommand writing)
+      implements Commanding {
+    @Override
+    public GuestCommand command() {
+      return writing != null
+          ? writing
+          : new GuestCommand(List.of("false"), null, null, "restore " + path);
+    }
+
+    @Override
+    public @Nullable Duration limit() {
+      return null;
+    }
+
+    @Override
+    public @Nullable String problem(ObservedGuest guest, Inventory inventory) {
+      return writing == null
+          ? "the path hasn't been compared with its source"
+          : Commanding.super.problem(guest, inventory);
+    }
+  }
 
   /** The one command for those who may not give their own. */
   record RestartUnit(String unit) implements Commanding {

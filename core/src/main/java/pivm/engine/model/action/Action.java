@@ -185,6 +185,12 @@ public enum Action {
           .page("Restore as a copy", "Restore a copy of NAME", "")
           .needs("VM.Backup")
           .is(ON_TEMPLATES, MAKES_COPY)),
+  /** Writes one file or folder back into the running guest. */
+  RESTORE_PATH(
+      on(Target.GUEST, Parameter.PATH, Parameter.SOURCE)
+          .task("restore_path")
+          .needs("VM.Backup")
+          .wayBack("To lose all changes since its snapshot: plan_task roll_back NAME")),
   REHEARSE(
       on(Target.GUESTS)
           .task("rehearse")

@@ -16,6 +16,9 @@ public enum Parameter {
   BACKUP("Backup", "to", "a backup or date, default latest", false),
   /** The moment that a date in {@link #BACKUP} or {@link #SNAPSHOT} meant when it was given. */
   BACKUP_TIME("", "", "", false),
+  PATH("Path", "path", "a file or folder", true),
+  /** A snapshot's name, or a backup's volume. */
+  SOURCE("From", "to", "a version's snapshot or backup", true),
   NEW_VMID("VMID", "as", "new VMID", false),
   DISK("Disk", "disk", "a disk: scsi0, rootfs", true),
   DISK_STORAGE("Storage", "to", "a storage", true),

@@ -21,6 +21,7 @@ import pivm.proxmox.GuestType;
  * @param watched true to find out what the command breaks
  * @param health the check that the guest's entry declares; null if there is none, or nothing is
  *     watched
+ * @param source the snapshot or the backup whose files are its input; null for none
  */
 @JournalName("run-command")
 public record CommandRun(
@@ -31,19 +32,21 @@ public record CommandRun(
     boolean restart,
     boolean snapshot,
     boolean watched,
-    @Nullable GuestHealth health)
+    @Nullable GuestHealth health,
+    @Nullable String source)
     implements Work {
   public static final ObjectKind KIND =
       new ObjectKind("commands", "command", "guest", ObjectKind.CreationVerb.CREATED, false);
 
   /** Returns a copy without the command's text, or a digest to test guesses with. */
   public CommandRun hidden() {
-    return new CommandRun(type, vmid, GuestCommand.HIDDEN, "", restart, snapshot, watched, health);
+    return new CommandRun(
+        type, vmid, GuestCommand.HIDDEN, "", restart, snapshot, watched, health, source);
   }
 
   /** Returns a copy that finds out what the command breaks. */
   public CommandRun watching(@Nullable GuestHealth check) {
-    return new CommandRun(type, vmid, command, digest, restart, snapshot, true, check);
+    return new CommandRun(type, vmid, command, digest, restart, snapshot, true, check, source);
   }
 
   @Override
@@ -74,6 +77,15 @@ public record CommandRun(
   public List<RequiredPrivileges> privileges(String node, boolean byCommit) {
     String path = "/vms/" + vmid;
     var always = RequiredPrivileges.on(path, "run commands in it", privilege(type));
+    if (source != null) {
+      String purpose = "read its files in snapshots and backups";
+      var reading = RequiredPrivileges.on(path, purpose, "VM.Backup");
+      String storage = "/storage/" + source.substring(0, Math.max(0, source.indexOf(':')));
+      return source.contains(":")
+          ? List.of(
+              always, reading, RequiredPrivileges.on(storage, purpose, "Datastore.AllocateSpace"))
+          : List.of(always, reading);
+    }
     if (!byCommit || type != GuestType.LXC) {
       return List.of(always);
     }

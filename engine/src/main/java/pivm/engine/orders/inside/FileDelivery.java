@@ -48,7 +48,7 @@ public record FileDelivery(
     SortedSet<Integer> vmids, Inventory seen, Path source, String path, boolean snapshot)
     implements Query<FileDelivery.Prepared> {
 
-  private static final int LARGEST_SHOWN = 256 << 10;
+  static final int LARGEST_SHOWN = 256 << 10;
   private static final int MOST_LINES = 200;
 
   /**
@@ -144,12 +144,7 @@ public record FileDelivery(
         return new Compared(
             guest, facts.checksum(), new Difference("has this content already", List.of()));
       }
-      List<String> lines = List.of();
-      if (own.text() != null && facts.size() <= LARGEST_SHOWN) {
-        var present = new ByteArrayOutputStream();
-        files.read(GuestLocation.of(guest), facts, present);
-        lines = lines(text(present.toByteArray()), own.text());
-      }
+      List<String> lines = own.text() == null ? List.of() : lines(files, guest, facts, own.text());
       String summary =
           lines.isEmpty()
               ? "differs: " + SpelledNumbers.size(facts.size()) + " → " + size
@@ -168,7 +163,15 @@ public record FileDelivery(
   }
 
   /** A carriage return stays in its line, so that changed line ends show. */
-  private static List<String> lines(@Nullable String before, String after) {
+  static List<String> lines(
+      InsideFile file, ObservedGuest guest, InsideFile.Facts facts, String after)
+      throws IOException, InterruptedException {
+    if (facts.size() > LARGEST_SHOWN) {
+      return List.of();
+    }
+    var present = new ByteArrayOutputStream();
+    file.read(GuestLocation.of(guest), facts, present);
+    String before = text(present.toByteArray());
     if (before == null) {
       return List.of();
     }
@@ -182,7 +185,7 @@ public record FileDelivery(
   }
 
   /** Returns null for binary content. */
-  private static @Nullable String text(byte[] content) {
+  static @Nullable String text(byte[] content) {
     try {
       String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
       return text.indexOf(0) < 0 ? text : null;

@@ -54,7 +54,12 @@ public record Task(Action action, List<String> targets, Map<Parameter, String> v
       if (values.containsKey(parameter)
           && !parameter.field().isEmpty()
           && parameter != Parameter.COMMAND) {
-        words.append(' ').append(parameter == Parameter.BACKUP ? "from" : parameter.field());
+        words
+            .append(' ')
+            .append(
+                parameter == Parameter.BACKUP || parameter == Parameter.SOURCE
+                    ? "from"
+                    : parameter.field());
         words.append(' ').append(values.get(parameter));
       }
     }

@@ -27,13 +27,13 @@ import pivm.proxmox.json.Json;
  * Guests whose commands really run, on this machine: as a container behind a stand-in for
  * lxc-attach, and as a VM behind an agent with Proxmox's limits.
  */
-final class LocalGuests implements NodeShell, Proxmox {
+public final class LocalGuests implements NodeShell, Proxmox {
   private final Path folder;
   private final Map<Long, Process> processes = new ConcurrentHashMap<>();
 
   private volatile long largestAnswer = 1 << 20;
 
-  LocalGuests(Path folder) throws IOException, InterruptedException {
+  public LocalGuests(Path folder) throws IOException, InterruptedException {
     this.folder = folder;
     Files.createDirectories(folder.resolve("lxc"));
     Files.createFile(folder.resolve("lxc/100.conf"));
@@ -54,7 +54,7 @@ final class LocalGuests implements NodeShell, Proxmox {
     return new GuestLocation(type, 100, "here");
   }
 
-  GuestShell shell() {
+  public GuestShell shell() {
     return new GuestShell(this, this, TimeSource.system());
   }
 

@@ -217,7 +217,7 @@ class OperationFormTest {
             GuestType.LXC, 101, new TreeMap<>(Map.of("mp0", "nas:101/vm-101-disk-0.raw,mp=/data"))),
         new RebuildOperation.ProtectBackups(GuestType.LXC, 101, List.of("nas:backup/a")),
         new LockRemoval(VM, 1, "backup"),
-        new CommandRun(VM, 1, "df -h", "ab12", false, true, true, null),
+        new CommandRun(VM, 1, "df -h", "ab12", false, true, true, null, null),
         new SystemChange(
             "pve-1",
             List.of(

@@ -34,6 +34,7 @@ final class ContentApi {
     router.put(ONE, ContentApi::update);
     router.delete(ONE, ContentApi::delete);
     PruneApi.register(router);
+    FileRestoreApi.register(router);
   }
 
   private static Storage storage(Call call) {

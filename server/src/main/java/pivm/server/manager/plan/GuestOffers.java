@@ -64,7 +64,8 @@ public record GuestOffers(ClusterCache.View view, AccessRights rights) {
 
   /** The user needs the privilege for the guest's type, and PIVM a way in. */
   private boolean runsCommands(ObservedGuest guest) {
-    var command = new CommandRun(guest.type(), guest.vmid(), "", "", true, false, false, null);
+    var command =
+        new CommandRun(guest.type(), guest.vmid(), "", "", true, false, false, null, null);
     Predicate<AccessRights> may =
         held -> command.privileges(guest.node(), true).stream().allMatch(one -> one.holds(held));
     return may.test(rights)

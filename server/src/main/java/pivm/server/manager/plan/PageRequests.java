@@ -44,7 +44,7 @@ public final class PageRequests {
    */
   public static Request request(PageRequest request) {
     Action action = request.action();
-    if (action == Action.EXEC) {
+    if (action == Action.EXEC || action == Action.RESTORE_PATH) {
       throw new AccessRefused(false, "The web page runs no commands in guests.");
     }
     if (action == Action.APPLY) {

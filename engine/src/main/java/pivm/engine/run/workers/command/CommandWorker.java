@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -16,6 +17,7 @@ import pivm.engine.model.operation.GuestCommand;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.ParallelReads;
+import pivm.engine.observe.files.Replacement;
 import pivm.engine.observe.inside.GuestShell;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.OthersText;
@@ -36,13 +38,15 @@ import pivm.proxmox.config.SecretText;
  * @param checks the health checks that the caller's rights allow
  * @param action null for a worker that only settles what was interrupted
  * @param client null to keep the output in the journal
+ * @param restored the command's input, if it restores a path
  */
 public record CommandWorker(
     GuestShell shell,
     Supplier<GuestHealthChecks> checks,
     Actor actor,
     GuestActionPlanner.@Nullable Commanding action,
-    @Nullable CommandClient client)
+    @Nullable CommandClient client,
+    @Nullable Replacement restored)
     implements OperationWorker {
   /** A stored plan keeps its turn while it runs, and no person is there to stop its command. */
   private static final Duration LONGEST_OF_ASSISTANT = Duration.ofMinutes(10);
@@ -53,8 +57,11 @@ public record CommandWorker(
   private static final int MOST_KEPT = 16_000;
 
   /** Returns the worker for a request. */
-  public CommandWorker of(GuestActionPlanner.Commanding asked, @Nullable CommandClient receiver) {
-    return new CommandWorker(shell, checks, actor, asked, receiver);
+  public CommandWorker of(
+      GuestActionPlanner.Commanding asked,
+      @Nullable CommandClient receiver,
+      @Nullable Replacement input) {
+    return new CommandWorker(shell, checks, actor, asked, receiver, input);
   }
 
   @Override
@@ -118,9 +125,15 @@ public record CommandWorker(
         assistant || client == null ? null : client.streams(guest.type());
     InputStream file;
     try {
-      file = command.file() == null ? null : Files.newInputStream(Path.of(command.file()));
+      file =
+          restored != null
+              ? restored.input()
+              : command.file() == null ? null : Files.newInputStream(Path.of(command.file()));
     } catch (IOException unreadable) {
-      return CommandResult.without(vmid, State.SKIPPED, command.file() + " can't be read");
+      return CommandResult.without(
+          vmid,
+          State.SKIPPED,
+          Objects.requireNonNullElse(command.file(), "its input") + " can't be read");
     }
     try (file) {
       var sent = new GuestShell.Command(command.program(), command.script(), limit);

@@ -1,0 +1,261 @@
+package pivm.cli.guests;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import pivm.cli.InProcess;
+import pivm.cli.InProcess.Result;
+import pivm.cli.fixture.AssistantScene;
+import pivm.engine.ExitCode;
+import pivm.proxmox.json.JsonText;
+import pivm.simulator.state.Access;
+import pivm.simulator.state.Backups;
+import pivm.simulator.state.GuestFile;
+import pivm.simulator.state.User;
+
+/** {@code pivm guest versions} and {@code pivm guest restore --path}. */
+@Tag("user")
+class PathRestoreTest extends AssistantScene {
+  private static final String CONF = "/srv/app/ä b.conf";
+  private static final GuestFile GOOD = new GuestFile("same\nswordfish\n", "33:34", "640");
+  private static final GuestFile BAD = GuestFile.of("same\nbroken\n");
+
+  private boolean root = true;
+
+  @Override
+  public InProcess as(String actor) {
+    InProcess plain = super.as(actor);
+    var variables = new HashMap<>(plain.environment());
+    try {
+      if (root) {
+        variables.put(
+            "PIVM_SIMULATOR", String.valueOf(simulation.offerRoot(folder.resolve("bin"))));
+      }
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+    return plain.with(variables);
+  }
+
+  private Map<String, GuestFile> files(int vmid) {
+    return simulation
+        .cluster()
+        .with(all -> Objects.requireNonNull(all.findGuest(vmid)).system().files());
+  }
+
+  private String backUp(int vmid, String storage) {
+    simulation.cluster().advance(Duration.ofSeconds(5));
+    return simulation
+        .cluster()
+        .with(all ->
+            Backups.add(
+                    all,
+                    Objects.requireNonNull(all.findGuest(vmid)),
+                    all.storages().get(storage),
+                    Duration.ZERO)
+                .id());
+  }
+
+  private void snapshot(String name) {
+    simulation.cluster().advance(Duration.ofSeconds(5));
+    done(person("snapshot 100 " + name));
+  }
+
+  private static Result done(Result result) {
+    assertThat(result.exit()).as(result.toString()).isEqualTo(ExitCode.DONE);
+    return result;
+  }
+
+  @BeforeEach
+  void plant() {
+    simulation
+        .cluster()
+        .change(all ->
+            all.storages()
+                .define(
+                    "server",
+                    "pbs",
+                    Map.of("content", "backup", "server", "127.0.0.1", "datastore", "main"),
+                    1L << 40));
+    files(100).put(CONF, GOOD);
+  }
+
+  @Test
+  void versionsFoldWhatIsEqualAndSayWhatWasOnlyGuessed() {
+    String archive = backUp(100, "local");
+    String server = backUp(100, "server");
+    files(100).remove(CONF);
+    snapshot("gone");
+    files(100).put(CONF, BAD);
+    snapshot("broken");
+
+    Result listed = done(as("human").run("guest", "versions", "ct100", CONF, "--json"));
+    Result bounded = as("human").run("guest", "versions", "ct100", CONF, "--backups", "1");
+
+    assertThat(JsonText.read(listed.out()).asObject().get("versions").objects())
+        .extracting(one ->
+            one.get("sources").objects().stream().map(source -> source.text("name")).toList()
+                + " "
+                + one.text("now")
+                + " "
+                + one.flag("by_size_and_time"))
+        .containsExactly(
+            "[broken] same false",
+            "[gone] differs false",
+            List.of(server, archive) + " differs true");
+    assertThat(bounded.out()).contains("missing", server);
+    assertThat(bounded.err()).contains("only by size and time", "1 older backup");
+  }
+
+  @Test
+  void aFolderComesHereFromTheNewestSourceThatHasItAndOverwritesNothing() throws IOException {
+    files(100).put("/srv/app/bin/tool", new GuestFile("\0", "0:0", "4755"));
+    backUp(100, "local");
+    files(100).keySet().removeIf(path -> path.startsWith("/srv/app"));
+    snapshot("gone");
+
+    Result fetched = done(person("guest restore ct100 --path /srv//app/"));
+    Path conf = folder.resolve("app/ä b.conf");
+    assertThat(conf).hasContent(GOOD.text());
+    assertThat((int) Files.getAttribute(conf, "unix:mode") & 07777).isEqualTo(0640);
+    assertThat((int) Files.getAttribute(folder.resolve("app/bin/tool"), "unix:mode") & 07777)
+        .isEqualTo(0755);
+    assertThat(fetched.err()).contains("missing from the 1 newer", "setuid");
+
+    Files.writeString(conf, "mine");
+    assertThat(person("guest restore ct100 --path /srv/app").err()).contains("exists already");
+    assertThat(conf).hasContent("mine");
+    assertThat(person("guest restore ct100 --in-place").exit()).isEqualTo(ExitCode.WRONG_USAGE);
+  }
+
+  @Test
+  void aTokenReadsABackupServerAlsoForADestroyedVmAndIsToldWhatNeedsRoot() throws IOException {
+    assumeTrue(Files.exists(Path.of("/usr/bin/zstd")), "zstd isn't installed");
+    files(101).put("/etc/app.conf", GOOD);
+    backUp(101, "server");
+    backUp(101, "local");
+    backUp(100, "local");
+    simulation.cluster().change(all -> all.removeGuest(Objects.requireNonNull(all.findGuest(101))));
+    root = false;
+
+    Result fetched = done(person("guest restore vm101 --path /etc/app.conf --to old.conf"));
+
+    assertThat(folder.resolve("old.conf")).hasContent(GOOD.text());
+    assertThat((int) Files.getAttribute(folder.resolve("old.conf"), "unix:mode") & 0777)
+        .isEqualTo(0640);
+    assertThat(fetched.err()).contains("restore a copy");
+    assertThat(person("guest restore 100 --path /srv/app").err()).contains("this needs root on");
+  }
+
+  @Test
+  void inPlaceShowsTheDifferenceKeepsNewFilesAndHasAWayBack() throws IOException {
+    files(100).put("/srv/app/sub/lost", GOOD);
+    snapshot("good");
+    files(100).remove("/srv/app/sub/lost");
+    files(100).putAll(Map.of(CONF, BAD, "/srv/app/new", BAD));
+    String[] words = {"guest", "restore", "100", "--path", "/srv/app", "--in-place"};
+    assertThat(as("human").run(words).exit()).isNotEqualTo(ExitCode.DONE);
+    assertThat(files(100)).containsEntry(CONF, BAD);
+
+    Result written = done(person(String.join(" ", words)));
+    Result again = done(person(String.join(" ", words)));
+
+    assertThat(written.err()).contains("  - broken\n  + swordfish\n", "0:0 644 → 33:34 640");
+    assertThat(again.err()).contains("nothing to write");
+    assertThat(files(100))
+        .containsAllEntriesOf(Map.of(CONF, GOOD, "/srv/app/sub/lost", GOOD, "/srv/app/new", BAD));
+    assertThat(person("history").out()).contains("restore").doesNotContain("swordfish");
+    done(as("human").confirmed("rollback", "100"));
+    assertThat(files(100)).containsEntry(CONF, BAD);
+    assertNothingStoredHasTheContent();
+  }
+
+  @Test
+  void theSafetySnapshotIsReadBeforeTheRunReplacesIt() throws IOException {
+    Files.writeString(folder.resolve("other"), "other\n");
+    files(100).put("/etc/app.conf", GOOD);
+    done(person("guest cp other 100:/etc/app.conf"));
+
+    done(person("guest restore 100 --path /etc/app.conf --in-place"));
+
+    assertThat(files(100)).containsEntry("/etc/app.conf", GOOD);
+  }
+
+  @Test
+  void anAssistantListsVersionsAndPlansARestoreButNeverGetsTheContent() throws Exception {
+    files(100).put("/etc/app.conf", GOOD);
+    snapshot("good");
+    files(100).put("/etc/app.conf", BAD);
+
+    String versions =
+        tool("show_infrastructure", "{'kind': 'versions', 'id': 'ct100 /etc/app.conf'}");
+    Result listed = shell("guest versions 100 /etc/app.conf --json");
+    Result fetched = shell("guest restore 100 --path /etc/app.conf");
+    Result dry = shell("guest restore 100 --path /etc/app.conf --dry-run");
+    Result asked = shell("guest restore 100 --path /etc/app.conf --in-place --yes");
+    String planned =
+        tool(
+            "plan_task",
+            "{'task': 'restore_path', 'targets': ['100'], 'path': '/etc/app.conf', 'to': 'good'}");
+    assertThat(files(100)).containsEntry("/etc/app.conf", BAD);
+    approve(plan(planned));
+    String applied = apply(plan(planned));
+
+    assertThat(files(100)).as(applied).containsEntry("/etc/app.conf", GOOD);
+    assertThat(versions).contains("snapshot good", "against now: differs");
+    assertThat(done(listed).out()).contains("good").doesNotContain("sha256");
+    assertThat(List.of(fetched.exit(), dry.exit(), asked.exit()))
+        .containsOnly(ExitCode.UNCONFIRMED);
+    assertThat(List.of(versions, listed, fetched, dry, asked, planned, applied).toString())
+        .doesNotContain("swordfish", "broken");
+    assertNothingStoredHasTheContent();
+  }
+
+  @Test
+  void aRootShellGivesNoMoreThanTheTokenMayRead() {
+    snapshot("good");
+    backUp(100, "server");
+    simulation
+        .cluster()
+        .change(all -> {
+          all.access()
+              .addUser("ops@pve")
+              .tokens()
+              .put("t", new User.Token("secret", false, 0, null));
+          all.access().grant(new Access.Entry("/", "user", "ops@pve", "PVEAuditor", true));
+        });
+    var variables = new HashMap<>(as("human").environment());
+    variables.put("PIVM_TOKEN", "ops@pve!t=secret");
+    InProcess limited = as("human").with(variables);
+
+    Result refused = limited.run("guest", "restore", "100", "--path", CONF);
+
+    assertThat(refused.exit()).isEqualTo(ExitCode.FAILED);
+    assertThat(refused.err())
+        .contains("snapshot good: this needs VM.Backup", "backups on server: this needs");
+  }
+
+  private void assertNothingStoredHasTheContent() throws IOException {
+    try (Stream<Path> all = Files.walk(folder)) {
+      for (Path file : all.filter(Files::isRegularFile).toList()) {
+        assertThat(new String(Files.readAllBytes(file), UTF_8))
+            .as("%s", file)
+            .doesNotContain("swordfish");
+      }
+    }
+  }
+}

@@ -1,0 +1,247 @@
+package pivm.engine.observe.files;
+
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.kinds.guest.restore.BackupDate;
+import pivm.engine.model.backup.BackupStatus;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.inventory.StoragePlace;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.observe.BackupReader;
+import pivm.engine.observe.CreationTimes;
+import pivm.engine.observe.GuestLocation;
+import pivm.engine.observe.Observer;
+import pivm.engine.observe.SnapshotList;
+import pivm.engine.rails.backup.BackupName;
+import pivm.engine.report.PrintableText;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.ProxmoxException;
+
+/**
+ * The snapshots and backups of a guest, newest first.
+ *
+ * @param guest null if it was destroyed
+ * @param earlier the backups of former guests with its VMID, which only count if they are named
+ * @param unread what may hold more
+ */
+public record PastStates(
+    int vmid,
+    @Nullable ObservedGuest guest,
+    Inventory seen,
+    List<PastState> all,
+    List<PastState> earlier,
+    List<UnreadPart> unread) {
+
+  /** Each one is read up to the file. */
+  private static final int USUAL_BACKUPS = 20;
+
+  /** For each one, the node runs a helper VM for ten minutes. */
+  private static final int USUAL_VM_BACKUPS = 5;
+
+  /**
+   * A root shell mustn't give anybody more than Proxmox would. Whoever may back a guest up may read
+   * its files, so that is what a snapshot needs.
+   *
+   * @param viewer the rights of the person who asks, if they aren't the connection's
+   */
+  public static PastStates read(Observer observer, PastFiles files, int vmid, AccessRights viewer) {
+    Inventory seen = observer.observe(List.of(vmid));
+    ObservedGuest guest = seen.guest(vmid);
+    List<UnreadPart> unread = new CopyOnWriteArrayList<>();
+    var reading = new Listing(files, seen, vmid, List.of(seen.rights(), viewer), unread);
+    List<PastState> backups = reading.backups();
+    Instant created =
+        guest == null || backups.isEmpty()
+            ? Instant.MIN
+            : CreationTimes.read(files.proxmox(), seen, Map.of(vmid, backups.getLast().taken()))
+                .getOrDefault(vmid, Instant.MIN);
+    Map<Boolean, List<PastState>> own =
+        backups.stream()
+            .collect(
+                Collectors.partitioningBy(one ->
+                    !one.taken().isBefore(created)
+                        && (guest == null || guest.type() == one.type())));
+    return new PastStates(
+        vmid,
+        guest,
+        seen,
+        newestFirst(
+            Stream.concat(
+                guest == null ? Stream.empty() : reading.snapshots(guest),
+                own.getOrDefault(true, List.of()).stream())),
+        own.getOrDefault(false, List.of()),
+        List.copyOf(unread));
+  }
+
+  private static List<PastState> newestFirst(Stream<PastState> states) {
+    return states.sorted(Comparator.comparing(PastState::taken).reversed()).toList();
+  }
+
+  private record Listing(
+      PastFiles files,
+      Inventory seen,
+      int vmid,
+      List<AccessRights> rights,
+      List<UnreadPart> unread) {
+
+    List<PastState> backups() {
+      List<PastState> found = new ArrayList<>();
+      for (StoragePlace place : StoragePlace.of(seen)) {
+        String id = place.storage().id();
+        if (BackupStatus.holdsBackups(place.storage())
+            && !rights.stream().allMatch(one -> one.listsBackup(vmid, id + ":"))
+            && unread.stream().noneMatch(one -> one.subject().equals("backups on " + id))) {
+          unread.add(
+              new UnreadPart(
+                  "backups on " + id,
+                  "this needs VM.Backup on /vms/%d and Datastore.AllocateSpace on /storage/%s"
+                      .formatted(vmid, id)));
+        }
+      }
+      new BackupReader(files.proxmox())
+          .byPlace(vmid, seen, unread)
+          .forEach((place, volumes) ->
+              volumes.stream()
+                  .filter(
+                      volume -> rights.stream().allMatch(one -> one.listsBackup(vmid, volume.id())))
+                  .forEach(volume -> found.add(backup(volume, place))));
+      return newestFirst(found.stream());
+    }
+
+    private PastState backup(Storage.Volume volume, StoragePlace place) {
+      boolean server = place.storage().type().equals("pbs");
+      GuestType type = BackupName.type(volume.id());
+      String obstacle =
+          volume.damaged()
+              ? "it has failed its verification"
+              : server
+                  ? null
+                  : type == GuestType.QEMU
+                      ? ("a VM's archive only holds whole disks; restore a copy, and take the file"
+                              + " from there: pivm guest restore %d --from DATE --as next")
+                          .formatted(vmid)
+                      : withoutRoot(place.node());
+      return new PastState(
+          server ? PastState.Kind.SERVER : PastState.Kind.ARCHIVE,
+          type,
+          vmid,
+          volume.id(),
+          Instant.ofEpochSecond(volume.created()),
+          place.node(),
+          obstacle);
+    }
+
+    Stream<PastState> snapshots(ObservedGuest guest) {
+      List<Snapshot> all;
+      try {
+        all =
+            SnapshotList.of(
+                files.proxmox().call(ApiCall.get(GuestLocation.of(guest).path() + "/snapshot")));
+      } catch (ProxmoxException failed) {
+        failed.rethrowIfGeneral();
+        unread.add(new UnreadPart("its snapshots", String.valueOf(failed.getMessage()).strip()));
+        return Stream.empty();
+      }
+      String obstacle =
+          guest.type() == GuestType.QEMU
+              ? ("a VM's snapshot only holds whole disks; make a copy, and take the file from"
+                      + " there: qm clone %d NEWID --full --snapname NAME")
+                  .formatted(vmid)
+              : rights.stream().allMatch(one -> one.has("/vms/" + vmid, "VM.Backup"))
+                  ? withoutRoot(guest.node())
+                  : "this needs VM.Backup on /vms/" + vmid;
+      // A running backup has a snapshot of its own, which it must be able to delete.
+      return all.stream()
+          .filter(one -> one.complete() && !one.name().equals("vzdump"))
+          .map(one ->
+              new PastState(
+                  PastState.Kind.SNAPSHOT,
+                  guest.type(),
+                  vmid,
+                  one.name(),
+                  Objects.requireNonNullElse(one.taken(), Instant.EPOCH),
+                  guest.node(),
+                  obstacle));
+    }
+
+    private @Nullable String withoutRoot(String node) {
+      return files.shell().reaches(node)
+          ? null
+          : "this needs root on " + node + "; run it there, or: pivm setup --ssh root@NODE";
+    }
+  }
+
+  /**
+   * Returns the states that a user's word selects, newest first.
+   *
+   * @param word a name, {@code snapshot}, {@code backup}, or the latest time; null for all
+   * @throws PivmException if it is none of these
+   */
+  public List<PastState> selected(@Nullable String word, ZonedDateTime now) {
+    if (word == null) {
+      return all;
+    }
+    List<PastState> named =
+        Stream.concat(all.stream(), earlier.stream()).filter(one -> one.isCalled(word)).toList();
+    if (!named.isEmpty()) {
+      return named;
+    }
+    if (word.matches("(?i)(snapshot|backup)s?")) {
+      return all.stream()
+          .filter(one -> word.toLowerCase(Locale.ROOT).startsWith(one.noun()))
+          .toList();
+    }
+    try {
+      Instant end = BackupDate.end(word, now);
+      return all.stream().filter(one -> !one.taken().isAfter(end)).toList();
+    } catch (IllegalArgumentException noDate) {
+      throw new PivmException(
+          ExitCode.WRONG_USAGE,
+          Stream.concat(
+                  Stream.of(
+                      "Guest %d has no such snapshot or backup, and %s."
+                          .formatted(
+                              vmid, PrintableText.line(String.valueOf(noDate.getMessage())))),
+                  unreadLines())
+              .toList(),
+          noDate);
+    }
+  }
+
+  public Stream<String> unreadLines() {
+    return unread.stream().map(one -> "Not read: " + one.subject() + ": " + one.reason() + ".");
+  }
+
+  /**
+   * Leaves out the older backups.
+   *
+   * @param backups how many of those that can be read stay; null for the usual number
+   */
+  public static List<PastState> bounded(List<PastState> states, @Nullable Integer backups) {
+    boolean vm = states.stream().anyMatch(one -> one.type() == GuestType.QEMU);
+    Set<PastState> beyond =
+        states.stream()
+            .filter(one -> !one.isSnapshot() && one.obstacle() == null)
+            .skip(Objects.requireNonNullElse(backups, vm ? USUAL_VM_BACKUPS : USUAL_BACKUPS))
+            .collect(Collectors.toSet());
+    return states.stream().filter(one -> !beyond.contains(one)).toList();
+  }
+}

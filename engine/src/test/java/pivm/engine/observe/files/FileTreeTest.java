@@ -1,0 +1,174 @@
+package pivm.engine.observe.files;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Set;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.apache.commons.compress.archivers.tar.TarConstants;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import pivm.engine.observe.GuestLocation;
+import pivm.engine.observe.inside.GuestShell;
+import pivm.engine.observe.inside.LocalGuests;
+import pivm.engine.store.Folders;
+import pivm.proxmox.GuestType;
+
+/** What a guest has put into its backup, on the way to this machine and back into a guest. */
+@Tag("user")
+class FileTreeTest {
+  @TempDir Path folder;
+
+  /** Each member is a folder with a slash, {@code NAME>LINK}, {@code NAME=HARD_LINK}, or a file. */
+  private byte[] tar(String... members) throws IOException {
+    var bytes = new ByteArrayOutputStream();
+    try (var tar = new TarArchiveOutputStream(bytes, "UTF-8")) {
+      tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
+      tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
+      for (String member : members) {
+        String[] parts = member.split("[>=]", 2);
+        byte type =
+            member.contains(">")
+                ? TarConstants.LF_SYMLINK
+                : member.contains("=")
+                    ? TarConstants.LF_LINK
+                    : member.endsWith("/")
+                        ? TarConstants.LF_DIR
+                        : member.endsWith("sda") ? TarConstants.LF_BLK : TarConstants.LF_NORMAL;
+        byte[] content = type == TarConstants.LF_NORMAL ? member.getBytes(UTF_8) : new byte[0];
+        var entry = new TarArchiveEntry(parts[0], type, true);
+        entry.setLinkName(parts.length == 1 ? "" : parts[1]);
+        entry.setSize(content.length);
+        entry.setMode(0750);
+        entry.setIds(
+            (int) Files.getAttribute(folder, "unix:uid"),
+            (int) Files.getAttribute(folder, "unix:gid"));
+        entry.setModTime(86_400_000);
+        tar.putArchiveEntry(entry);
+        tar.write(content);
+        tar.closeArchiveEntry();
+      }
+    }
+    return bytes.toByteArray();
+  }
+
+  private static FileTree read(byte[] tar, String path) throws Exception {
+    return FileTree.read(
+        into -> into.take(new ByteArrayInputStream(tar), GuestPath::plain, Set.of(), 0),
+        path,
+        true);
+  }
+
+  @Test
+  void noNameOrLinkLeadsOutOfTheCopy() throws Exception {
+    Path outside = Files.createDirectory(folder.resolve("outside"));
+    Path secret = Files.writeString(folder.resolve("secret"), "mine");
+    byte[] tar =
+        tar(
+            "app/",
+            "app/out>" + outside,
+            "app/out/",
+            "app/out/planted",
+            "app/../outside/up",
+            outside + "/absolute",
+            "app/hard=" + secret,
+            "app/twice>" + secret,
+            "app/twice",
+            "app/sda",
+            "app/plain");
+
+    try (FileTree tree = read(tar, "/app")) {
+      var _ = LocalCopy.write(tree, folder.resolve("app"));
+      assertThat(tree.omissions()).hasSize(4);
+    }
+
+    assertThat(outside).isEmptyDirectory();
+    assertThat(secret).hasContent("mine");
+    assertThat(Folders.names(folder.resolve("app")))
+        .containsExactlyInAnyOrder("out", "twice", "plain");
+    assertThat(Files.getLastModifiedTime(folder.resolve("app/plain")).toMillis())
+        .isEqualTo(86_400_000);
+  }
+
+  @Test
+  void linksAreFollowedWithinTheSource() throws Exception {
+    byte[] tar =
+        tar("a>../../usr", "etc/first", "loop>/loop", "usr/", "usr/b/", "usr/b/second=etc/first");
+
+    try (FileTree tree = read(tar, "/a/b")) {
+      var _ = LocalCopy.write(tree, folder.resolve("b"));
+    }
+
+    assertThat(folder.resolve("b/second")).hasContent("etc/first");
+    assertThatThrownBy(() -> read(tar, "/loop/x")).hasMessageContaining("too many links");
+  }
+
+  @Test
+  void aStreamThatStopsBetweenTwoFilesIsNotTakenForTheFolder() throws Exception {
+    byte[] cut = Arrays.copyOf(tar("app/", "app/one", "app/two"), 3 * 512);
+
+    assertThatThrownBy(() -> read(cut, "/app")).hasMessageContaining("incomplete");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void onlyWhatWasComparedIsReplacedAndNoPresentLinkIsFollowed(GuestType type) throws Exception {
+    Path app = Files.createDirectory(folder.toRealPath().resolve("app"));
+    Path outside = Files.createDirectory(folder.resolve("outside"));
+    Path secret = Files.writeString(folder.resolve("secret"), "mine");
+    Files.createSymbolicLink(app.resolve("moved"), outside);
+    Files.createSymbolicLink(app.resolve("swapped"), secret);
+    Files.writeString(app.resolve("changed"), "new");
+    String odd = app + "/new/ä '$(x)\\ *\n";
+    byte[] tar =
+        tar(
+            app + "/",
+            app + "/changed",
+            app + "/swapped",
+            app + "/moved/",
+            app + "/moved/file",
+            app + "/new/",
+            odd,
+            app + "/link>changed");
+    GuestShell shell = new LocalGuests(Files.createDirectory(folder.resolve("node"))).shell();
+    var files = new PresentFiles(shell, new GuestLocation(type, 100, "here"), app.toString());
+
+    try (FileTree tree = read(tar, app.toString())) {
+      Replacement stale = Replacement.of(tree, files);
+      Files.writeString(app.resolve("changed"), "newer");
+      assertThat(write(stale, files).errors()).contains("isn't as it was");
+      assertThat(app.resolve("new")).doesNotExist();
+
+      assertThat(write(Replacement.of(tree, files), files).errors()).isEmpty();
+      Replacement again = Replacement.of(tree, files);
+      assertThat(again.changes()).isEmpty();
+      assertThat(again.omissions()).containsExactly(app + "/moved is no folder now");
+    }
+    assertThat(Files.readString(Path.of(odd))).isEqualTo(odd);
+    assertThat(Folders.names(app))
+        .containsExactlyInAnyOrder("changed", "swapped", "moved", "new", "link");
+    assertThat(outside).isEmptyDirectory();
+    assertThat(secret).hasContent("mine");
+  }
+
+  private static GuestShell.Result write(Replacement replacement, PresentFiles files)
+      throws Exception {
+    try (InputStream input = replacement.input()) {
+      return files
+          .shell()
+          .run(files.guest(), new GuestShell.Command(replacement.words(), null, null), input);
+    }
+  }
+}
