@@ -338,6 +338,35 @@ class SnapshotsInTheWayTest {
   }
 
   @Test
+  void aRollbackTakesTheEntryBackButNotItsSchedule() throws IOException {
+    SafeFile.write(
+        folder.resolve("variables.json"), "{\"folder\": {\"manual_changes\": \"keep\"}}");
+    declare("\"memory\": 512");
+    agreed("apply");
+    scheduled(ON_ZFS, 150);
+    agreed("guest set web memory=640 keep_snapshots=hourly=24 --apply");
+    agreed("rollback web --to 2h");
+    assertThat(folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE))
+        .content()
+        .contains("512", "hourly=24");
+    assertThat(text(pivm.run("guest", "release", "web"))).contains("was not held");
+    assertThat(pivm.run("plan").exit()).isEqualTo(ExitCode.DONE);
+  }
+
+  @Test
+  void aGuestWithScheduledSnapshotsIsRestoredClonedAndDestroyed() {
+    String backup = simulation.cluster().addBackup(ON_ZFS, "local", Duration.ofDays(1)).id();
+    for (String command :
+        List.of(
+            "guest clone web 310 hostname=copy",
+            "guest restore web --backup " + backup,
+            "guest remove web")) {
+      String name = scheduled(ON_ZFS, 100 - number);
+      assertThat(agreed(command)).as(command).doesNotContain(name);
+    }
+  }
+
+  @Test
   void listsFoldScheduledSnapshotsUnlessAllAreAskedFor() {
     List<String> names = new ArrayList<>(List.of(scheduled(ON_ZFS, 150), scheduled(ON_ZFS, 90)));
     take(ON_ZFS, "mine", "", 10);

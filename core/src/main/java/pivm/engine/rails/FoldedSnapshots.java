@@ -35,9 +35,9 @@ public record FoldedSnapshots(List<Snapshot> named, List<ScheduledSnapshot> sche
             CountedNouns.of(scheduled.size(), "scheduled snapshot") + " (" + span(time) + ")");
   }
 
-  /** {@code 8 Jan 18:00 to 9 Jan 17:00}. There must be a scheduled snapshot. */
-  public String span(Function<Instant, String> time) {
+  private String span(Function<Instant, String> time) {
     String first = time.apply(scheduled.getFirst().taken());
-    return scheduled.size() == 1 ? first : first + " to " + time.apply(scheduled.getLast().taken());
+    String last = time.apply(scheduled.getLast().taken());
+    return first.equals(last) ? first : first + " to " + last;
   }
 }

@@ -290,7 +290,7 @@ public sealed interface GuestActionPlanner {
       var target = SnapshotTree.of(plan.guest, name);
       Instant taken = target == null ? null : target.taken();
       if (asked != null && taken != null) {
-        plan.stress(RollbackNotes.distance(taken, asked));
+        plan.stress(RollbackNotes.distance(name, taken, asked));
       }
       new RollbackSteps(plan.guest, name, plan.inventory)
           .add(plan.guest.running() || plan.owedStart, plan.chain, plan.fields, plan.notes);

@@ -89,9 +89,9 @@ public final class RollbackNotes {
   }
 
   /** Says how far a snapshot is from the time for which it was chosen. */
-  static String distance(Instant taken, Instant asked) {
-    return "this is its newest snapshot at or before %s, and %s older than that"
-        .formatted(WayBack.time(asked), SpelledTime.brief(Duration.between(taken, asked)));
+  static String distance(String name, Instant taken, Instant asked) {
+    return "its newest snapshot at or before %s is %s, which is %s older than that"
+        .formatted(WayBack.time(asked), name, SpelledTime.brief(Duration.between(taken, asked)));
   }
 
   /** Says what becomes of the later snapshots. Those that are deleted are in the question too. */

@@ -211,7 +211,9 @@ final class SnapshotSteps {
           safeguards
               .step(
                   stepNames.get(name) + suffix,
-                  delete(name, false),
+                  delete(
+                      name,
+                      others.stream().anyMatch(one -> one.name().equals(name) && !one.complete())),
                   first,
                   safeguards.current(first).after())
               .withEffect(effect);
