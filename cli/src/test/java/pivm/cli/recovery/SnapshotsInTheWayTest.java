@@ -158,6 +158,7 @@ class SnapshotsInTheWayTest {
     assertThat(none.exit()).isEqualTo(ExitCode.BLOCKED);
     assertThat(text(none))
         .contains("its oldest is " + oldest, "pivm guest restore 300 --backup " + backup);
+    assertThat(text(pivm.run("rollback", "web"))).contains("pivm rollback 300 --to 2h");
     assertThat(text(pivm.run("rollback", "web", "--to", "2x"))).contains("a time such as 2h");
     assertThat(text(pivm.run("rollback", "web", "--to", "2999-01-01"))).contains("in the future");
   }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.rails.FoldedSnapshots;
+import pivm.engine.rails.ScheduledSnapshot;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.rails.backup.SafetyCopy;
@@ -304,6 +306,11 @@ public sealed interface GuestActionPlanner {
         return new RollbackSteps(guest, name, inventory).obstacle();
       }
       SafetyCopy backup = SafetyCopies.of(guest, inventory).backups().wayBack();
+      if (!ScheduledSnapshot.among(
+              guest.vmid(), Objects.requireNonNullElse(guest.snapshots(), List.of()))
+          .isEmpty()) {
+        missing += "; to choose by time: pivm rollback " + guest.vmid() + " --to 2h";
+      }
       return new Obstacle(
           guest.asSubject(),
           missing + (backup == null ? "" : RestoreAdvice.of(backup, guest)),
