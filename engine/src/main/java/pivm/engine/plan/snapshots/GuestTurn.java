@@ -84,7 +84,6 @@ final class GuestTurn {
       all.stream().filter(this::isHalfDone).forEach(this::deleteHalf);
     }
     if (!kept.isEmpty() && !rotation.isDue(kept.getLast().taken(), now)) {
-      prune(mayPrune ? rotation.spent(kept, 0, now) : List.of(), kept);
       return note.ended(Result.DONE, now, "");
     }
     if (obstacle != null) {
@@ -120,7 +119,7 @@ final class GuestTurn {
    */
   private void deleteHalf(Snapshot half) {
     calls.delete(
-        half.name(), !"delete".equals(half.state()) || SnapshotCalls.meansGone(note.why()));
+        half.name(), !"delete".equals(half.state()) || calls.foundNothingToDelete());
   }
 
   private boolean isHalfDone(Snapshot snapshot) {

@@ -1,5 +1,6 @@
 package pivm.engine.plan.snapshots;
 
+import pivm.proxmox.TaskQuery;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -57,9 +58,15 @@ record SnapshotCalls(Proxmox proxmox, RunWaits waits, ObservedGuest guest) {
         "deleting an old snapshot");
   }
 
-  /** True if a deletion has only failed because there is nothing left to delete. */
-  static boolean meansGone(String failure) {
-    return GONE.matcher(failure).find();
+  /** True if the guest's last deletion has only failed because the storage had nothing to delete. */
+  boolean foundNothingToDelete() {
+    return TaskQuery.ended(guest.node())
+        .guest(guest.vmid())
+        .type(guest.type() == GuestType.QEMU ? "qmdelsnapshot" : "vzdelsnapshot")
+        .limit(1)
+        .read(proxmox)
+        .stream()
+        .anyMatch(task -> GONE.matcher(String.valueOf(task.status())).find());
   }
 
   private void send(Operation.Call operation, String what) {

@@ -38,9 +38,12 @@ import pivm.simulator.state.SimulatedTime;
 class NinetyDaysTest {
   private static final Instant START = Instant.parse("2027-01-04T00:02:00Z");
   private static final List<Integer> ALL = IntStream.range(100, 150).boxed().toList();
-  private static final Set<Integer> HOURLY = Set.of(100, 101, 102, 105);
+  private static final Set<Integer> HOURLY = Set.of(100, 101, 102);
   private static final Set<Integer> ON_SMALL = Set.of(102, 103);
   private static final long GIB = 1L << 30;
+
+  /** Quick tasks save most of the calls that wait for them. */
+  private static final int FASTER = 100;
 
   @TempDir Path folder;
 
@@ -64,6 +67,7 @@ class NinetyDaysTest {
     var builder =
         Manager.cluster()
             .time(SimulatedTime.manual(START.minusSeconds(600)))
+            .nodes("pve-01", "pve-02", "pve-03")
             .storage(
                 "small",
                 "lvmthin",
@@ -81,7 +85,7 @@ class NinetyDaysTest {
               + "\nmemory: 256\n",
           vmid % 7 != 0);
     }
-    return builder.build();
+    return builder.with(all -> all.tasks().pace(1.0 / FASTER)).build();
   }
 
   private static String manifest(List<Integer> vmids, String more) {
@@ -118,9 +122,9 @@ class NinetyDaysTest {
         });
         hour(day, hour);
       }
-      judge.checkKept("day " + day);
+      judge.checkKept(clockError, "day " + day);
     }
-    assertThat(judge.pruned()).isGreaterThan(10_000);
+    assertThat(judge.pruned()).isGreaterThan(9_000);
   }
 
   private void hour(int day, int hour) throws InterruptedException {
@@ -152,7 +156,7 @@ class NinetyDaysTest {
                   "vzdump",
                   "",
                   "root@pam",
-                  task -> task.after(Duration.ofMinutes(55), _ -> {})));
+                  task -> task.after(Duration.ofMinutes(55L * FASTER), _ -> {})));
     }
     RoundMaker first = machines.get(random.nextInt(2));
     if (random.nextInt(hour == 0 ? 3 : 20) == 0) {

@@ -1,5 +1,10 @@
 package pivm.engine.plan.snapshots;
 
+import java.util.TreeSet;
+import pivm.engine.rails.PivmRole;
+import pivm.simulator.state.User;
+import pivm.simulator.state.Access;
+import pivm.simulator.state.Cluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +39,7 @@ import pivm.simulator.SimulatedCluster;
 
 /** A machine that makes rounds on a simulated cluster. It has a clock of its own, and can die. */
 final class RoundMaker implements Proxmox, TimeSource {
-  private static final String TOKEN = "root@pam!pivm";
+  private static final String TOKEN = PivmRole.USER + "!timers";
 
   static final HealthLimits LIMITS =
       new HealthLimits(
@@ -45,6 +50,7 @@ final class RoundMaker implements Proxmox, TimeSource {
 
   final PipelineContext context;
   final AtomicInteger calls = new AtomicInteger();
+  final AtomicInteger forced = new AtomicInteger();
 
   /** How far this machine's clock is ahead of the true time. */
   volatile Duration ahead = Duration.ZERO;
@@ -56,6 +62,7 @@ final class RoundMaker implements Proxmox, TimeSource {
   private final AtomicInteger writesLeft = new AtomicInteger(Integer.MAX_VALUE);
 
   RoundMaker(SimulatedCluster cluster, Path state, GuestUnlocker unlocker) {
+    cluster.change(RoundMaker::addUser);
     proxmox = new SimulatedProxmox(cluster, TOKEN + "=secret");
     Store store = new FileStore(state);
     context =
@@ -78,6 +85,18 @@ final class RoundMaker implements Proxmox, TimeSource {
             PoolLock.over(this, proxmox, "timer on " + state.getFileName(), store),
             NodeShell.none());
     store.change("time-zone", _ -> Json.object().put("zone", "UTC").build());
+  }
+
+  /** Gives the token the role that set-up gives the timers. */
+  private static void addUser(Cluster cluster) {
+    Access access = cluster.access();
+    if (!access.users().containsKey(PivmRole.USER)) {
+      var privileges = new TreeSet<>(PivmRole.PRIVILEGES);
+      privileges.addAll(PivmRole.FOR_EXTRAS);
+      access.roles().put(PivmRole.NAME, privileges);
+      access.addUser(PivmRole.USER).tokens().put("timers", new User.Token("secret", false, 0, null));
+      access.grant(new Access.Entry("/", "user", PivmRole.USER, PivmRole.NAME, true));
+    }
   }
 
   static DesiredState declare(String manifest) {
@@ -113,6 +132,9 @@ final class RoundMaker implements Proxmox, TimeSource {
       throw new Killed();
     }
     calls.incrementAndGet();
+    if (call.parameters().containsKey("force")) {
+      forced.incrementAndGet();
+    }
     if (!call.isRead()) {
       writesLeft.decrementAndGet();
     }

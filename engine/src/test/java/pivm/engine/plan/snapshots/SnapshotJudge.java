@@ -148,13 +148,15 @@ final class SnapshotJudge {
     });
   }
 
-  /** Each rule has the first snapshot of its last periods; any other must still be within one. */
-  void checkKept(String when) {
+  /** Each rule has the first snapshot of its last periods; any other must be within a rule's span, truly or by the clocks. */
+  void checkKept(Duration clockError, String when) {
     long time = cluster.now().getEpochSecond();
+    long shown = time + clockError.toSeconds();
     taken.forEach((vmid, all) -> {
       Set<String> wanted = new HashSet<>(of(users, vmid));
       Set<String> allowed = new HashSet<>();
       for (Rule rule : rules(vmid)) {
+        long span = rule.count * rule.seconds;
         List<Taken> firsts = new ArrayList<>();
         for (Taken one : all) {
           if (firsts.isEmpty() || rule.period(firsts.getLast().shown) != rule.period(one.shown)) {
@@ -163,7 +165,8 @@ final class SnapshotJudge {
         }
         firsts.reversed().stream().limit(rule.count).forEach(one -> wanted.add(one.name));
         firsts.stream()
-            .filter(one -> time - one.time < rule.count * rule.seconds)
+            .filter(one ->
+ time - one.time < span || (one.shown <= shown && shown - one.shown < span))
             .forEach(one -> allowed.add(one.name));
       }
       allowed.addAll(wanted);

@@ -1,5 +1,7 @@
 package pivm.engine.plan.snapshots;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -216,6 +218,23 @@ class SnapshotRoundTest {
 
     assertThat(lock(101)).isEqualTo("snapshot");
     assertThat(snapshots(101)).hasSize(2).contains("mine");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"zfs error: could not find any snapshots to destroy, true", "dataset is busy, false"})
+  void aDeletionIsOnlyForcedIfItsDataIsGone(String failure, boolean forced)
+      throws InterruptedException {
+    hours(2, declared);
+    String oldest = snapshots(101).getFirst();
+    Faults.in(cluster).once(request -> request.path().endsWith("/101/snapshot/" + oldest), new Fault.FailTask(failure));
+    hours(1, declared);
+    interrupt(101, oldest, "snapshot-delete", "delete");
+    RoundMaker other = machine("other");
+
+    other.round(declared);
+
+    assertThat(snapshots(101)).hasSize(2).doesNotContain(oldest);
+    assertThat(other.forced).hasValue(forced ? 1 : 0);
   }
 
   @Test
