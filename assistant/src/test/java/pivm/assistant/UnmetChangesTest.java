@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import pivm.engine.orders.assistant.AssistantPolicy;
 
 /** "Done" comes only from comparing what was asked with the cluster. */
 @Order(1)
@@ -144,6 +145,22 @@ class UnmetChangesTest {
           place.call(
               "plan_change", change("create", "node_folder", "pve-1/srv/media", "mode=0750")));
       assertThat(place.call("list_changes", "{}").text()).contains("pve-1/srv/media");
+    }
+  }
+
+  @Test
+  void aScheduleOfSnapshotsIsOnlyWrittenOnceAPersonApproves() throws Exception {
+    try (var place = new Place(folder, false)) {
+      place.allow(AssistantPolicy.Mode.OPERATE);
+      place.declare(
+          "[{\"type\": \"lxc\", \"vmid\": 102, \"hostname\": \"ct102\", \"template\": \"EXISTING\"}]");
+      var before = place.state();
+
+      ToolAnswer plan =
+          place.call("plan_change", change("change", "guest", "102", "keep_snapshots=daily=7"));
+
+      assertThat(plan.text()).contains("keep_snapshots", "needs: person");
+      assertThat(place.state()).isEqualTo(before);
     }
   }
 

@@ -4,12 +4,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.plan.snapshots.RoundNotes.Note;
 import pivm.engine.plan.snapshots.RoundNotes.Result;
 import pivm.engine.rails.ScheduledSnapshot;
+import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.backup.SnapshotRotation;
 import pivm.engine.run.settle.GuestUnlocker;
 import pivm.proxmox.ProxmoxException;
@@ -74,7 +76,6 @@ final class GuestTurn {
   }
 
   private Note rotate(List<Snapshot> all, @Nullable String obstacle, boolean mayPrune) {
-    List<ScheduledSnapshot> own = ScheduledSnapshot.among(guest.vmid(), all);
     var kept =
         new ArrayList<>(
             ScheduledSnapshot.among(
@@ -92,13 +93,23 @@ final class GuestTurn {
       return note.ended(Result.PREVENTED, now, obstacle);
     }
     prune(rotation.spentBeforeTaking(kept, now), kept);
-    var next =
-        new ScheduledSnapshot(guest.vmid(), now, own.isEmpty() ? 1 : own.getLast().number() + 1);
+    ScheduledSnapshot next = next(all);
     calls.take(next);
     kept.add(next);
     note = note.having(next.taken());
     prune(rotation.spent(kept, 0, now), kept);
     return note.ended(Result.DONE, now, "");
+  }
+
+  /** After the clock was set back, the name for this very second may be in use. */
+  private ScheduledSnapshot next(List<Snapshot> all) {
+    List<ScheduledSnapshot> own = ScheduledSnapshot.among(guest.vmid(), all);
+    long number = own.isEmpty() ? 1 : own.getLast().number() + 1;
+    return Stream.iterate(now, time -> time.plusSeconds(1))
+        .map(time -> new ScheduledSnapshot(guest.vmid(), time, number))
+        .filter(one -> SnapshotTree.named(one.name(), all) == null)
+        .findFirst()
+        .orElseThrow();
   }
 
   private void prune(List<ScheduledSnapshot> spent, List<ScheduledSnapshot> kept) {
@@ -118,8 +129,7 @@ final class GuestTurn {
    * is first repeated as it was.
    */
   private void deleteHalf(Snapshot half) {
-    calls.delete(
-        half.name(), !"delete".equals(half.state()) || calls.foundNothingToDelete());
+    calls.delete(half.name(), !"delete".equals(half.state()) || calls.foundNothingToDelete());
   }
 
   private boolean isHalfDone(Snapshot snapshot) {

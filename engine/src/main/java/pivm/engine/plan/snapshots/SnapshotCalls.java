@@ -1,6 +1,5 @@
 package pivm.engine.plan.snapshots;
 
-import pivm.proxmox.TaskQuery;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -18,6 +17,7 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TaskQuery;
 import pivm.proxmox.Upid;
 
 /** The calls by which a round changes one guest. */
@@ -58,7 +58,9 @@ record SnapshotCalls(Proxmox proxmox, RunWaits waits, ObservedGuest guest) {
         "deleting an old snapshot");
   }
 
-  /** True if the guest's last deletion has only failed because the storage had nothing to delete. */
+  /**
+   * True if the guest's last deletion has only failed because the storage had nothing to delete.
+   */
   boolean foundNothingToDelete() {
     return TaskQuery.ended(guest.node())
         .guest(guest.vmid())

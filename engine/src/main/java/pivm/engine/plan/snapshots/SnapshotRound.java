@@ -274,7 +274,7 @@ public final class SnapshotRound {
         });
   }
 
-  /** Returns true if a snapshot was taken. */
+  /** Returns false if no snapshot was taken. */
   private boolean turn(Proxmox proxmox, ObservedGuest guest, Inventory seen, ZoneId zone) {
     int vmid = guest.vmid();
     Instant now = now();
@@ -298,7 +298,7 @@ public final class SnapshotRound {
                   !guest.running() || SnapshotAbility.pausing(guest, seen).isEmpty());
       notes.change(vmid, _ -> after);
       waiting.remove(vmid);
-      return after.latest() != null && after.latest().getEpochSecond() == now.getEpochSecond();
+      return after.latest() != null && !after.latest().isBefore(now.minusSeconds(1));
     } catch (ProxmoxException failed) {
       end(vmid, Result.PREVENTED, String.valueOf(failed.getMessage()).strip());
     } catch (RunWaits.Stopped | RunWaits.Abandoned stopped) {

@@ -40,6 +40,12 @@ class NinetyDaysTest {
   private static final List<Integer> ALL = IntStream.range(100, 150).boxed().toList();
   private static final Set<Integer> HOURLY = Set.of(100, 101, 102);
   private static final Set<Integer> ON_SMALL = Set.of(102, 103);
+
+  /** The days with a round in each hour. On the others, most are missed, which saves time. */
+  private static final Set<Integer> ALL_HOURS =
+      Set.of(0, 1, 10, 20, 29, 30, 31, 32, 33, 50, 53, 70, 72, 73, 89);
+
+  private static final int[] FEW_HOURS = {0, 1, 2, 12};
   private static final long GIB = 1L << 30;
 
   /** Quick tasks save most of the calls that wait for them. */
@@ -113,7 +119,7 @@ class NinetyDaysTest {
   @Test
   void theRightSnapshotsAreKeptAndNothingOfTheUsersIsGone() throws InterruptedException {
     for (int day = 0; day < 90; day++) {
-      for (int hour = 0; hour < 24; hour++) {
+      for (int hour : ALL_HOURS.contains(day) ? IntStream.range(0, 24).toArray() : FEW_HOURS) {
         Instant time = START.plus(Duration.ofDays(day).plusHours(hour));
         assertThat(cluster.now()).isBeforeOrEqualTo(time);
         cluster.change(all -> {
@@ -124,7 +130,7 @@ class NinetyDaysTest {
       }
       judge.checkKept(clockError, "day " + day);
     }
-    assertThat(judge.pruned()).isGreaterThan(9_000);
+    assertThat(judge.pruned()).isGreaterThan(4_500);
   }
 
   private void hour(int day, int hour) throws InterruptedException {

@@ -1,13 +1,9 @@
 package pivm.engine.plan.snapshots;
 
-import java.util.TreeSet;
-import pivm.engine.rails.PivmRole;
-import pivm.simulator.state.User;
-import pivm.simulator.state.Access;
-import pivm.simulator.state.Cluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import pivm.engine.model.inside.AcceptedTroubles;
 import pivm.engine.model.inventory.HealthLimits;
@@ -19,6 +15,7 @@ import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.plan.pipeline.PipelineContext;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.PivmRole;
 import pivm.engine.run.RunConnection;
 import pivm.engine.run.RunServices;
 import pivm.engine.run.RunSettings;
@@ -36,6 +33,9 @@ import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 import pivm.simulator.SimulatedCluster;
+import pivm.simulator.state.Access;
+import pivm.simulator.state.Cluster;
+import pivm.simulator.state.User;
 
 /** A machine that makes rounds on a simulated cluster. It has a clock of its own, and can die. */
 final class RoundMaker implements Proxmox, TimeSource {
@@ -94,7 +94,10 @@ final class RoundMaker implements Proxmox, TimeSource {
       var privileges = new TreeSet<>(PivmRole.PRIVILEGES);
       privileges.addAll(PivmRole.FOR_EXTRAS);
       access.roles().put(PivmRole.NAME, privileges);
-      access.addUser(PivmRole.USER).tokens().put("timers", new User.Token("secret", false, 0, null));
+      access
+          .addUser(PivmRole.USER)
+          .tokens()
+          .put("timers", new User.Token("secret", false, 0, null));
       access.grant(new Access.Entry("/", "user", PivmRole.USER, PivmRole.NAME, true));
     }
   }

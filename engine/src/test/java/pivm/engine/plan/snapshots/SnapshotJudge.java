@@ -148,7 +148,10 @@ final class SnapshotJudge {
     });
   }
 
-  /** Each rule has the first snapshot of its last periods; any other must be within a rule's span, truly or by the clocks. */
+  /**
+   * Each rule has the first snapshot of its last periods; any other must be within a rule's span,
+   * truly or by the clocks.
+   */
   void checkKept(Duration clockError, String when) {
     long time = cluster.now().getEpochSecond();
     long shown = time + clockError.toSeconds();
@@ -165,8 +168,8 @@ final class SnapshotJudge {
         }
         firsts.reversed().stream().limit(rule.count).forEach(one -> wanted.add(one.name));
         firsts.stream()
-            .filter(one ->
- time - one.time < span || (one.shown <= shown && shown - one.shown < span))
+            .filter(
+                one -> time - one.time < span || (one.shown <= shown && shown - one.shown < span))
             .forEach(one -> allowed.add(one.name));
       }
       allowed.addAll(wanted);

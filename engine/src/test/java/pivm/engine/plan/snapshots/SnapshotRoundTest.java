@@ -1,7 +1,5 @@
 package pivm.engine.plan.snapshots;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +12,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.plan.pipeline.Manager;
@@ -226,7 +226,10 @@ class SnapshotRoundTest {
       throws InterruptedException {
     hours(2, declared);
     String oldest = snapshots(101).getFirst();
-    Faults.in(cluster).once(request -> request.path().endsWith("/101/snapshot/" + oldest), new Fault.FailTask(failure));
+    Faults.in(cluster)
+        .once(
+            request -> request.path().endsWith("/101/snapshot/" + oldest),
+            new Fault.FailTask(failure));
     hours(1, declared);
     interrupt(101, oldest, "snapshot-delete", "delete");
     RoundMaker other = machine("other");
