@@ -99,6 +99,10 @@ final class HomeLab {
     nas.space(NODE).occupy(620 * Sizes.GIB);
 
     List<Guest> guests = SERVICES.stream().map(service -> add(cluster, service)).toList();
+    // A guest that was tried once has left its disk, for pivm clean to find.
+    cluster
+        .storages()
+        .allocate(cluster.storages().get("local-lvm"), NODE, Kind.QEMU, 150, null, 64 * Sizes.GIB);
     site.job("nightly", nas, guests, "all", "1", "prune-backups", "keep-daily=7,keep-weekly=4");
   }
 

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import pivm.cli.InProcess;
 import pivm.cli.InProcess.Result;
@@ -14,6 +15,7 @@ import pivm.cli.fixture.StorageScene;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.rails.ScheduledSnapshot;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.fault.Fault;
 import pivm.simulator.fault.Faults;
 import pivm.simulator.state.Volume;
@@ -216,6 +218,43 @@ class CleanTest extends StorageScene {
 
     assertThat(kept.toString()).containsIgnoringWhitespaces("is kept: it is scsi3 of vm 101");
     assertThat(volumes()).contains(ORPHAN);
+  }
+
+  @Test
+  void aDiskWaitsForTheOtherStepsOnItsGuest() {
+    oldSnapshot("upgrade", "");
+    allocate("pve-2", "local-lvm", 101, "vm-101-disk-7");
+    Faults.in(simulation.cluster())
+        .once(
+            request -> request.method().equals("DELETE") && request.path().endsWith("/upgrade"),
+            new Fault.SlowTask(500));
+
+    Result cleaned = pivm.confirmed("clean", "--yes");
+
+    assertThat(cleaned.exit()).as(cleaned.toString()).isEqualTo(ExitCode.DONE);
+  }
+
+  @Test
+  void aListingThatFailsOnceKeepsNoDisk() {
+    allocate("pve-2", "local-lvm", 900, "vm-900-disk-0");
+    // The run first waits for earlier deletions and looks for the volume, then checks its uses.
+    var listings = new AtomicInteger(-1);
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          if (request.toString().contains("imgdel")) {
+            listings.compareAndSet(-1, 0);
+          }
+          return listings.get() >= 0
+                  && request.path().endsWith("pve-2/storage/local-lvm/content")
+                  && listings.incrementAndGet() == 2
+              ? new SimResponse(500, "dataset is busy", null, SimResponse.Outcome.ANSWERED)
+              : answer.apply(request);
+        });
+
+    Result cleaned = pivm.confirmed("clean", "--yes");
+
+    assertThat(volumes()).as(cleaned.toString()).doesNotContain(ORPHAN);
   }
 
   @Test

@@ -21,6 +21,7 @@ import pivm.engine.model.inventory.Leftover;
 import pivm.engine.model.inventory.Leftover.Kind;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.operation.VolumeDeletion;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.MarkedNote;
@@ -187,13 +188,20 @@ public record CleanRequests(
         : new GuestActionPlanner.DeleteCopies(ofGuest.stream().map(Leftover::name).toList());
   }
 
-  /** Proxmox changes one thing of a guest at a time. */
+  /**
+   * Proxmox changes one thing of a guest at a time. Volumes go last and one by one, because the
+   * check before each must not find the plan's own tasks and locks.
+   */
   private static List<Step> inTurn(List<Step> steps) {
     Map<Integer, String> last = new HashMap<>();
     List<Step> chained = new ArrayList<>();
     for (Step step : steps) {
       String earlier = step.onGuest() ? last.put(step.vmid(), step.id()) : null;
-      chained.add(earlier == null ? step : step.alsoAfter(List.of(earlier)));
+      Step next = earlier == null ? step : step.alsoAfter(List.of(earlier));
+      chained.add(
+          step.operation() instanceof VolumeDeletion
+              ? next.inStage(1).withLanes(List.of("clean"))
+              : next);
     }
     return chained;
   }

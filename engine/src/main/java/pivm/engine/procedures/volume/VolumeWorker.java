@@ -30,6 +30,9 @@ public final class VolumeWorker implements OperationWorker {
   /** LVM may wipe a volume before it frees it. */
   private static final Duration LONGEST = Duration.ofMinutes(30);
 
+  /** Listing a ZFS storage can fail while one of its datasets is being destroyed. */
+  private static final Duration UNLISTED = Duration.ofSeconds(10);
+
   @Override
   public WorkEnd work(Step step, WorkContext context) {
     if (!(step.operation() instanceof VolumeDeletion deletion)) {
@@ -59,7 +62,12 @@ public final class VolumeWorker implements OperationWorker {
   private static @Nullable String problem(
       VolumeDeletion deletion, String node, WorkContext context) {
     var name = new VolumeName(deletion.volume(), node);
-    var survey = new VolumeSurvey(context.proxmox(), context.observer(), List.of(name));
+    VolumeSurvey survey =
+        context.await(
+            Wait.upTo(UNLISTED).unlessStopped(),
+            () -> new VolumeSurvey(context.proxmox(), context.observer(), List.of(name)),
+            read ->
+                read.find(name).isEmpty() && !read.lacks(name) ? "for " + name.storage() : null);
     List<Found> found = survey.find(name);
     if (found.isEmpty()) {
       return name.storage() + " can't be listed";
