@@ -158,6 +158,8 @@ class PathRestoreTest extends AssistantScene {
     assertThat((int) Files.getAttribute(folder.resolve("old.conf"), "unix:mode") & 0777)
         .isEqualTo(0640);
     assertThat(fetched.err()).contains("restore a copy");
+    done(person("guest restore 101 --path /etc"));
+    assertThat(folder.resolve("etc/app.conf")).hasContent(GOOD.text());
     assertThat(person("guest restore 100 --path /srv/app").err()).contains("this needs root on");
   }
 

@@ -30,6 +30,17 @@ final class Gathered {
     void read(Gathered into) throws IOException, InterruptedException;
   }
 
+  /** Thrown if a stream stops between two members, which were all taken. */
+  static final class Unended extends IOException {
+    /** The path of the last member; null if there was none. */
+    final @Nullable String last;
+
+    Unended(@Nullable String last) {
+      super("it arrived incomplete");
+      this.last = last;
+    }
+  }
+
   final Set<String> paths;
   final NavigableMap<String, FileEntry> entries = new TreeMap<>();
 
@@ -72,9 +83,11 @@ final class Gathered {
       throws IOException {
     var end = new EndMark(stream);
     Set<String> left = new HashSet<>(only);
+    String last = null;
     try (var tar = new TarArchiveInputStream(end, UTF_8.name())) {
       for (var member = tar.getNextEntry(); member != null; member = tar.getNextEntry()) {
         String path = place.apply(member.getName());
+        last = path;
         if (only.isEmpty() ? isWanted(path, member) : left.remove(path)) {
           add(path, member, tar, place);
           if (partial || (!only.isEmpty() && left.isEmpty())) {
@@ -86,7 +99,7 @@ final class Gathered {
       }
       end.transferTo(OutputStream.nullOutputStream());
       if (end.zeros < 1024) {
-        throw new IOException("it arrived incomplete");
+        throw new Unended(last);
       }
     }
   }

@@ -62,8 +62,10 @@ final class ServerExtraction implements Gathered.Reader {
     String path = found.path();
     boolean file = item.type().equals("f");
     if (item.type().equals("d")) {
-      take(found.mount(), path, Set.of(), into);
-      if (api.backup().type() == GuestType.LXC) {
+      if (api.backup().type() == GuestType.QEMU) {
+        takeFromVm(found.mount(), path, into);
+      } else {
+        take(found.mount(), path, Set.of(), into);
         readHardLinks(found.mount(), hardLinks(found.mount(), into), into);
       }
       return;
@@ -97,6 +99,30 @@ final class ServerExtraction implements Gathered.Reader {
     }
     into.entries.put(
         path, new FileEntry(FileEntry.Kind.FILE, item.size(), item.modified(), null, checksum, ""));
+  }
+
+  /**
+   * A VM's tar has no end mark. What a cut one lacks would be in the folders of its last member.
+   */
+  private void takeFromVm(Mount mount, String folder, Gathered into)
+      throws IOException, InterruptedException {
+    try {
+      take(mount, folder, Set.of(), into);
+    } catch (Gathered.Unended unended) {
+      if (unended.last == null) {
+        throw unended;
+      }
+      for (String at = unended.last; GuestPath.isWithin(at, folder); at = GuestPath.parent(at)) {
+        FileEntry entry = into.entries.get(at);
+        if (entry != null && entry.kind() == FileEntry.Kind.FOLDER) {
+          for (FileRestoreApi.Item item : list(mount.inBackup(at))) {
+            if (!into.entries.containsKey(at + "/" + item.name())) {
+              throw new IOException("it arrived without " + at + "/" + item.name(), unended);
+            }
+          }
+        }
+      }
+    }
   }
 
   /** In a container's folder, a hard link comes as an empty file, or as a link to one. */
@@ -145,11 +171,22 @@ final class ServerExtraction implements Gathered.Reader {
         api.backup().type() == GuestType.LXC
             ? name -> GuestPath.plain(GuestPath.parent(folder) + "/" + name)
             : name -> GuestPath.plain(folder + GuestPath.plain(name).replaceFirst("^/[^/]*", ""));
-    into.take(
-        api.tar(mount.inBackup(folder)),
-        place,
-        only,
-        folder.equals("/") ? 16 * PATIENCE : PATIENCE);
+    Set<String> before = Set.copyOf(into.entries.keySet());
+    try {
+      into.take(
+          api.tar(mount.inBackup(folder)),
+          place,
+          only,
+          folder.equals("/") ? 16 * PATIENCE : PATIENCE);
+    } catch (Gathered.Unended unended) {
+      int second = folder.indexOf('/', 1);
+      if (api.backup().type() == GuestType.QEMU || second < 0 || into.isLook()) {
+        throw unended;
+      }
+      // Only the tar of a folder at the top gets past a hard link (seen with version 3.2).
+      into.entries.keySet().retainAll(before);
+      take(mount, folder.substring(0, second), only, into);
+    }
   }
 
   private @Nullable Found inContainer(String path) throws IOException, InterruptedException {

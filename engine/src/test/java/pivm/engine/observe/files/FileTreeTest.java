@@ -3,18 +3,26 @@ package pivm.engine.observe.files;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
+import org.eclipse.jetty.server.Response;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +32,13 @@ import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.inside.GuestShell;
 import pivm.engine.observe.inside.LocalGuests;
 import pivm.engine.store.Folders;
+import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.TimeSource;
+import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.json.Json;
+import pivm.simulator.state.Tar;
 
 /** What a guest has put into its backup, on the way to this machine and back into a guest. */
 @Tag("user")
@@ -47,7 +61,10 @@ class FileTreeTest {
                     : member.endsWith("/")
                         ? TarConstants.LF_DIR
                         : member.endsWith("sda") ? TarConstants.LF_BLK : TarConstants.LF_NORMAL;
-        byte[] content = type == TarConstants.LF_NORMAL ? member.getBytes(UTF_8) : new byte[0];
+        byte[] content =
+            type == TarConstants.LF_NORMAL && !member.endsWith("empty")
+                ? member.getBytes(UTF_8)
+                : new byte[0];
         var entry = new TarArchiveEntry(parts[0], type, true);
         entry.setLinkName(parts.length == 1 ? "" : parts[1]);
         entry.setSize(content.length);
@@ -120,6 +137,90 @@ class FileTreeTest {
     byte[] cut = Arrays.copyOf(tar("app/", "app/one", "app/two"), 3 * 512);
 
     assertThatThrownBy(() -> read(cut, "/app")).hasMessageContaining("incomplete");
+  }
+
+  /**
+   * @param listings names with their types, such as {@code f:motd}, by folder
+   */
+  private static FileTree fromServer(
+      GuestType type, String path, Map<String, String> listings, Map<String, byte[]> tars)
+      throws Exception {
+    assumeTrue(Files.exists(Path.of("/usr/bin/zstd")), "zstd isn't installed");
+    var server =
+        new Proxmox() {
+          private String path(ApiCall call) {
+            String given = call.parameters().getOrDefault("filepath", "");
+            return given.equals("/") ? given : new String(Base64.getDecoder().decode(given), UTF_8);
+          }
+
+          @Override
+          public Response answer(ApiCall call) {
+            Json items =
+                Json.array(
+                    List.of(listings.getOrDefault(path(call), "").split(" ")),
+                    one ->
+                        Json.object()
+                            .put("type", one.substring(0, 1))
+                            .put("text", one.substring(2))
+                            .build());
+            return new Response(Json.object().put("data", items).build());
+          }
+
+          @Override
+          public void download(ApiCall call, OutputStream to) throws IOException {
+            to.write(Tar.zstd(Objects.requireNonNull(tars.get(path(call)))));
+          }
+
+          @Override
+          public void close() {}
+        };
+    return new PastFiles(server, NodeShell.none(), TimeSource.system())
+        .fetch(
+            new PastState(
+                PastState.Kind.SERVER, type, 100, "pbs:backup/x", Instant.EPOCH, "pve", null),
+            path);
+  }
+
+  @Test
+  void aHardLinkThatABackupServerSendsAsAnEmptyFileGetsItsContent() throws Exception {
+    String root = "/root.pxar.didx";
+    Map<String, String> listings =
+        Map.of(
+            "/",
+            "d:root.pxar.didx",
+            root + "/etc",
+            "f:first",
+            root + "/srv",
+            "d:app",
+            root + "/srv/app",
+            "h:empty");
+    Map<String, byte[]> tars =
+        Map.of(
+            root + "/srv/app",
+            Arrays.copyOf(tar("app/"), 512),
+            root + "/srv",
+            tar("srv/", "srv/app/", "srv/app/empty"),
+            root,
+            tar("etc/", "etc/first", "srv/", "srv/app/", "srv/app/empty=etc/first"),
+            root + "/etc",
+            tar("etc/", "etc/first"));
+
+    try (FileTree tree = fromServer(GuestType.LXC, "/srv/app", listings, tars)) {
+      var _ = LocalCopy.write(tree, folder.resolve("app"));
+    }
+
+    assertThat(folder.resolve("app/empty")).hasContent("etc/first");
+  }
+
+  @Test
+  void aVmsFolderHasNoEndMarkSoItsListingShowsWhatIsMissing() throws Exception {
+    String disk = "/drive-scsi1.img.fidx/raw";
+    Map<String, String> listings = Map.of(disk, "d:app", disk + "/app", "f:one f:two");
+    Map<String, byte[]> tars =
+        Map.of(disk + "/app", Arrays.copyOf(tar("app/", "app/one"), 3 * 512));
+
+    assertThatThrownBy(() -> fromServer(GuestType.QEMU, disk + "/app", listings, tars))
+        .hasMessageEndingWith("without " + disk + "/app/two");
   }
 
   @ParameterizedTest

@@ -2,6 +2,7 @@ package pivm.simulator.api.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -112,6 +113,11 @@ final class FileRestoreApi {
       return new byte[0];
     }
     String name = path.equals(CONTAINER) ? "." : path.substring(path.lastIndexOf('/') + 1);
-    return file != null && !tar ? file.bytes() : Tar.zstd(Tar.of(files, path, name));
+    if (file != null && !tar) {
+      return file.bytes();
+    }
+    byte[] all = Tar.of(files, path, name);
+    // The helper VM writes no end mark.
+    return Tar.zstd(path.startsWith(VM) ? Arrays.copyOf(all, all.length - 1024) : all);
   }
 }
