@@ -248,6 +248,61 @@ class SnapshotsInTheWayTest {
   }
 
   @Test
+  void theSnapshotThatABackupHasLeftIsNoWayBack() {
+    simulation
+        .cluster()
+        .complete(
+            SimRequest.of("PUT", "/nodes/pve-1/lxc/300/config")
+                .with("mp0", "tank:1,mp=/data")
+                .root());
+    String target = scheduled(ON_ZFS, 150);
+    take(ON_ZFS, "left", "", 130);
+    simulation
+        .cluster()
+        .change(cluster -> {
+          var config = Objects.requireNonNull(cluster.findGuest(ON_ZFS)).config();
+          config.putSnapshot(
+              "vzdump", new HashMap<>(Objects.requireNonNull(config.snapshot("left"))));
+          config.removeSnapshot("left");
+        });
+    assertThat(text(pivm.run("rollback", "web", "--to", "vzdump", "--dry-run")))
+        .contains("which lacks mp0");
+    assertThat(pivm.run("rollback", "web", "--to", "2h", "--dry-run", "--json").out())
+        .contains("300/snapshot-remove", "to the snapshot " + target)
+        .doesNotContain("step-back");
+  }
+
+  @Test
+  void aVmWithItsTpmOnAVolumeChainIsShutDownBeforeItsLatestSnapshotGoes() {
+    simulation
+        .cluster()
+        .change(cluster ->
+            cluster
+                .storages()
+                .define(
+                    "san",
+                    "dir",
+                    Map.of("path", "/san", "content", "images", "snapshot-as-volume-chain", "1"),
+                    100L << 30));
+    String disks =
+        "memory: 512\nname: win\ntpmstate0: san:302/vm-302-disk-0.qcow2,size=4M,version=v2.0\n";
+    simulation
+        .cluster()
+        .addGuest(
+            Kind.QEMU,
+            302,
+            "pve-1",
+            "%1$sparent: new\n\n[old]\n%1$ssnaptime: 1000\n\n[new]\n%1$sparent: old\nsnaptime: 2000\n"
+                .formatted(disks),
+            true);
+    assertThat(pivm.run("rollback", "win", "--to", "old", "--dry-run", "--json").out())
+        .contains("302/shutdown")
+        .doesNotContain("volume chain");
+    assertThat(text(pivm.run("snapshot", "win", "new", "--delete", "--dry-run")))
+        .contains("pivm guest shutdown 302");
+  }
+
+  @Test
   void aSnapshotThatIsTakenRightBeforeTheRunIsNamedAndNothingIsLost() {
     scheduled(ON_ZFS, 150);
     scheduled(ON_ZFS, 90);

@@ -24,6 +24,7 @@ import pivm.engine.model.plan.ScheduledSteps;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.ScheduledSnapshot;
 import pivm.engine.rails.SnapshotTree;
+import pivm.engine.rails.backup.SnapshotAbility;
 import pivm.engine.rails.backup.WayBack;
 import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.command.NodeCommand;
@@ -110,6 +111,7 @@ final class RollbackSteps {
         && way.onZfs()
         && later.complete()
         && !later.withMemory()
+        && !WayBack.isOfBackup(later, guest)
         && WayBack.volumes(way.snapshot(), guest).containsAll(WayBack.volumes(later, guest));
   }
 
@@ -125,8 +127,17 @@ final class RollbackSteps {
     // Proxmox stops and locks the guest without telling HA, which would try to start it until it
     // gives up (pve-ha-manager, src/PVE/HA/LRM.pm).
     boolean byHa = running && inventory.cluster().isRunByHa(guest);
-    if (byHa) {
-      var shutdown = new Operation.Shutdown(guest.type(), guest.vmid(), SHUTDOWN_SECONDS);
+    boolean stopsFirst =
+        byHa
+            || (running
+                && inTheWay.stream()
+                    .anyMatch(one -> SnapshotAbility.holdsChainedTpm(one, guest, inventory)));
+    if (stopsFirst) {
+      var shutdown =
+          new Operation.Shutdown(
+              guest.type(),
+              guest.vmid(),
+              byHa ? SHUTDOWN_SECONDS : GuestActionPlanner.SHUTDOWN_SECONDS);
       chain.add("shutdown", shutdown, ChangeEffect.RESTART, -guest.maxMemory(), Set.of());
       running = false;
     }
@@ -172,7 +183,7 @@ final class RollbackSteps {
           "a later snapshot with memory, other disks or an interrupted task is deleted without a test of whether ZFS has more in the way; zfs list -t snapshot shows that");
     }
     // A guest that was stopped along the way is also started if the rollback is then refused.
-    int stage = byHa || inStages ? 1 : 0;
+    int stage = stopsFirst || inStages ? 1 : 0;
     StartCheck startable =
         way == null
             ? null

@@ -15,6 +15,7 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.backup.KnownBackups;
+import pivm.engine.rails.backup.WayBack;
 
 /**
  * Where a rollback goes.
@@ -73,7 +74,7 @@ public record RollbackTarget(String id, @Nullable Instant asked) {
     }
     List<Snapshot> usable =
         SnapshotTree.latestFirst(all).stream()
-            .filter(one -> one.complete() && one.taken() != null)
+            .filter(one -> one.complete() && one.taken() != null && !WayBack.isOfBackup(one, guest))
             .toList();
     return usable.stream()
         .filter(one -> !taken(one).isAfter(asked))

@@ -10,6 +10,7 @@ import pivm.engine.model.inventory.HealthLimits;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.MachineVersion;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.inventory.VolumeUses;
@@ -215,5 +216,18 @@ public record SnapshotAbility(List<String> obstacles) {
     return SnapshotMethod.of(disk, inventory) != SnapshotMethod.NONE
         ? null
         : "is " + disk.format() + " on " + disk.storage() + " (" + storage.type() + ")";
+  }
+
+  /**
+   * True if Proxmox doesn't delete this snapshot while it is the latest and the VM runs
+   * (qemu-server, src/PVE/API2/Qemu.pm {@code assert_tpm_snapshot_delete_possible}).
+   */
+  public static boolean holdsChainedTpm(
+      Snapshot snapshot, ObservedGuest guest, Inventory inventory) {
+    return GuestDisk.of(guest).stream()
+        .anyMatch(disk ->
+            disk.key().equals("tpmstate0")
+                && SnapshotMethod.of(disk, inventory).isChain()
+                && WayBack.volumes(snapshot, guest).contains(disk.volume()));
   }
 }

@@ -74,6 +74,12 @@ public record WayBack(
     }
     List<GuestDisk> disks = disks(snapshot, guest);
     for (GuestDisk disk : disks) {
+      if (isOfBackup(snapshot, guest) && !disk.key().equals("rootfs") && !disk.inBackup()) {
+        obstacles.add(
+            "a backup has left that snapshot, which lacks "
+                + disk.key()
+                + ", and Proxmox could delete that volume");
+      }
       String missing = DiskReach.problem(disk, guest.node(), inventory);
       if (missing != null) {
         obstacles.add("its disk " + disk.key() + " " + missing);
@@ -90,6 +96,15 @@ public record WayBack(
     boolean onZfs =
         linear.stream().anyMatch(disk -> SnapshotMethod.of(disk, inventory) == SnapshotMethod.ZFS);
     return new WayBack(snapshot, obstacles, inTheWay, costs(disks, guest), onZfs);
+  }
+
+  /**
+   * True for the snapshot of a container's backup. It lists all mount points, but only those in the
+   * backup have it (pve-container, src/PVE/LXC/Config.pm). LVM-thin removes a volume before it
+   * finds that out (pve-storage, LvmThinPlugin.pm {@code volume_snapshot_rollback}).
+   */
+  public static boolean isOfBackup(Snapshot snapshot, ObservedGuest guest) {
+    return guest.type() == GuestType.LXC && snapshot.name().equals("vzdump");
   }
 
   /** The disks in a snapshot. If its configuration wasn't read, the current disks are assumed. */
