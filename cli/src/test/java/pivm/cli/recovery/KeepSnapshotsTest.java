@@ -18,6 +18,12 @@ import pivm.engine.rails.ScheduledSnapshot;
 class KeepSnapshotsTest extends CollectionsFixture {
   private static final String HOURLY = "'keep_snapshots': 'hourly=24'";
 
+  /** A task is matched with its snapshot by their times, so minutes must not fly by. */
+  @Override
+  protected double speed() {
+    return 2;
+  }
+
   private InProcess.Result as(String actor, String... words) {
     var environment = new HashMap<>(here().environment());
     environment.put("PIVM_ACTOR", actor);
