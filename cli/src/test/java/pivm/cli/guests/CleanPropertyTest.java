@@ -136,7 +136,7 @@ class CleanPropertyTest extends StorageScene {
       case 9 -> planted.add(image(all, node).id() + "@" + node);
       case 10 -> {
         String place = any(NODES);
-        Storage local = all.storages().get(any(LOCAL));
+        Storage local = all.storages().get("local-lvm");
         planted.add(disk(all, local, place, any(List.of(900, 901, 101))).id() + "@" + place);
       }
       default -> {

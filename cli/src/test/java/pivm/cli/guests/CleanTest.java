@@ -3,10 +3,12 @@ package pivm.cli.guests;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import pivm.cli.InProcess;
@@ -15,6 +17,7 @@ import pivm.cli.fixture.StorageScene;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.rails.ScheduledSnapshot;
+import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.fault.Fault;
 import pivm.simulator.fault.Faults;
@@ -152,6 +155,83 @@ class CleanTest extends StorageScene {
     Result cleaned = pivm.confirmed("clean", "--before", "2099-01-01", "--only", "copies", "--yes");
 
     assertThat(pivm.run("guest", "list").out()).as(cleaned.toString()).doesNotContain("copy-800");
+  }
+
+  @Test
+  void aCopyThatWasRestoredOnAnotherNodeTodayIsNotForgotten() {
+    call("POST", "/nodes/pve-1/vzdump", "vmid", "100", "storage", "files");
+    pivm.confirmed("guest", "restore", "100", "--as", "800", "--yes");
+    call("POST", "/nodes/pve-1/lxc/800/migrate", "target", "pve-2");
+
+    assertThat(shown()).contains("There are no leftovers.");
+  }
+
+  @Test
+  void anImageThatAGuestReachesByAPathStays() {
+    simulation
+        .cluster()
+        .change(all -> {
+          for (String node : List.of("pve-1", "pve-2")) {
+            var local = all.storages().get("local");
+            all.storages()
+                .putFile(local, node, "iso", node + ".img", "iso", 1)
+                .backdate(Duration.ofDays(90));
+          }
+        });
+    assertThat(shown()).contains("in 2 images");
+
+    set(101, "args", "-drive file=/var/lib/vz/template/iso/pve-2.img,format=raw");
+    set(100, "mp0", "/var/lib/vz/template/iso,mp=/srv/pxe");
+
+    assertThat(shown()).contains("Nothing can be offered", "args of vm 101", "mp0 of lxc 100");
+  }
+
+  @Test
+  void aZfsDiskThatAnotherHostMayHaveSentStays() throws Exception {
+    simulation
+        .cluster()
+        .change(all -> all.storages().define("tank", "zfspool", Map.of("pool", "tank"), 1L << 40));
+    for (int vmid : List.of(102, 900, 901)) {
+      allocate("pve-" + (vmid == 102 ? 3 : 1), "tank", vmid, "vm-" + vmid + "-disk-5");
+    }
+    call("DELETE", "/nodes/pve-3/lxc/102");
+    simulation
+        .cluster()
+        .change(all ->
+            all.storages()
+                .snapshot(
+                    requireNonNull(all.storages().find("pve-1", "tank:vm-900-disk-5")),
+                    "rep_default_2027-01-01"));
+
+    assertThat(shown()).contains("Total: up to 50 GiB in 1 orphaned disk", "only root on its node");
+
+    var withRoot = new HashMap<>(pivm.environment());
+    withRoot.put("PIVM_SIMULATOR", String.valueOf(simulation.offerRoot(folder.resolve("sim"))));
+    pivm = pivm.with(withRoot);
+    assertThat(shown())
+        .contains(
+            "delete volume tank:vm-901-disk-5",
+            "vm-900-disk-5@pve-1 (up to 50 GiB): it has ZFS snapshots");
+  }
+
+  @Test
+  void aTokenThatSeesNoDisksIsNotToldThatThereAreNone() {
+    allocate("pve-2", "local-lvm", 900, "vm-900-disk-0");
+    var made =
+        SimRequest.of("POST", "/access/users/root@pam/token/look").root().with("privsep", "1");
+    String secret =
+        simulation
+            .cluster()
+            .handle(made)
+            .bodyText()
+            .replaceFirst("(?s).*\"value\":\"([^\"]+).*", "$1");
+    call("PUT", "/access/acl", "path", "/", "tokens", "root@pam!look", "roles", "PVEAuditor");
+    var environment = new HashMap<>(pivm.environment());
+    environment.put("PIVM_TOKEN", "root@pam!look=" + secret);
+
+    assertThat(pivm.with(environment).run("clean", "--dry-run").out())
+        .contains("Not searched: the disks that this login can't list")
+        .doesNotContain("no leftovers");
   }
 
   @Test

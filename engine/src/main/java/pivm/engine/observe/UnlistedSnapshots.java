@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.ZfsObstacles;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
@@ -39,13 +40,10 @@ public final class UnlistedSnapshots {
     List<String> found = new ArrayList<>();
     for (GuestDisk disk : WayBack.disks(target, guest)) {
       Storage storage = inventory.storageOf(disk);
-      String pool =
-          storage == null || !storage.type().equals("zfspool")
-              ? null
-              : storage.fields().get("pool");
-      if (pool != null) {
-        String dataset = pool + "/" + disk.volume().replaceFirst(".*[:/]", "");
-        List<String> all = oldestFirst(dataset, guest.node(), shell);
+      String dataset = storage == null ? null : dataset(storage, disk.volume());
+      if (dataset != null) {
+        List<String> all =
+            Objects.requireNonNullElse(oldestFirst(dataset, guest.node(), shell), List.of());
         if (!all.isEmpty() && !all.contains(name)) {
           lacking.add(dataset);
         }
@@ -59,23 +57,39 @@ public final class UnlistedSnapshots {
     return new ZfsObstacles(List.copyOf(found), List.copyOf(lacking));
   }
 
-  private static List<String> oldestFirst(String dataset, String node, NodeShell shell) {
+  /** Returns a volume's snapshots, without Proxmox's internal ones; null if they can't be read. */
+  public static @Nullable List<String> of(
+      Storage storage, String volume, String node, NodeShell shell) {
+    String dataset = dataset(storage, volume);
+    List<String> all =
+        dataset == null || !shell.reaches(node) ? null : oldestFirst(dataset, node, shell);
+    return all == null ? null : all.stream().filter(one -> !one.startsWith("__")).toList();
+  }
+
+  private static @Nullable String dataset(Storage storage, String volume) {
+    String pool = storage.type().equals("zfspool") ? storage.fields().get("pool") : null;
+    return pool == null ? null : pool + "/" + volume.replaceFirst(".*[:/]", "");
+  }
+
+  private static @Nullable List<String> oldestFirst(String dataset, String node, NodeShell shell) {
     var list =
         NodeShell.Task.of(
             "zfs", "list", "-H", "-o", "name", "-t", "snapshot", "-s", "createtxg", dataset);
     try {
-      return shell
-          .run(node, list.within(LIMIT))
-          .output()
-          .lines()
-          .filter(line -> line.startsWith(dataset + "@"))
-          .map(line -> line.substring(dataset.length() + 1).strip())
-          .toList();
+      var result = shell.run(node, list.within(LIMIT));
+      return !result.ok()
+          ? null
+          : result
+              .output()
+              .lines()
+              .filter(line -> line.startsWith(dataset + "@"))
+              .map(line -> line.substring(dataset.length() + 1).strip())
+              .toList();
     } catch (IOException unreachable) {
-      return List.of();
+      return null;
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      return List.of();
+      return null;
     }
   }
 }

@@ -99,6 +99,7 @@ public record CleanRequests(
         new LeftoverSearch(
                 context.proxmox(),
                 context.observer(),
+                context.shell(),
                 survey,
                 entries,
                 new VolumeRequests(context, declared)::isDeclared,

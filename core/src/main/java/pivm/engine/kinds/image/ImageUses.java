@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
@@ -23,12 +24,16 @@ public record ImageUses(DesiredState desired, ImageObservation.@Nullable Uses se
     return seen == null
         ? List.of()
         : seen.used().stream()
-            .filter(used -> used.volume().equals(volume))
+            .filter(used -> used.volume().equals(volume) || isPathTo(used.volume(), volume))
             .filter(used -> place.shared() || used.node().equals(place.node()))
             .map(ImageObservation.Uses.Used::guest)
             .distinct()
             .sorted()
             .toList();
+  }
+
+  private static boolean isPathTo(String path, String volume) {
+    return path.startsWith("/") && path.endsWith("/" + new VolumeName(volume, "").file());
   }
 
   /**

@@ -23,6 +23,11 @@ public record VolumeUses(List<Use> uses, List<UnreadPart> unread) {
   private static final Pattern FILE =
       Pattern.compile("(?:^|[=,])([A-Za-z][A-Za-z0-9_.-]*:(?:iso|vztmpl|import|snippets)/[^,]+)");
 
+  /** An image by its path, as in {@code args: -cdrom /var/lib/vz/template/iso/boot.iso}. */
+  private static final Pattern IMAGE =
+      Pattern.compile(
+          "(?:^|[=,\\s'\"])(/[^=,\\s'\"]+\\.(?i:iso|img|qcow2|raw|vmdk))(?=$|[,\\s'\"])");
+
   /** The path of a disk, of one of its partitions or of a folder in it. */
   private static final Pattern PART =
       Pattern.compile(".*/((?:vm|subvol|base|basevol)-\\d+-[^/]+?)(?:-part\\d+|/.*)?");
@@ -101,14 +106,14 @@ public record VolumeUses(List<Use> uses, List<UnreadPart> unread) {
   public static List<String> volumes(String key, String value) {
     List<String> found = new ArrayList<>();
     if (!key.equals("description")) {
-      for (Pattern pattern : List.of(DISK, FILE)) {
+      for (Pattern pattern : List.of(DISK, FILE, IMAGE)) {
         Matcher volume = pattern.matcher(value);
         while (volume.find()) {
           found.add(volume.group(1));
         }
       }
     }
-    return found;
+    return found.stream().distinct().toList();
   }
 
   /** Returns the volumes that match the condition and are used by other guests. */

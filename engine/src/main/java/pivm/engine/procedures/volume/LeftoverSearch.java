@@ -30,7 +30,7 @@ import pivm.engine.rails.backup.BackupName;
 import pivm.engine.report.LeftoverReport;
 import pivm.engine.request.Request;
 import pivm.proxmox.Proxmox;
-import pivm.proxmox.TaskQuery;
+import pivm.proxmox.command.NodeShell;
 
 /**
  * Searches all storages and guests for leftovers.
@@ -41,6 +41,7 @@ import pivm.proxmox.TaskQuery;
 public record LeftoverSearch(
     Proxmox proxmox,
     Observer observer,
+    NodeShell shell,
     VolumeSurvey survey,
     DesiredState entries,
     Predicate<VolumeName> declared,
@@ -53,7 +54,7 @@ public record LeftoverSearch(
     List<String> unread = new ArrayList<>(survey.gaps(request::covers));
     List<Leftover> found =
         new ArrayList<>(
-            new LeftoverVolumes(survey, declared, before)
+            new LeftoverVolumes(survey, shell, declared, before)
                 .find(one -> request.covers(one.name().owner()) && request.covers(one.storage())));
     for (ObservedGuest guest : seen.existing(vmids)) {
       if (guest.config() != null && guest.snapshots() != null) {
@@ -91,7 +92,7 @@ public record LeftoverSearch(
             || GuestDisk.of(guest).stream()
                 .anyMatch(one -> request.storage().equals(one.storage()));
     Leftover copy = onStorage && request.covers(Group.COPIES) ? own.asCopy() : null;
-    if (copy != null && (guest.rehearsalCopy() || isIdleSince(guest, before))) {
+    if (copy != null && (guest.rehearsalCopy() || !survey.wasUsedSince(guest.vmid(), before))) {
       return List.of(copy);
     }
     return own.copies().stream()
@@ -102,16 +103,25 @@ public record LeftoverSearch(
         .toList();
   }
 
-  /** Its restore, each start and each console is a task. A backup job's task has no VMID. */
-  private boolean isIdleSince(ObservedGuest guest, Instant time) {
-    return !survey.withoutTasks().isEmpty()
-        || TaskQuery.all(guest.node()).guest(guest.vmid()).since(time).read(proxmox).stream()
-            .allMatch(task -> task.upid().type().equals("vzdump"));
+  private Leftover judged(Leftover item, Inventory seen) {
+    String doubt =
+        item.kind() == Kind.IMAGE
+            ? mounted(item, seen)
+            : item.vmid() == 0 ? null : ofOwner(item, seen);
+    return doubt == null ? item : item.doubted(doubt);
   }
 
-  private Leftover judged(Leftover item, Inventory seen) {
-    String doubt = item.vmid() == 0 ? null : ofOwner(item, seen);
-    return doubt == null ? item : item.doubted(doubt);
+  /** A container may have the folder of images as a bind mount, such as to boot others from it. */
+  private static @Nullable String mounted(Leftover image, Inventory seen) {
+    Storage storage = Objects.requireNonNull(seen.storage(image.volume().storage()));
+    String folder = storage.fields().getOrDefault("path", "/var/lib/vz") + "/template";
+    return seen.guests().values().stream()
+        .filter(guest -> guest.node().equals(image.node()))
+        .flatMap(guest ->
+            GuestDisk.keys(guest, disk -> disk.volume().startsWith(folder)).stream()
+                .map(key -> "its folder may be " + key + " of " + guest.subject()))
+        .findFirst()
+        .orElse(null);
   }
 
   private @Nullable String ofOwner(Leftover item, Inventory seen) {

@@ -18,7 +18,9 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.inventory.VolumeUses;
+import pivm.engine.observe.UnlistedSnapshots;
 import pivm.engine.procedures.volume.VolumeSurvey.Found;
+import pivm.proxmox.command.NodeShell;
 
 /**
  * Finds the disks and images that nothing uses. {@link VolumeCheck} decides that, as for {@code
@@ -26,6 +28,7 @@ import pivm.engine.procedures.volume.VolumeSurvey.Found;
  */
 final class LeftoverVolumes {
   private final VolumeSurvey survey;
+  private final NodeShell shell;
   private final Inventory seen;
   private final VolumeUses uses;
   private final Predicate<VolumeName> declared;
@@ -36,8 +39,10 @@ final class LeftoverVolumes {
   /** Spares most volumes the comparison with every use. */
   private final Set<VolumeName> needed = new HashSet<>();
 
-  LeftoverVolumes(VolumeSurvey survey, Predicate<VolumeName> declared, Instant before) {
+  LeftoverVolumes(
+      VolumeSurvey survey, NodeShell shell, Predicate<VolumeName> declared, Instant before) {
     this.survey = survey;
+    this.shell = shell;
     this.declared = declared;
     this.before = before;
     seen = survey.inventory();
@@ -161,9 +166,29 @@ final class LeftoverVolumes {
         return "it may be the same data as " + twin.name();
       }
     }
-    return check.isDisk() && !unused && lacksDisk(found)
+    if (!check.isDisk() || unused) {
+      return null;
+    }
+    return lacksDisk(found)
         ? "its guest names a disk that doesn't exist, which this one may be"
-        : null;
+        : storage.type().equals("zfspool") ? received(found) : null;
+  }
+
+  /**
+   * pve-zsync and syncoid receive backups under Proxmox's own names. Only their snapshots tell them
+   * from orphans, and the API doesn't show those.
+   */
+  private @Nullable String received(Found disk) {
+    List<String> snapshots =
+        UnlistedSnapshots.of(disk.storage(), disk.name().id(), disk.node(), shell);
+    if (snapshots != null) {
+      return snapshots.isEmpty()
+          ? null
+          : "it has ZFS snapshots, so it may be a backup that a tool such as pve-zsync has sent";
+    }
+    return survey.hasLeft(disk.name().owner(), disk.node())
+        ? null
+        : "only root on its node can tell it from a backup that a tool such as pve-zsync has sent; if it is none: pivm volume delete VOLUME";
   }
 
   /**

@@ -169,6 +169,25 @@ public final class VolumeSurvey {
                     .orElse(-1));
   }
 
+  /** True if a node's task history shows that a guest was destroyed there, or has moved away. */
+  boolean hasLeft(int vmid, String node) {
+    return tasks.containsKey(node)
+        && TaskQuery.ended(node).guest(vmid).limit(1000).read(proxmox).stream()
+            .map(task -> task.upid().type())
+            .anyMatch(type -> GUEST_ENDS.contains(type) || type.endsWith("migrate"));
+  }
+
+  /**
+   * True if any node's task history shows that a guest was restored, started, moved or opened since
+   * a time. A backup is no use.
+   */
+  boolean wasUsedSince(int vmid, Instant time) {
+    return tasks.keySet().stream()
+        .flatMap(
+            node -> TaskQuery.all(node).guest(vmid).since(time).limit(1000).read(proxmox).stream())
+        .anyMatch(task -> !task.upid().type().equals("vzdump"));
+  }
+
   /**
    * Returns a volume as a node lists it; null if it doesn't.
    *
