@@ -45,7 +45,7 @@ class CommandLineInterfaceTest {
   @Test
   void everyCommandThatChangesSomethingTakesADryRun() {
     String readsOrServes =
-        "(.* )?(list|show|look|plan|status|logs?|verify|console|enter)|sim.*|demo|serve|mcp|approvals|drift|changes|why|reach|who-can|nodes|storages|backups|history|metrics|health|preflight|next-id|validate|schema|managers|config|doctor|completion|version";
+        "(.* )?(list|show|look|plan|status|logs?|verify|versions|console|enter)|sim.*|demo|serve|mcp|approvals|drift|changes|why|reach|who-can|nodes|storages|backups|history|metrics|health|preflight|next-id|validate|schema|managers|config|doctor|completion|version";
     assertThat(everyCommand().map(CommandEntry::name).filter(name -> !name.matches(readsOrServes)))
         .hasSizeGreaterThan(150)
         .allSatisfy(name ->

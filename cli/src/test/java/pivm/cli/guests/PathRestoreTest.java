@@ -187,7 +187,7 @@ class PathRestoreTest extends AssistantScene {
   }
 
   @Test
-  void theSafetySnapshotIsReadBeforeTheRunReplacesIt() throws IOException {
+  void theSafetySnapshotIsReadBeforeTheRunReplacesItWithItsOwn() throws IOException {
     Files.writeString(folder.resolve("other"), "other\n");
     files(100).put("/etc/app.conf", GOOD);
     done(person("guest cp other 100:/etc/app.conf"));
@@ -195,6 +195,26 @@ class PathRestoreTest extends AssistantScene {
     done(person("guest restore 100 --path /etc/app.conf --in-place"));
 
     assertThat(files(100)).containsEntry("/etc/app.conf", GOOD);
+    done(as("human").confirmed("rollback", "100"));
+    assertThat(Objects.requireNonNull(files(100).get("/etc/app.conf")).text()).isEqualTo("other\n");
+  }
+
+  @Test
+  void theFolderBeneathAMountPointThatWasNotBackedUpIsNotTakenForIt() {
+    simulation
+        .cluster()
+        .change(all ->
+            Objects.requireNonNull(all.findGuest(100)).config().put("mp0", "/tank,mp=/srv/app"));
+    files(100).put("/srv/other", GOOD);
+    backUp(100, "local");
+
+    Result above = person("guest restore 100 --path /srv");
+    Result within = person("guest restore 100 --path /srv/app/file");
+
+    assertThat(above.exit()).as(above.toString()).isEqualTo(ExitCode.PARTLY_DONE);
+    assertThat(folder.resolve("srv/other")).exists();
+    assertThat(folder.resolve("srv/app")).doesNotExist();
+    assertThat(within.err()).contains("the mount point /srv/app wasn't backed up");
   }
 
   @Test

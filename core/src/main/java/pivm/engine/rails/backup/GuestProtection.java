@@ -11,6 +11,7 @@ import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.GuestFileOperation;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
@@ -317,11 +318,12 @@ public final class GuestProtection {
 
   /**
    * Commands that follow each other share a snapshot. Otherwise, looking at what one has broken
-   * would replace the way back.
+   * would replace the way back. A restored path always gets its own, since it overwrites data.
    */
   private boolean continuesSeries(ObservedGuest of) {
     SafetyCopy copy = SafetyCopies.among(of.snapshots()).latest();
     if (!changes.getFirst().isCommand()
+        || (changes.getFirst().operation() instanceof CommandRun run && run.source() != null)
         || copy == null
         || copy.purpose() != CopyPurpose.COMMAND
         || !copy.isLasting()

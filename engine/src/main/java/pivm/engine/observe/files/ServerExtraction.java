@@ -27,6 +27,8 @@ final class ServerExtraction implements Gathered.Reader {
   private static final Pattern ON_DISK =
       Pattern.compile("(?s)(/[^/]+\\.img\\.fidx/(?:raw|(?:part|zpool|lvm/[^/]+)/[^/]+))(/.+)");
 
+  private static final FileRestoreApi.Item UNLISTED = new FileRestoreApi.Item("", "?", 0, 0);
+
   private final FileRestoreApi api;
   private final Map<String, List<FileRestoreApi.Item>> listings = new HashMap<>();
 
@@ -68,6 +70,10 @@ final class ServerExtraction implements Gathered.Reader {
         take(found.mount(), path, Set.of(), into);
         readHardLinks(found.mount(), hardLinks(found.mount(), into), into);
       }
+      return;
+    }
+    if (item.equals(UNLISTED)) {
+      takeLink(found, into);
       return;
     }
     if (item.type().equals("h")) {
@@ -170,7 +176,7 @@ final class ServerExtraction implements Gathered.Reader {
     UnaryOperator<String> place =
         api.backup().type() == GuestType.LXC
             ? name -> GuestPath.plain(GuestPath.parent(folder) + "/" + name)
-            : name -> GuestPath.plain(folder + GuestPath.plain(name).replaceFirst("^/[^/]*", ""));
+            : placeInVm(folder);
     Set<String> before = Set.copyOf(into.entries.keySet());
     try {
       into.take(
@@ -187,6 +193,10 @@ final class ServerExtraction implements Gathered.Reader {
       into.entries.keySet().retainAll(before);
       take(mount, folder.substring(0, second), only, into);
     }
+  }
+
+  private static UnaryOperator<String> placeInVm(String folder) {
+    return name -> GuestPath.plain(folder + GuestPath.plain(name).replaceFirst("^/[^/]*", ""));
   }
 
   private @Nullable Found inContainer(String path) throws IOException, InterruptedException {
@@ -210,7 +220,9 @@ final class ServerExtraction implements Gathered.Reader {
     List<Found> tables = findInAll(systems, "", "/etc/fstab");
     String at = tables.size() == 1 ? mountPoint(tables.getFirst(), path) : "";
     if (tables.size() == 1 && at.isEmpty()) {
-      return find(tables.getFirst().mount(), path);
+      Mount root = tables.getFirst().mount();
+      Found found = find(root, path);
+      return found != null ? found : unlisted(root, path);
     }
     if (!at.isEmpty()) {
       systems.remove(tables.getFirst().mount().root());
@@ -227,6 +239,32 @@ final class ServerExtraction implements Gathered.Reader {
       throw new IOException("no file system that Proxmox can open has it; others may be encrypted");
     }
     return found.isEmpty() ? null : found.getFirst();
+  }
+
+  /**
+   * Returns the first part of a path that its folder doesn't list. The helper VM follows links in
+   * its own root, and leaves out those that lead nowhere (proxmox-restore-daemon, api.rs).
+   */
+  private @Nullable Found unlisted(Mount root, String path)
+      throws IOException, InterruptedException {
+    Found folder = find(root, GuestPath.parent(path));
+    if (folder == null) {
+      return unlisted(root, GuestPath.parent(path));
+    }
+    return folder.item().type().equals("d") ? new Found(root, path, UNLISTED) : null;
+  }
+
+  private void takeLink(Found unlisted, Gathered into) throws IOException {
+    String folder = GuestPath.parent(unlisted.path());
+    try {
+      into.take(
+          api.tar(unlisted.mount().inBackup(folder)),
+          placeInVm(folder),
+          Set.of(unlisted.path()),
+          Gathered.MOST_COMPARED);
+    } catch (Gathered.Unended absent) {
+      // No tar of a VM has an end mark.
+    }
   }
 
   private List<Found> findInAll(List<String> systems, String at, String path)

@@ -6,6 +6,7 @@
 # to a path is sent in its place.
 use strict;
 use warnings;
+use Fcntl ();
 use PVE::Cluster;
 use PVE::INotify;
 use PVE::RPCEnvironment;
@@ -62,6 +63,8 @@ sub archive {
         my $in_the_way = $type eq '2' && $above{$name};
         my $wanted = $in_the_way;
         for (my $up = $name; length $up && !$wanted; $up =~ s{/[^/]*\z}{}) { $wanted = $left{$up} }
+        # The node's own files, which a restore removes (pve-container, src/PVE/LXC/Create.pm).
+        $wanted = 0 if $name =~ m{\A/etc/vzdump/pct\.(conf|fw)\z};
         print $out $held if $wanted;
         for (my $rest = (($long{size} // $size) + 511) & ~511; $rest > 0; $rest -= 1 << 20) {
             my $bytes = $take->($rest < 1 << 20 ? $rest : 1 << 20);
@@ -112,6 +115,16 @@ sub read_mounted {
 sub snapshot {
     my ($vmid, $name) = @_;
     require PVE::LXC;
+
+    # Deleting a mounted snapshot fails halfway, and leaves the guest locked. A deletion first takes
+    # this lock (pve-guest-common, src/PVE/GuestHelpers.pm guest_migration_lock).
+    mkdir '/var/lock/pve-manager';
+    open my $lock, '>>', "/var/lock/pve-manager/pve-migrate-$vmid" or die "$!\n";
+    local $SIG{ALRM} = sub { die "the guest is busy with a replication, a migration or a snapshot\n" };
+    alarm 120;
+    flock $lock, Fcntl::LOCK_SH or die "$!\n";
+    alarm 0;
+
     my $config = PVE::LXC::Config->load_config($vmid)->{snapshots}{$name} or die "it is gone\n";
     my ($ids) = PVE::LXC::parse_id_maps($config);
     my @mounts;
@@ -124,6 +137,9 @@ sub snapshot {
             die $why if grep { within($_, $at) } @paths;
             return print STDERR "pivm-note $why";
         }
+        my ($storage) = PVE::Storage::parse_volume_id($mount->{volume});
+        die "Proxmox can't mount the snapshots of a subvolume on Btrfs\n"
+            if $storages->{ids}{$storage}{type} eq 'btrfs' && $mount->{volume} =~ /\.subvol\z/;
         push @mounts, $mount;
         my $own = $mount->{idmap} // [];
         my @ranges = @$ids && ref $own ? (@$own, @$ids) : map { [$_, 0, 0, 2**32] } 'u', 'g';

@@ -155,6 +155,9 @@ class FileTreeTest {
 
           @Override
           public Response answer(ApiCall call) {
+            if (call.path().endsWith("/extractconfig")) {
+              return new Response(Json.object().build());
+            }
             Json items =
                 Json.array(
                     List.of(listings.getOrDefault(path(call), "").split(" ")),
@@ -168,7 +171,9 @@ class FileTreeTest {
 
           @Override
           public void download(ApiCall call, OutputStream to) throws IOException {
-            to.write(Tar.zstd(Objects.requireNonNull(tars.get(path(call)))));
+            if (!path(call).endsWith("/fstab")) {
+              to.write(Tar.zstd(Objects.requireNonNull(tars.get(path(call)))));
+            }
           }
 
           @Override
@@ -221,6 +226,26 @@ class FileTreeTest {
 
     assertThatThrownBy(() -> fromServer(GuestType.QEMU, disk + "/app", listings, tars))
         .hasMessageEndingWith("without " + disk + "/app/two");
+  }
+
+  @Test
+  void aLinkThatAVmsListingHidesIsFoundInItsFolder() throws Exception {
+    String disk = "/drive-scsi0.img.fidx";
+    Map<String, String> listings =
+        Map.of(
+            "/",
+            "v:" + disk.substring(1),
+            disk,
+            "v:raw",
+            disk + "/raw",
+            "d:etc",
+            disk + "/raw/etc",
+            "f:fstab");
+    Map<String, byte[]> tars = Map.of(disk + "/raw/etc", tar("etc/", "etc/localtime>/usr/UTC"));
+
+    try (FileTree tree = fromServer(GuestType.QEMU, "/etc/localtime", listings, tars)) {
+      assertThat(tree.summary()).extracting(FileEntry::target).isEqualTo("/usr/UTC");
+    }
   }
 
   @ParameterizedTest
