@@ -340,6 +340,11 @@ final class SimulatedTestbed implements Testbed, TimeSource {
 
   @Override
   public void sleep(Duration duration) throws InterruptedException {
+    if (Thread.currentThread().getName().equals("emergency-stop")) {
+      // This thread only watches a run. Its waits would let hours pass on a busy machine.
+      Thread.sleep(1);
+      return;
+    }
     // Parallel steps wait side by side, so their waits don't add up.
     Instant end = now().plus(duration);
     if (Thread.interrupted()) {

@@ -403,16 +403,18 @@ public final class AssistantGate {
       return () -> {};
     }
     Thread watch =
-        Thread.startVirtualThread(() -> {
-          try {
-            awaitEmergencyStop();
-          } catch (UncheckedIOException | PivmException unreadable) {
-            // The run would no longer notice an emergency stop, so this counts as one.
-          } catch (InterruptedException ended) {
-            return;
-          }
-          stop.ask(EMERGENCY_STOP);
-        });
+        Thread.ofVirtual()
+            .name("emergency-stop")
+            .start(() -> {
+              try {
+                awaitEmergencyStop();
+              } catch (UncheckedIOException | PivmException unreadable) {
+                // The run would no longer notice an emergency stop, so this counts as one.
+              } catch (InterruptedException ended) {
+                return;
+              }
+              stop.ask(EMERGENCY_STOP);
+            });
     return watch::interrupt;
   }
 
