@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.HealthLimits;
@@ -37,6 +38,7 @@ import pivm.proxmox.config.GuestConfig;
  *     is possible
  */
 public record SnapshotAbility(List<String> obstacles) {
+  private static final Pattern FUSE = Pattern.compile("(?i)(?:^|,)fuse=(?:1|on|yes|true)");
 
   public SnapshotAbility {
     obstacles = List.copyOf(obstacles);
@@ -69,6 +71,11 @@ public record SnapshotAbility(List<String> obstacles) {
 
   /** Checks the volumes for scheduled snapshots, which must never pause a VM for long. */
   public static SnapshotAbility forSchedule(ObservedGuest guest, Inventory inventory) {
+    // Freezing a container that serves a FUSE mount can deadlock (pve-container,
+    // src/PVE/LXC/Config.pm, the feature fuse).
+    if (guest.running() && FUSE.matcher(String.valueOf(guest.value("features"))).find()) {
+      return new SnapshotAbility(List.of("it has the feature fuse, with which each may hang it"));
+    }
     SnapshotAbility volumes = ofUnshared(guest, inventory);
     return !volumes.possible()
         ? volumes

@@ -14,6 +14,7 @@ import pivm.engine.rails.ScheduledSnapshot;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.backup.SnapshotRotation;
 import pivm.engine.run.settle.GuestUnlocker;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 
 /** One guest's part of a round: mend what a killed task has left, prune, take, and thaw. */
@@ -25,6 +26,9 @@ final class GuestTurn {
   private final BooleanSupplier hasStaleLock;
   private final Instant now;
   private Note note;
+
+  /** True if a killed task may have left the guest frozen, and that couldn't be mended. */
+  private boolean standing;
 
   /**
    * @param hasStaleLock checks whether the guest now has a lock that no task will remove
@@ -55,14 +59,31 @@ final class GuestTurn {
       if (guest.lock() != null && !isLeftByRound(all)) {
         return note.ended(Result.EXCUSED, now, "");
       }
-      note = guest.lock() == null || unlock() ? rotate(all, obstacle, mayPrune) : stillLocked();
+      boolean free = guest.lock() == null || unlock();
+      standing = guest.running() && all.stream().anyMatch(this::isHalfTaken) && !calls.revive();
+      note = free ? rotate(all, obstacle, mayPrune) : stillLocked();
     } catch (ProxmoxException.Locked meanwhile) {
       return note.ended(Result.EXCUSED, now, "");
     } catch (SnapshotCalls.Failed | ProxmoxException failed) {
+      if (failed instanceof SnapshotCalls.Failed task && task.isByReplication() && !standing) {
+        return note.ended(Result.EXCUSED, now, "");
+      }
       note = note.ended(Result.FAILED, now, String.valueOf(failed.getMessage()).strip());
       unlockAfterFailure();
     }
-    return calls.thaw()
+    boolean thawed = calls.thaw();
+    if (standing) {
+      String commands =
+          guest.type() == GuestType.QEMU
+              ? "qm unlock %1$d; qm resume %1$d"
+              : "pct unlock %1$d; lxc-unfreeze -n %1$d";
+      return note.ended(
+          Result.FROZEN,
+          now,
+          "an interrupted snapshot may have left it frozen; run as root on %s: %s"
+              .formatted(guest.node(), commands.formatted(guest.vmid())));
+    }
+    return thawed
         ? note
         : note.ended(
             Result.FROZEN,
@@ -95,6 +116,8 @@ final class GuestTurn {
     prune(rotation.spentBeforeTaking(kept, now), kept);
     ScheduledSnapshot next = next(all);
     calls.take(next);
+    // Each snapshot ends with a thaw.
+    standing = false;
     kept.add(next);
     note = note.having(next.taken());
     prune(rotation.spent(kept, 0, now), kept);
@@ -132,6 +155,10 @@ final class GuestTurn {
     calls.delete(half.name(), !"delete".equals(half.state()) || calls.foundNothingToDelete());
   }
 
+  private boolean isHalfTaken(Snapshot snapshot) {
+    return isHalfDone(snapshot) && "prepare".equals(snapshot.state());
+  }
+
   private boolean isHalfDone(Snapshot snapshot) {
     return !snapshot.complete() && ScheduledSnapshot.is(guest.vmid(), snapshot);
   }
@@ -144,11 +171,7 @@ final class GuestTurn {
   }
 
   private boolean unlock() {
-    boolean unlocked = unlocker.unlock(guest.node(), guest.type(), guest.vmid());
-    if (unlocked) {
-      calls.resumeAfterKilledTask();
-    }
-    return unlocked;
+    return unlocker.unlock(guest.node(), guest.type(), guest.vmid());
   }
 
   /**
@@ -157,8 +180,10 @@ final class GuestTurn {
    */
   private void unlockAfterFailure() {
     try {
-      if (isLeftByRound(calls.list())) {
+      List<Snapshot> all = calls.list();
+      if (isLeftByRound(all)) {
         var _ = unlock();
+        standing |= guest.running() && all.stream().anyMatch(this::isHalfTaken) && !calls.revive();
       }
     } catch (ProxmoxException away) {
       // The next round finds the lock.

@@ -1,5 +1,6 @@
 package pivm.engine.plan.snapshots;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -19,9 +20,10 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TaskQuery;
 import pivm.proxmox.Upid;
+import pivm.proxmox.command.NodeShell;
 
 /** The calls by which a round changes one guest. */
-record SnapshotCalls(Proxmox proxmox, RunWaits waits, ObservedGuest guest) {
+record SnapshotCalls(Proxmox proxmox, NodeShell shell, RunWaits waits, ObservedGuest guest) {
   /** What the storages say about a snapshot that they no longer have. */
   private static final Pattern GONE =
       Pattern.compile(
@@ -35,6 +37,11 @@ record SnapshotCalls(Proxmox proxmox, RunWaits waits, ObservedGuest guest) {
   static final class Failed extends RuntimeException {
     Failed(String message) {
       super(message, null, false, false);
+    }
+
+    /** A replication holds this lock, and is no task (pve-guest-common, src/PVE/Replication.pm). */
+    boolean isByReplication() {
+      return String.valueOf(getMessage()).contains("Failed to obtain guest migration lock");
     }
   }
 
@@ -85,20 +92,47 @@ record SnapshotCalls(Proxmox proxmox, RunWaits waits, ObservedGuest guest) {
   }
 
   /**
+   * Lets a running guest go on whose task was killed while it took a snapshot.
+   *
+   * @return false if it may still stand still
+   */
+  boolean revive() {
+    try {
+      return guest.type() == GuestType.QEMU ? resumeVm() : thawContainer();
+    } catch (ProxmoxException | IOException refused) {
+      return false;
+    } catch (InterruptedException interrupted) {
+      throw waits.interrupted();
+    }
+  }
+
+  /**
    * QEMU stands still during a snapshot, until the task lets it go on (qemu-server,
    * src/PVE/QemuConfig.pm {@code __snapshot_create_vol_snapshots_hook}). A VM that a person has
    * paused has another state.
    */
-  void resumeAfterKilledTask() {
-    if (isRunningVm()
-        && "save-vm"
-            .equals(
-                proxmox
-                    .call(ApiCall.get(guest.path() + "/status/current"))
-                    .asObject()
-                    .text("qmpstatus"))) {
+  private boolean resumeVm() {
+    var status = proxmox.call(ApiCall.get(guest.path() + "/status/current"));
+    if ("save-vm".equals(status.asObject().text("qmpstatus"))) {
       proxmox.call(ApiCall.post(guest.path() + "/status/resume"));
     }
+    return true;
+  }
+
+  /**
+   * No call thaws a container. This function also thaws its file systems on Ceph (pve-container,
+   * src/PVE/LXC/Config.pm).
+   */
+  private boolean thawContainer() throws IOException, InterruptedException {
+    var thaw =
+        NodeShell.Task.of(
+            "perl",
+            "-MPVE::LXC",
+            "-e",
+            "PVE::Cluster::cfs_update(); PVE::LXC::Config->__snapshot_freeze(shift, 1)",
+            Integer.toString(guest.vmid()));
+    return shell.reaches(guest.node())
+        && shell.run(guest.node(), thaw.within(Duration.ofMinutes(1))).ok();
   }
 
   /**

@@ -287,7 +287,7 @@ public final class SnapshotRound {
       }
       Note after =
           new GuestTurn(
-                  new SnapshotCalls(proxmox, waits, guest),
+                  new SnapshotCalls(proxmox, context.shell(), waits, guest),
                   new SnapshotRotation(entry(vmid).keepSnapshots(), zone),
                   context.services().unlocker(),
                   () -> hasStaleLock(vmid),

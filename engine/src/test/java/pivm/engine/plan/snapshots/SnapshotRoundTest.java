@@ -209,6 +209,47 @@ class SnapshotRoundTest {
   }
 
   @Test
+  void aContainerThatCantBeThawedIsNotedUntilItsNextSnapshot() throws InterruptedException {
+    root = false;
+    hours(1, declared);
+    interrupt(101, snapshots(101).getLast(), "snapshot", "prepare");
+
+    timer.round(declared);
+    assertThat(new RoundNotes(timer.context.store()).of(101).why()).contains("lxc-unfreeze -n 101");
+
+    change(101, guest -> guest.config().remove("lock"));
+    timer.round(declared);
+    assertThat(new RoundNotes(timer.context.store()).of(101).why()).isEmpty();
+  }
+
+  @Test
+  void aRunningContainerWithFuseGetsNone() throws InterruptedException {
+    change(101, guest -> guest.config().put("features", "nesting=1,fuse=1"));
+
+    timer.round(declared);
+
+    assertThat(snapshots(101)).isEmpty();
+    assertThat(snapshots(102)).hasSize(1);
+  }
+
+  @Test
+  void aRunningReplicationOnlyDelaysOneUntilTheNextRound() throws InterruptedException {
+    hours(2, declared);
+    List<String> before = snapshots(101);
+    Faults.in(cluster)
+        .once(
+            request -> request.path().contains("/101/snapshot/"),
+            new Fault.FailTask("Failed to obtain guest migration lock - replication running?"));
+
+    timer.round(declared);
+    assertThat(snapshots(101)).isEqualTo(before);
+    cluster.advance(Duration.ofMinutes(5));
+    timer.round(declared);
+
+    assertThat(snapshots(101)).hasSize(2).doesNotContain(before.getFirst());
+  }
+
+  @Test
   void theLockOfAUsersSnapshotStays() throws InterruptedException {
     hours(1, declared);
     change(101, guest -> guest.config().putSnapshot("mine", Map.of("snaptime", "1")));
