@@ -76,7 +76,7 @@ final class GuestTurn {
       String commands =
           guest.type() == GuestType.QEMU
               ? "qm unlock %1$d; qm resume %1$d"
-              : "pct unlock %1$d; lxc-unfreeze -n %1$d";
+              : "pct unlock %1$d; " + SnapshotCalls.THAW_CONTAINER + "%1$d";
       return note.ended(
           Result.FROZEN,
           now,

@@ -30,6 +30,13 @@ record SnapshotCalls(Proxmox proxmox, NodeShell shell, RunWaits waits, ObservedG
           "(?i)could not find any snapshots|failed to find logical volume|snapshot not found"
               + "|can't find the snapshot|no such file or directory|does not exist");
 
+  /**
+   * Precedes a VMID. No call thaws a container, and lxc-unfreeze misses the cgroup that Proxmox
+   * freezes. This also thaws its file systems on Ceph (pve-container, src/PVE/LXC/Config.pm).
+   */
+  static final String THAW_CONTAINER =
+      "perl -MPVE::LXC -e 'PVE::Cluster::cfs_update(); PVE::LXC::Config->__snapshot_freeze(shift, 1)' ";
+
   /** Replication also freezes a VM, for a moment and without a lock. */
   private static final Duration OTHERS_FREEZE = Duration.ofSeconds(5);
 
@@ -119,18 +126,8 @@ record SnapshotCalls(Proxmox proxmox, NodeShell shell, RunWaits waits, ObservedG
     return true;
   }
 
-  /**
-   * No call thaws a container. This function also thaws its file systems on Ceph (pve-container,
-   * src/PVE/LXC/Config.pm).
-   */
   private boolean thawContainer() throws IOException, InterruptedException {
-    var thaw =
-        NodeShell.Task.of(
-            "perl",
-            "-MPVE::LXC",
-            "-e",
-            "PVE::Cluster::cfs_update(); PVE::LXC::Config->__snapshot_freeze(shift, 1)",
-            Integer.toString(guest.vmid()));
+    var thaw = NodeShell.Task.script(THAW_CONTAINER + guest.vmid());
     return shell.reaches(guest.node())
         && shell.run(guest.node(), thaw.within(Duration.ofMinutes(1))).ok();
   }

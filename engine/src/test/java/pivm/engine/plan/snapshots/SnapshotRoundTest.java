@@ -215,7 +215,8 @@ class SnapshotRoundTest {
     interrupt(101, snapshots(101).getLast(), "snapshot", "prepare");
 
     timer.round(declared);
-    assertThat(new RoundNotes(timer.context.store()).of(101).why()).contains("lxc-unfreeze -n 101");
+    assertThat(new RoundNotes(timer.context.store()).of(101).why())
+        .contains("pct unlock 101; perl");
 
     change(101, guest -> guest.config().remove("lock"));
     timer.round(declared);
