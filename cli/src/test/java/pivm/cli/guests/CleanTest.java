@@ -215,6 +215,17 @@ class CleanTest extends StorageScene {
   }
 
   @Test
+  void anUnusedDiskThatASnapshotHoldsIsListedAsLeftOut() {
+    pivm.run("guest", "move-disk", "101", "scsi0", "files", "--yes");
+
+    assertThat(shown())
+        .contains(
+            "Nothing can be offered",
+            "Left out: local-lvm:vm-101-disk-0",
+            "held by the snapshot pre_automation_backup");
+  }
+
+  @Test
   void aTokenThatSeesNoDisksIsNotToldThatThereAreNone() {
     allocate("pve-2", "local-lvm", 900, "vm-900-disk-0");
     var made =

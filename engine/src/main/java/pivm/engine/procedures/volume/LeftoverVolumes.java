@@ -20,6 +20,7 @@ import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.observe.UnlistedSnapshots;
 import pivm.engine.procedures.volume.VolumeSurvey.Found;
+import pivm.engine.report.NameList;
 import pivm.proxmox.command.NodeShell;
 
 /**
@@ -49,8 +50,14 @@ final class LeftoverVolumes {
     uses = Objects.requireNonNull(seen.uses());
     all = survey.all(_ -> true).stream().filter(one -> !one.name().isBackup()).toList();
     byFile = all.stream().collect(Collectors.groupingBy(one -> one.name().file()));
+    // An unused disk that only snapshots hold is still worth a line.
+    Set<String> unused =
+        uses.uses().stream()
+            .filter(use -> use.section().isEmpty() && GuestDisk.isUnused(use.key()))
+            .map(VolumeUses.Use::volume)
+            .collect(Collectors.toSet());
     for (VolumeUses.Use use : uses.uses()) {
-      if (!GuestDisk.isUnused(use.key()) || !use.section().isEmpty()) {
+      if (use.isAttached() || !unused.contains(use.volume())) {
         needed.add(new VolumeName(VolumeName.withoutBase(use.volume()), use.node()));
         needed.add(new VolumeName(VolumeName.withoutBase(use.volume()), ""));
       }
@@ -144,7 +151,11 @@ final class LeftoverVolumes {
       return "Proxmox didn't name it, so another tool may still need it";
     }
     if (unused && !check.ownSnapshots().isEmpty()) {
-      return "a snapshot needs it";
+      return "it is held by the snapshot%s %s; to delete both: pivm volume delete %s"
+          .formatted(
+              check.ownSnapshots().size() == 1 ? "" : "s",
+              NameList.some(check.ownSnapshots(), 3),
+              found.name());
     }
     ObservedGuest guest = seen.guest(found.name().owner());
     // After HA has recovered a guest, its job only changes direction with its next run.
