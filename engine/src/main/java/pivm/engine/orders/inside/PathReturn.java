@@ -168,6 +168,13 @@ public record PathReturn(PathSearch search, boolean snapshot)
     if (present == null) {
       return "missing, comes back as " + past.access() + link;
     }
+    if (present.kind() != past.kind() && link.isEmpty()) {
+      return "is %s now, and becomes a file of %s, %s"
+          .formatted(
+              present.kind() == FileEntry.Kind.LINK ? "a link" : "a device, a pipe or a socket",
+              SpelledNumbers.size(past.size()),
+              past.access());
+    }
     List<String> parts = new ArrayList<>();
     if (present.kind() != past.kind() || !Objects.equals(present.checksum(), past.checksum())) {
       parts.add(
