@@ -102,7 +102,7 @@ public final class Prompt {
 
   /** A y is enough for what loses nothing, such as a restart. */
   private @Nullable String answerTo(List<Question> questions, String text) {
-    String typed = ask(text);
+    String typed = ask(call.output().dates().inZone(text));
     return isYes(typed) && questions.stream().allMatch(one -> one.restart() || one.isOnlyRefused())
         ? Question.YES
         : inFull(typed, questions.getFirst().word());

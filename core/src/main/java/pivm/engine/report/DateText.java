@@ -31,6 +31,11 @@ public record DateText(Supplier<ZoneId> zones, Instant now, boolean exact) {
   private static final Pattern INSTANT =
       Pattern.compile("(?<!/)\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(?:\\.\\d+)?Z");
 
+  /** The time in a question or note, which is the same for all readers until it is shown. */
+  private static final Pattern IN_UTC =
+      Pattern.compile("\\b\\d\\d? [A-Z][a-z]{2} \\d{4} \\d\\d:\\d\\d UTC\\b");
+
+  private static final DateTimeFormatter WITH_ZONE = pattern("d MMM yyyy HH:mm z");
   private static final DateTimeFormatter DAY = pattern("d MMM");
   private static final DateTimeFormatter DAY_OF_YEAR = pattern("d MMM yyyy");
   private static final DateTimeFormatter HOUR = pattern("HH:mm");
@@ -131,6 +136,25 @@ public record DateText(Supplier<ZoneId> zones, Instant now, boolean exact) {
 
   /** Reformats each ISO timestamp in a message with {@link #moment}. */
   public String moments(String message) {
-    return INSTANT.matcher(message).replaceAll(found -> moment(Instant.parse(found.group())));
+    return INSTANT
+        .matcher(inZone(message))
+        .replaceAll(found -> moment(Instant.parse(found.group())));
+  }
+
+  /** Turns each {@code 9 Jan 2027 18:01 UTC} in a message into {@code 9 Jan 2027 19:01 CET}. */
+  public String inZone(String message) {
+    return IN_UTC
+        .matcher(message)
+        .replaceAll(found -> {
+          try {
+            ZonedDateTime local =
+                ZonedDateTime.parse(found.group(), WITH_ZONE).withZoneSameInstant(zone());
+            return local.getOffset().getTotalSeconds() == 0
+                ? found.group()
+                : local.format(WITH_ZONE);
+          } catch (DateTimeParseException noTime) {
+            return found.group();
+          }
+        });
   }
 }

@@ -203,6 +203,7 @@ public final class PlanLines {
             .noneMatch(one -> one instanceof PatchOperation || one instanceof DrainOperation)) {
       services(change, steps).stream().filter(note -> !notes.contains(note)).forEach(notes::add);
     }
+    notes.replaceAll(dates::inZone);
     return notes;
   }
 
