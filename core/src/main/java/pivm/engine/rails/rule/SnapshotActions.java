@@ -104,7 +104,8 @@ final class SnapshotActions {
                     && move.storages().isEmpty()
                     && new MovedSnapshots(guest, move.running(), move.target(), before.inventory())
                         .onlyWhileRunning(all));
-    return ", which Proxmox can't move" + (onlyLive ? " while the VM runs" : "");
+    return ", which Proxmox can't move"
+        + (onlyLive ? " while the VM runs (shut down, it would keep its snapshots)" : "");
   }
 
   /** Tells apart the safety snapshots that have had the same name; empty for other snapshots. */

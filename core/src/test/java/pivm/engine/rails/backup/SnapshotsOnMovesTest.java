@@ -87,6 +87,16 @@ class SnapshotsOnMovesTest {
   }
 
   @Test
+  void theQuestionSaysThatAVmWouldKeepItsSnapshotsIfItWereShutDown() {
+    World world =
+        world()
+            .vm(310, "db", "pve-01", true, "scsi0: zfs:vm-310-disk-0,size=8G")
+            .snapshots(310, snapshot("mine", ""));
+    world.step("migrate", new Operation.Migrate(GuestType.QEMU, 310, "pve-02", true));
+    assertThat(asked(world)).contains("while the VM runs (shut down, it would keep its snapshots)");
+  }
+
+  @Test
   void theQuestionAboutScheduledSnapshotsStaysTheSameWhileTheScheduleGoesOn() {
     Question before = migratingWithScheduled(1, 2).review().openConfirmations().getFirst();
     Question after = migratingWithScheduled(2, 3, 4).review().openConfirmations().getFirst();
