@@ -303,8 +303,8 @@ class SnapshotsInTheWayTest {
   }
 
   @Test
-  void aSnapshotThatIsTakenRightBeforeTheRunIsNamedAndNothingIsLost() {
-    scheduled(ON_ZFS, 150);
+  void aScheduledSnapshotThatIsTakenDuringTheQuestionGoesWithTheOthers() {
+    String target = scheduled(ON_ZFS, 150);
     scheduled(ON_ZFS, 90);
     var person =
         new Typist(
@@ -314,10 +314,61 @@ class SnapshotsInTheWayTest {
                   scheduled(ON_ZFS, 0);
                   return "web";
                 }));
-    assertThat(text(pivm.on(TERMINAL).run(person, "rollback", "web", "--to", "2h")))
-        .contains("now has the later snapshot scheduled_")
-        .doesNotContain("sanoid");
-    assertThat(snapshots(ON_ZFS)).hasSize(3);
+    InProcess.Result result = pivm.on(TERMINAL).run(person, "rollback", "web", "--to", "2h");
+    assertThat(result.exit()).as("%s", result).isEqualTo(ExitCode.DONE);
+    assertThat(snapshots(ON_ZFS)).containsExactly(target);
+  }
+
+  @Test
+  void aPlanSaysIfZfsCannotListTheSnapshots() throws IOException {
+    String target = scheduled(ON_ZFS, 150);
+    assertThat(text(asRoot().run("rollback", "web", "--to", "2h", "--dry-run")))
+        .doesNotContain("zfs list failed");
+    simulation
+        .cluster()
+        .change(cluster -> {
+          var config = Objects.requireNonNull(cluster.findGuest(ON_ZFS)).config();
+          var section = new HashMap<>(Objects.requireNonNull(config.snapshot(target)));
+          section.put("mp0", "tank:subvol-300-disk-9,mp=/data,size=1G");
+          config.put("mp0", "tank:subvol-300-disk-9,mp=/data,size=1G");
+          config.putSnapshot(target, section);
+        });
+    assertThat(text(asRoot().run("rollback", "web", "--to", "2h", "--dry-run")))
+        .contains("zfs list failed for tank/subvol-300-disk-9 (cannot open");
+  }
+
+  @Test
+  void aRefusedRollbackSaysThatTheGuestRunsAndOffersNoUndo() {
+    scheduled(ON_ZFS, 150);
+    scheduled(ON_ZFS, 90);
+    simulation
+        .cluster()
+        .change(cluster ->
+            GuestVolumes.snapshot(
+                cluster, Objects.requireNonNull(cluster.findGuest(ON_ZFS)), "autosnap_1"));
+    assertThat(text(pivm.on(TERMINAL).run(Typist.agreeing(), "rollback", "web", "--to", "2h")))
+        .contains("a later ZFS snapshot is in the way", "it is running again")
+        .doesNotContain("may have stopped", "done so far", "pivm undo");
+    assertThat(guest(ON_ZFS, Guest::isRunning).booleanValue()).isTrue();
+  }
+
+  @Test
+  void aMoveOfADiskSaysIfItEndsTheSchedule() throws IOException {
+    simulation
+        .cluster()
+        .change(cluster ->
+            cluster
+                .storages()
+                .define(
+                    "files", "dir", Map.of("path", "/files", "content", "rootdir"), 100L << 30));
+    String ends =
+        "ends its scheduled snapshots (keep_snapshots), because rootfs can't have snapshots on files";
+    String[] move = {"guest", "move-disk", "web", "rootfs", "files", "--dry-run"};
+    assertThat(text(pivm.run(move))).doesNotContain("scheduled");
+    declare("\"keep_snapshots\": \"hourly=2\"");
+    assertThat(text(pivm.run(move))).contains(ends);
+    assertThat(text(pivm.run("guest", "move-disk", "web", "rootfs", "local-lvm", "--dry-run")))
+        .doesNotContain("ends its");
   }
 
   @Test

@@ -37,13 +37,19 @@ public final class UnlistedSnapshots {
       return ZfsObstacles.NONE;
     }
     List<String> lacking = new ArrayList<>();
+    List<String> unread = new ArrayList<>();
     List<String> found = new ArrayList<>();
     for (GuestDisk disk : WayBack.disks(target, guest)) {
       Storage storage = inventory.storageOf(disk);
       String dataset = storage == null ? null : dataset(storage, disk.volume());
       if (dataset != null) {
-        List<String> all =
-            Objects.requireNonNullElse(oldestFirst(dataset, guest.node(), shell), List.of());
+        List<String> all;
+        try {
+          all = oldestFirst(dataset, guest.node(), shell);
+        } catch (IOException failed) {
+          unread.add(dataset + " (" + failed.getMessage() + ")");
+          continue;
+        }
         if (!all.isEmpty() && !all.contains(name)) {
           lacking.add(dataset);
         }
@@ -54,16 +60,23 @@ public final class UnlistedSnapshots {
             .forEach(one -> found.add(dataset + "@" + one));
       }
     }
-    return new ZfsObstacles(List.copyOf(found), List.copyOf(lacking));
+    return new ZfsObstacles(List.copyOf(found), List.copyOf(lacking), List.copyOf(unread));
   }
 
   /** Returns a volume's snapshots, without Proxmox's internal ones; null if they can't be read. */
   public static @Nullable List<String> of(
       Storage storage, String volume, String node, NodeShell shell) {
     String dataset = dataset(storage, volume);
-    List<String> all =
-        dataset == null || !shell.reaches(node) ? null : oldestFirst(dataset, node, shell);
-    return all == null ? null : all.stream().filter(one -> !one.startsWith("__")).toList();
+    if (dataset == null || !shell.reaches(node)) {
+      return null;
+    }
+    try {
+      return oldestFirst(dataset, node, shell).stream()
+          .filter(one -> !one.startsWith("__"))
+          .toList();
+    } catch (IOException failed) {
+      return null;
+    }
   }
 
   private static @Nullable String dataset(Storage storage, String volume) {
@@ -71,25 +84,38 @@ public final class UnlistedSnapshots {
     return pool == null ? null : pool + "/" + volume.replaceFirst(".*[:/]", "");
   }
 
-  private static @Nullable List<String> oldestFirst(String dataset, String node, NodeShell shell) {
+  private static List<String> oldestFirst(String dataset, String node, NodeShell shell)
+      throws IOException {
+    // Without a depth, older versions of ZFS refuse to list the snapshots of a dataset.
     var list =
         NodeShell.Task.of(
-            "zfs", "list", "-H", "-o", "name", "-t", "snapshot", "-s", "createtxg", dataset);
+            "zfs",
+            "list",
+            "-H",
+            "-o",
+            "name",
+            "-t",
+            "snapshot",
+            "-d",
+            "1",
+            "-s",
+            "createtxg",
+            dataset);
     try {
       var result = shell.run(node, list.within(LIMIT));
-      return !result.ok()
-          ? null
-          : result
-              .output()
-              .lines()
-              .filter(line -> line.startsWith(dataset + "@"))
-              .map(line -> line.substring(dataset.length() + 1).strip())
-              .toList();
-    } catch (IOException unreachable) {
-      return null;
+      return result
+          .orFail(
+              result.exitCode() == NodeShell.Result.TIMED_OUT
+                  ? "no answer in " + LIMIT.toSeconds() + " s"
+                  : "exit code " + result.exitCode())
+          .output()
+          .lines()
+          .filter(line -> line.startsWith(dataset + "@"))
+          .map(line -> line.substring(dataset.length() + 1).strip())
+          .toList();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      return null;
+      throw new IOException("interrupted", interrupted);
     }
   }
 }

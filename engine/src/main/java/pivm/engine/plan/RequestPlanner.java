@@ -51,6 +51,7 @@ import pivm.engine.plan.result.PreparedPlan;
 import pivm.engine.procedures.maintenance.MaintenanceForecast;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.SnapshotTree;
+import pivm.engine.rails.backup.EndedSchedules;
 import pivm.engine.rails.backup.WayBack;
 import pivm.engine.request.Request;
 import pivm.engine.run.workers.network.NodeRollback;
@@ -126,7 +127,7 @@ public final class RequestPlanner {
               delete, new VolumeRequests(parts.context(), declared).delete(delete, answers));
       case Request.Clean clean ->
           new CleanRequests(parts.context(), declared, workspace)
-              .plan(clean, pipeline.with(firewall.following().and(names(clean))), answers);
+              .plan(clean, pipeline.with(firewall.following().and(sideEffects(clean))), answers);
       case Request.UpdateSets update ->
           PreparedPlan.of(
               update,
@@ -195,7 +196,7 @@ public final class RequestPlanner {
                 firewall
                     .of(request, sides)
                     .and(new OwnGuestsOnly(parts.context(), declared::guests))
-                    .and(names(request)))
+                    .and(sideEffects(request)))
             .plan(
                 request.isSingleKind() ? NO_GUESTS : declared.guests(),
                 new Pipeline.Scope(
@@ -236,7 +237,7 @@ public final class RequestPlanner {
         command != null && !command.snapshot()
             ? pipeline.planInside(declared.guests(), vmids, make, answers.with(vmids))
             : pipeline
-                .with(firewall.following().and(names(request)))
+                .with(firewall.following().and(sideEffects(request)))
                 .planDirectly(declared.guests(), vmids, make, answers.with(vmids));
     PlanRenewal renewal = holds(vmids, request.rollbackTarget());
     return PreparedPlan.of(request, planned, renewal).remarking(settled);
@@ -346,7 +347,7 @@ public final class RequestPlanner {
       throws InterruptedException {
     SortedSet<Integer> named = new TreeSet<>(List.of(request.vmid()));
     return pipeline
-        .with(firewall.following().and(names(request)))
+        .with(firewall.following().and(sideEffects(request)))
         .planOnce(declared.guests(), request.vmid(), changed(request)::entry, answers.with(named));
   }
 
@@ -359,8 +360,13 @@ public final class RequestPlanner {
     return known;
   }
 
-  private DanglingNames names(Request request) {
-    return new DanglingNames(parts.context(), declared, workspace, request);
+  /** Lets a plan say what it does to the rest of the manifests. */
+  private Pipeline.Addition sideEffects(Request request) {
+    return new DanglingNames(parts.context(), declared, workspace, request)
+        .and(draft ->
+            new Pipeline.Draft(
+                new EndedSchedules(draft.plan(), draft.inventory(), declared::guests).noted(),
+                draft.inventory()));
   }
 
   public RecoveryRequests recovery() {

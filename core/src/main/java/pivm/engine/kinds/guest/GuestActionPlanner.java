@@ -282,7 +282,12 @@ public sealed interface GuestActionPlanner {
     public Plan plan(
         ObservedGuest guest, Inventory inventory, ZfsObstacles zfs, boolean owedStart) {
       var plan = new ActionSteps(guest, inventory, owedStart);
-      return zfs.equals(ZfsObstacles.NONE)
+      for (String dataset : zfs.unread()) {
+        plan.stress(
+            "warning: another tool's snapshot may be in the way, because zfs list failed for "
+                + dataset);
+      }
+      return !zfs.prevents()
           ? plan.planned(this)
           : plan.without(new RollbackSteps(guest, name, inventory).refusal(zfs));
     }

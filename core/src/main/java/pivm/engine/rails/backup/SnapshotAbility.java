@@ -173,12 +173,13 @@ public record SnapshotAbility(List<String> obstacles) {
    */
   public static List<GuestDisk> pausing(ObservedGuest guest, Inventory inventory) {
     return GuestDisk.of(guest).stream()
-        .filter(disk ->
-            guest.type() == GuestType.QEMU
-                && !disk.key().equals("efidisk0")
-                && !disk.key().equals("tpmstate0"))
+        .filter(disk -> mayPause(guest, disk.key()))
         .filter(disk -> SnapshotMethod.of(disk, inventory).pausesVm())
         .toList();
+  }
+
+  static boolean mayPause(ObservedGuest guest, String key) {
+    return guest.type() == GuestType.QEMU && !key.equals("efidisk0") && !key.equals("tpmstate0");
   }
 
   /**

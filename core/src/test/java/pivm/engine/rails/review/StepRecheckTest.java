@@ -5,6 +5,7 @@ import static pivm.engine.rails.World.GIB;
 import static pivm.engine.rails.World.snapshot;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedSet;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.operation.Operation;
@@ -59,6 +61,20 @@ class StepRecheckTest {
     ReviewedPlan reviewed = world.review();
     assertThat(again(reviewed, world, "310/snapshot")).isEmpty();
     assertThat(again(reviewed, world, "310/configure")).isEmpty();
+  }
+
+  @Test
+  void aSnapshotThatHasComeIntoTheWayOfARollbackIsNamed() {
+    var old = new Snapshot("old", Instant.ofEpochSecond(1000), "", null, false, null);
+    var late = new Snapshot("late", Instant.ofEpochSecond(2000), "", "old", false, null);
+    World world =
+        world("scsi0: tank:vm-310-disk-0,size=8G")
+            .storage("tank", "zfspool", "images")
+            .snapshots(310, old);
+    world.step("rollback", new Operation.Rollback(VM, 310, "old"));
+    ReviewedPlan reviewed = confirmed(world);
+    assertThat(again(reviewed, world.snapshots(310, old, late), "310/rollback"))
+        .anySatisfy(said -> assertThat(said).contains("now has the later snapshot late"));
   }
 
   @Test

@@ -376,7 +376,8 @@ public record RequestApplier(
     while (true) {
       answers.keep(prepared);
       admit(prepared, client);
-      if (client.asksPerson(prepared)) {
+      boolean asks = client.asksPerson(prepared);
+      if (asks) {
         turn.pause();
       }
       Instant shown = parts.context().time().now();
@@ -386,7 +387,10 @@ public record RequestApplier(
       }
       OwnLogin login = login(prepared, decision, client);
       // A run on another machine leaves no journal here.
-      boolean aged = parts.context().time().now().isAfter(shown.plus(FRESH));
+      // Nor does a scheduled snapshot, which may be in a rollback's way.
+      boolean aged =
+          parts.context().time().now().isAfter(shown.plus(FRESH))
+              || (asks && request.rollbackTarget() != null);
       if (!(decision instanceof PlanDecision.Run run)) {
         return new Decided(prepared, decision, login);
       }

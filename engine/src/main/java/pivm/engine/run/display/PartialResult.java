@@ -26,6 +26,7 @@ import pivm.engine.run.progress.StepResult;
  *
  * @param done the operations that succeeded
  * @param destroying true if a step has begun to destroy or overwrite the guest
+ * @param rollbackFailed true if a rollback has failed, after which a start only restores the power
  * @param backup the backup that the run has made; null for none
  * @param unstarted its VMID if its start has failed; otherwise 0
  */
@@ -33,6 +34,7 @@ record PartialResult(
     String name,
     List<Operation> done,
     boolean destroying,
+    boolean rollbackFailed,
     @Nullable CreatedBackup backup,
     int unstarted) {
 
@@ -53,7 +55,7 @@ record PartialResult(
     List<String> facts =
         done.stream()
             .filter(PartialResult::changes)
-            .filter(one -> !removesInterim(one))
+            .filter(one -> !removesInterim(one) && !isRestart(one))
             .map(this::fact)
             .distinct()
             .toList();
@@ -94,6 +96,14 @@ record PartialResult(
     return List.copyOf(lines);
   }
 
+  /** True for the stop and the start around a rollback that has failed. */
+  private boolean isRestart(Operation operation) {
+    return rollbackFailed
+        && !isStopped()
+        && (operation.stopsGuest() || operation instanceof Operation.Start)
+        && !(operation instanceof Operation.Rollback);
+  }
+
   /** True if an operation deletes a snapshot that the same run took before. */
   private boolean removesInterim(Operation operation) {
     return operation instanceof Operation.DeleteSnapshot delete
@@ -127,7 +137,7 @@ record PartialResult(
     if (last(Operation::makesGuest) < last(Operation::destroysGuest)) {
       return "it no longer exists";
     }
-    if (isRunningAgain()) {
+    if (isRunningAgain() || done.stream().anyMatch(this::isRestart)) {
       return "it is running again";
     }
     return isStopped() && !destroying ? "it is stopped" : "";
@@ -165,7 +175,7 @@ record PartialResult(
   /** Returns the command; empty if there is none. */
   private String wayBack(List<StepResult> results) {
     if (unstarted != 0 && !destroying) {
-      return done.stream().anyMatch(Operation.Rollback.class::isInstance)
+      return rollbackFailed || done.stream().anyMatch(Operation.Rollback.class::isInstance)
           ? ""
           : "pivm undo " + unstarted;
     }
@@ -195,7 +205,8 @@ record PartialResult(
         calls.stream()
             .filter(PartialResult::changes)
             .filter(one ->
-                !(one instanceof Operation.DeleteSnapshot
+                !(isRestart(one)
+                    || one instanceof Operation.DeleteSnapshot
                     || one instanceof Operation.RemoveBackup
                     || one instanceof Operation.Rollback))
             .toList();

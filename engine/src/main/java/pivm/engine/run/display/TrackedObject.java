@@ -247,6 +247,10 @@ final class TrackedObject {
                   item.name(),
                   done,
                   destroying,
+                  results.stream()
+                      .anyMatch(one ->
+                          one.status() == StepStatus.FAILED
+                              && operation(one) instanceof Operation.Rollback),
                   backup,
                   off() == null || isPart() ? 0 : item.steps().getLast().vmid())
               .lines(List.copyOf(results)));
@@ -319,11 +323,12 @@ final class TrackedObject {
   }
 
   /** Proxmox stops a guest before it rolls the disks back, and leaves it stopped if that fails. */
-  private static String stopped(@Nullable Step step, StepResult result) {
+  private String stopped(@Nullable Step step, StepResult result) {
     return step != null
             && step.operation() instanceof Operation.Rollback
             && step.effect() == ChangeEffect.RESTART
             && result.status() == StepStatus.FAILED
+            && done.stream().noneMatch(Operation.Start.class::isInstance)
         ? "; Proxmox may have stopped it: pivm guest show " + step.vmid()
         : "";
   }
