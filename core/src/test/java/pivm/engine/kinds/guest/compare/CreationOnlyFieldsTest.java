@@ -56,7 +56,8 @@ class CreationOnlyFieldsTest {
           "immovable",
           "others",
           "ignore",
-          "snapshot");
+          "snapshot",
+          "keep_snapshots");
 
   /** These are compared as parts of jobs. */
   private static final Set<String> OF_JOBS =
