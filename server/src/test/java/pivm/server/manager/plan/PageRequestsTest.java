@@ -21,7 +21,7 @@ class PageRequestsTest {
 
   @ParameterizedTest
   @EnumSource(
-      names = {"UPDATE", "UPDATE_VMS", "EXEC"},
+      names = {"UPDATE", "UPDATE_VMS", "EXEC", "RESTORE_PATH"},
       mode = EnumSource.Mode.EXCLUDE)
   void everyActionOfThePageIsOneOfTheEngine(Action verb) {
     String detail =
@@ -35,7 +35,7 @@ class PageRequestsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"UPDATE", "UPDATE_VMS", "EXEC"})
+  @EnumSource(names = {"UPDATE", "UPDATE_VMS", "EXEC", "RESTORE_PATH"})
   void theOthersAreRefused(Action verb) {
     assertThat(PageRequests.may(new PageRequest(verb, "100", ""), AccessRights.all())).isFalse();
   }
