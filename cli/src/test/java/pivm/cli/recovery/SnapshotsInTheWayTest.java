@@ -347,7 +347,7 @@ class SnapshotsInTheWayTest {
             GuestVolumes.snapshot(
                 cluster, Objects.requireNonNull(cluster.findGuest(ON_ZFS)), "autosnap_1"));
     assertThat(text(pivm.on(TERMINAL).run(Typist.agreeing(), "rollback", "web", "--to", "2h")))
-        .contains("a later ZFS snapshot is in the way", "it is running again")
+        .contains("a later ZFS snapshot is in the way", "it is running")
         .doesNotContain("may have stopped", "done so far", "pivm undo");
     assertThat(guest(ON_ZFS, Guest::isRunning).booleanValue()).isTrue();
   }

@@ -137,8 +137,12 @@ record PartialResult(
     if (last(Operation::makesGuest) < last(Operation::destroysGuest)) {
       return "it no longer exists";
     }
-    if (isRunningAgain() || done.stream().anyMatch(this::isRestart)) {
+    if (isRunningAgain()) {
       return "it is running again";
+    }
+    if (done.stream().anyMatch(this::isRestart)) {
+      // Proxmox may have refused before it stopped the guest.
+      return "it is running";
     }
     return isStopped() && !destroying ? "it is stopped" : "";
   }
