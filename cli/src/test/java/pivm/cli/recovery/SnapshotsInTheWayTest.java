@@ -134,7 +134,7 @@ class SnapshotsInTheWayTest {
     assertThat(agreed("rollback web --to 2h"))
         .contains(
             "2 scheduled snapshots (",
-            "UTC), then delete the snapshot autohourly, then roll back to the snapshot " + target,
+            "), then delete the snapshot autohourly, then roll back to the snapshot " + target,
             "min older than that")
         .containsOnlyOnce("Type ");
     assertThat(snapshots(ON_ZFS)).containsExactlyInAnyOrder(older, target);

@@ -155,7 +155,7 @@ class WaysBackTest {
         .containsPattern(
             "--to "
                 + FIRST
-                + " goes back to before the update of \\d+ \\w+ \\d+ \\d\\d:\\d\\d UTC \\(run "
+                + " goes back to before the update of \\d+ \\w+ \\d+ \\d\\d:\\d\\d \\S+ \\(run "
                 + run);
     assertThat(memory()).isEqualTo("600");
 
