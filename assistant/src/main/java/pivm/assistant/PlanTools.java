@@ -45,7 +45,6 @@ import pivm.engine.plan.stored.PlanRecord.Needs;
 import pivm.engine.plan.stored.PlanRecord.State;
 import pivm.engine.plan.stored.Task;
 import pivm.engine.rails.OwnSnapshot;
-import pivm.engine.rails.ScheduledSnapshot;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.backup.SafetyCopy;
 import pivm.proxmox.TimeSource;
@@ -311,7 +310,7 @@ final class PlanTools {
                 || (copy.form() == SafetyCopy.Form.BACKUP
                     ? copy.isBefore(one.taken())
                     : !copy.id().equals(one.name())))
-        .filter(one -> !OwnSnapshot.is(one) && !ScheduledSnapshot.is(vmid, one))
+        .filter(one -> !OwnSnapshot.isOrScheduled(vmid, one))
         .map(Snapshot::name)
         .findFirst()
         .orElse(copy == null ? OwnSnapshot.NAME : copy.id());

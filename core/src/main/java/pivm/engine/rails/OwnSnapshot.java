@@ -97,6 +97,11 @@ public final class OwnSnapshot {
     return is(snapshot.name(), snapshot.description());
   }
 
+  /** True for a safety snapshot, and for one that this guest's schedule has taken. */
+  public static boolean isOrScheduled(int vmid, Snapshot snapshot) {
+    return is(snapshot) || ScheduledSnapshot.is(vmid, snapshot);
+  }
+
   public static boolean is(String name, String description) {
     return isName(name) && description.startsWith(MARK);
   }

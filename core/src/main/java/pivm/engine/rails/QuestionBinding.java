@@ -101,7 +101,7 @@ public record QuestionBinding(
     List<Snapshot> read = guest.snapshots();
     if (read != null) {
       read.stream()
-          .filter(one -> !OwnSnapshot.is(one) && !ScheduledSnapshot.is(guest.vmid(), one))
+          .filter(one -> !OwnSnapshot.isOrScheduled(guest.vmid(), one))
           .forEach(one -> names.add(one.name()));
     }
     return names;

@@ -369,7 +369,7 @@ public final class GuestProtection {
         snapshots.stream().filter(one -> ScheduledSnapshot.is(vmid, one)).toList();
     List<String> others =
         snapshots.stream()
-            .filter(one -> !OwnSnapshot.is(one) && !scheduled.contains(one))
+            .filter(one -> !OwnSnapshot.isOrScheduled(vmid, one))
             .map(Snapshot::name)
             .toList();
     List<Step> strict =

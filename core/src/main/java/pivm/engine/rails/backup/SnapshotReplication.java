@@ -14,7 +14,6 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.rails.OwnSnapshot;
-import pivm.engine.rails.ScheduledSnapshot;
 
 /**
  * What replication means for a guest's snapshots. Proxmox deletes no snapshot of a volume that
@@ -61,7 +60,7 @@ public final class SnapshotReplication {
   public static @Nullable String keeping(ObservedGuest guest, Inventory inventory) {
     List<GuestDisk> disks =
         snapshots(guest)
-            .filter(one -> OwnSnapshot.is(one) || ScheduledSnapshot.is(guest.vmid(), one))
+            .filter(one -> OwnSnapshot.isOrScheduled(guest.vmid(), one))
             .flatMap(one -> WayBack.disks(one, guest).stream())
             .toList();
     for (ReplicationJob job : inventory.cluster().replicationOf(guest.vmid())) {

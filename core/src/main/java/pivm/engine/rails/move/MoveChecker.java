@@ -23,7 +23,6 @@ import pivm.engine.model.outage.PathCheck;
 import pivm.engine.model.outage.StartCheck;
 import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.rails.OwnSnapshot;
-import pivm.engine.rails.ScheduledSnapshot;
 import pivm.engine.rails.backup.WayBack;
 import pivm.engine.rails.move.MigrationObstacles.MigrationObstacle;
 import pivm.engine.rails.space.DiskCopies;
@@ -163,7 +162,7 @@ public final class MoveChecker {
     }
     // Without a replica on the target, removing snapshots wouldn't help.
     for (Snapshot one : moved.missesReplica() ? List.<Snapshot>of() : moved.blocking(snapshots)) {
-      if (OwnSnapshot.is(one) || ScheduledSnapshot.is(guest.vmid(), one)) {
+      if (OwnSnapshot.isOrScheduled(guest.vmid(), one)) {
         own.add(one.name());
         // Deleting the snapshot makes these unused disks, which Proxmox tries to move too.
         WayBack.onlyIn(one, config).stream()

@@ -46,7 +46,6 @@ import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.OwnSnapshot;
-import pivm.engine.rails.ScheduledSnapshot;
 import pivm.engine.rails.backup.LastBackup;
 import pivm.engine.rails.backup.SnapshotReplication;
 import pivm.engine.rails.prediction.PredictedState;
@@ -421,7 +420,7 @@ public final class RecreationPlanner {
     // A snapshot would stay on another owner's volume, and be in the way of the next one.
     if (!dataDisks.isEmpty() || GuestDisk.of(old).stream().anyMatch(one -> one.isForeignTo(vmid))) {
       for (Snapshot snapshot : snapshots) {
-        if (OwnSnapshot.is(snapshot) || ScheduledSnapshot.is(vmid, snapshot)) {
+        if (OwnSnapshot.isOrScheduled(vmid, snapshot)) {
           var remove = new Operation.DeleteSnapshot(type, vmid, snapshot.name(), false);
           String name = OwnSnapshot.removalStep(vmid, snapshot);
           last = List.of(add(vmid, name, remove, node, 0, last).id());
@@ -436,7 +435,7 @@ public final class RecreationPlanner {
             + " can't be kept, because there is no template file to create a temporary container for them; move the disks to another container first (pct move-volume)";
       }
       for (Snapshot snapshot : snapshots) {
-        if (!OwnSnapshot.is(snapshot) && !ScheduledSnapshot.is(vmid, snapshot)) {
+        if (!OwnSnapshot.isOrScheduled(vmid, snapshot)) {
           return "its snapshot "
               + snapshot.name()
               + " includes the data disks "
