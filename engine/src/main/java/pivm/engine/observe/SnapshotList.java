@@ -1,5 +1,7 @@
 package pivm.engine.observe;
 
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
 import java.time.Instant;
 import java.util.List;
 import pivm.engine.model.inventory.Snapshot;
@@ -9,6 +11,13 @@ import pivm.proxmox.json.Json;
 public final class SnapshotList {
 
   private SnapshotList() {}
+
+  /**
+   * @param guest its path in the API
+   */
+  public static List<Snapshot> read(Proxmox proxmox, String guest) {
+    return of(proxmox.call(ApiCall.get(guest + "/snapshot")));
+  }
 
   public static List<Snapshot> of(Json data) {
     return data.objects().stream()

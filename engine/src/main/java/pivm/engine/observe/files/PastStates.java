@@ -26,12 +26,10 @@ import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.observe.BackupReader;
 import pivm.engine.observe.CreationTimes;
-import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.SnapshotList;
 import pivm.engine.rails.backup.BackupName;
 import pivm.engine.report.PrintableText;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 
@@ -153,8 +151,7 @@ public record PastStates(
       List<Snapshot> all;
       try {
         all =
-            SnapshotList.of(
-                files.proxmox().call(ApiCall.get(GuestLocation.of(guest).path() + "/snapshot")));
+            SnapshotList.read(files.proxmox(), guest.path());
       } catch (ProxmoxException failed) {
         failed.rethrowIfGeneral();
         unread.add(new UnreadPart("its snapshots", String.valueOf(failed.getMessage()).strip()));

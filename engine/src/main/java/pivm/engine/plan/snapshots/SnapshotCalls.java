@@ -53,7 +53,7 @@ record SnapshotCalls(Proxmox proxmox, NodeShell shell, RunWaits waits, ObservedG
   }
 
   List<Snapshot> list() {
-    return SnapshotList.of(proxmox.call(ApiCall.get(guest.path() + "/snapshot")));
+    return SnapshotList.read(proxmox, guest.path());
   }
 
   void take(ScheduledSnapshot snapshot) {

@@ -35,7 +35,7 @@ record UpdateCopy(WorkContext context, GuestSession guest, Instant runBegan, Ins
   /** Reads the guest's latest safety snapshot, whichever run took it; null if there is none. */
   @Nullable SafetyCopy latestSnapshot() {
     return SafetyCopies.among(
-            SnapshotList.of(context.proxmox().call(ApiCall.get(guest.path() + "/snapshot"))))
+            SnapshotList.read(context.proxmox(), guest.path()))
         .latest();
   }
 

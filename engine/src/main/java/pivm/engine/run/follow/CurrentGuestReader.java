@@ -57,8 +57,7 @@ public final class CurrentGuestReader {
 
   /** Returns a guest's snapshots, without the "current" entry that Proxmox adds. */
   public List<Snapshot> snapshots(ObservedGuest guest) {
-    String path = path(guest.type(), guest.node(), guest.vmid()) + "/snapshot";
-    return SnapshotList.of(proxmox.call(ApiCall.get(path)));
+    return SnapshotList.read(proxmox, path(guest.type(), guest.node(), guest.vmid()));
   }
 
   /** True if HA has a resource for the guest. The guest's status hides one that HA ignores. */
