@@ -51,7 +51,7 @@ public record ScheduledSnapshot(int vmid, Instant taken, long number) {
     }
     var found = new ScheduledSnapshot(vmid, taken, Long.parseLong(number.group(1)));
     // Proxmox may end a description with a line break.
-    return found.name().equals(name) && found.description().equals(description.strip())
+    return found.description(name).equals(description.strip())
         ? found
         : null;
   }
@@ -88,15 +88,24 @@ public record ScheduledSnapshot(int vmid, Instant taken, long number) {
         .toList();
   }
 
+  /** Like {@link #among}, without those that a task is still taking or deleting. */
+  public static List<ScheduledSnapshot> completeAmong(int vmid, List<Snapshot> snapshots) {
+    return among(vmid, snapshots.stream().filter(Snapshot::complete).toList());
+  }
+
   /** {@code scheduled_20270109T170012Z}. */
   public String name() {
     return PREFIX + TIME.format(taken);
   }
 
   public String description() {
+    return description(name());
+  }
+
+  private String description(String name) {
     return OwnSnapshot.MARK
         + "took "
-        + name()
+        + name
         + " as number "
         + number
         + " of guest "

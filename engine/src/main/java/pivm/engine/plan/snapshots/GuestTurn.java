@@ -99,8 +99,7 @@ final class GuestTurn {
   private Note rotate(List<Snapshot> all, @Nullable String obstacle, boolean mayPrune) {
     var kept =
         new ArrayList<>(
-            ScheduledSnapshot.among(
-                guest.vmid(), all.stream().filter(Snapshot::complete).toList()));
+            ScheduledSnapshot.completeAmong(guest.vmid(), all));
     note = note.having(kept.isEmpty() ? null : kept.getLast().taken());
     if (mayPrune) {
       all.stream().filter(this::isHalfDone).forEach(this::deleteHalf);

@@ -177,7 +177,7 @@ public final class ScheduleTroubles {
         continue;
       }
       List<ScheduledSnapshot> own =
-          ScheduledSnapshot.among(guest.vmid(), all.stream().filter(Snapshot::complete).toList());
+          ScheduledSnapshot.completeAmong(guest.vmid(), all);
       Note note = notes.of(guest.vmid());
       if (own.isEmpty() && note.why().isEmpty()) {
         if (!runsHere()) {
