@@ -1,5 +1,6 @@
 package pivm.engine.plan;
 
+import java.util.LinkedHashMap;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -161,26 +162,20 @@ public record CleanRequests(
         new VolumePlanner(survey, inventory, _ -> false)
             .plan(items.stream().filter(Leftover::isVolume).map(Leftover::volume).toList()));
     Plan all = Planner.together(plans);
-    List<Change> changes = new ArrayList<>();
+    // A guest's snapshots and its unused disks are shown as one change.
+    var changes = new LinkedHashMap<Object, Change>();
     for (Change change : all.changes()) {
-      int same =
-          change.vmid() == null
-              ? -1
-              : changes.stream().map(Change::vmid).toList().indexOf(change.vmid());
-      if (same < 0) {
-        changes.add(change);
-      } else {
-        Change first = changes.get(same);
-        changes.set(
-            same,
-            first
-                .withFields(
-                    Stream.concat(first.fields().stream(), change.fields().stream()).toList())
-                .withNotes(change.notes(), change.marked()));
-      }
+      Object key = change.vmid() == null ? change : change.vmid();
+      changes.merge(key, change, CleanRequests::joined);
     }
     return all.withSteps(inTurn(all.steps()))
-        .withChanges(changes.stream().map(one -> explained(one, items)).toList());
+        .withChanges(changes.values().stream().map(one -> explained(one, items)).toList());
+  }
+
+  private static Change joined(Change first, Change next) {
+    return first
+        .withFields(Stream.concat(first.fields().stream(), next.fields().stream()).toList())
+        .withNotes(next.notes(), next.marked());
   }
 
   private static GuestActionPlanner action(List<Leftover> ofGuest) {
