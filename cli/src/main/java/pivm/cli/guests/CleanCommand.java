@@ -1,5 +1,6 @@
 package pivm.cli.guests;
 
+import pivm.engine.model.manifest.GuestSelector;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
@@ -50,7 +51,7 @@ final class CleanCommand implements Command {
       var guests = new TreeSet<Integer>();
       for (String word : words(call, "--guest").toList()) {
         guests.addAll(
-            word.matches("[1-9]\\d{2,8}")
+            GuestSelector.VMID.matcher(word).matches()
                 ? List.of(Integer.valueOf(word))
                 : manager.guests(List.of(word)));
       }

@@ -87,7 +87,7 @@ public record LeftoverReport(
     return lines;
   }
 
-  /** {@code up to 70 GiB in 2 orphaned disks and 1 image, and what 3 snapshots keep}. */
+  /** {@code up to 70 GiB in 2 orphaned disks and 1 image, and 3 old snapshots of unknown size}. */
   private static String amount(List<Leftover> some) {
     Map<Leftover.Kind, Long> counts =
         some.stream()
@@ -112,7 +112,7 @@ public record LeftoverReport(
     return some.stream().mapToLong(Leftover::size).sum();
   }
 
-  /** A snapshot's limit is mostly far above its size, and would swamp a total. */
+  /** Leaves out snapshots, whose upper bound is usually far above their size. */
   private static long sized(List<Leftover> some) {
     return bytes(some.stream().filter(one -> one.kind() != Leftover.Kind.SNAPSHOT).toList());
   }

@@ -34,7 +34,7 @@ import pivm.engine.text.SpelledNumbers;
  *
  * @param guest with its configuration and snapshots
  * @param entry null if no manifest declares it
- * @param before what is older has had its time
+ * @param before snapshots and copies from before this time are old
  */
 public record GuestLeftovers(
     ObservedGuest guest, @Nullable DesiredGuest entry, Inventory inventory, Instant before) {
@@ -76,7 +76,7 @@ public record GuestLeftovers(
     return snapshot.taken() != null && snapshot.taken().isBefore(before);
   }
 
-  /** Without an entry, only its silence shows that a schedule has ended. */
+  /** Without an entry, a schedule counts as ended once its latest snapshot is old. */
   private @Nullable Leftover scheduled(Snapshot snapshot, List<Snapshot> all) {
     boolean goesOn =
         entry != null

@@ -41,6 +41,8 @@ public record SnapshotSchedule(SortedMap<Period, Integer> counts) implements Rec
   /** Thousands of entries share a few texts. */
   private static final Map<String, SnapshotSchedule> PARSED = new ConcurrentHashMap<>();
 
+  private static final int MOST_PARSED = 200;
+
   /** The shortest first. Days are those of the cluster's time zone. */
   public enum Period {
     HOURLY(ChronoUnit.HOURS),
@@ -85,7 +87,7 @@ public record SnapshotSchedule(SortedMap<Period, Integer> counts) implements Rec
    * @throws IllegalArgumentException with the reason
    */
   public static SnapshotSchedule parse(String text) {
-    if (PARSED.size() > MOST) {
+    if (PARSED.size() > MOST_PARSED) {
       PARSED.clear();
     }
     return PARSED.computeIfAbsent(text, SnapshotSchedule::read);

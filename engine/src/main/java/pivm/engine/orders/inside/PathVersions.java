@@ -61,7 +61,7 @@ public record PathVersions(
   }
 
   /**
-   * Neighbours in time that have the same.
+   * Consecutive snapshots and backups in which the path is the same.
    *
    * @param entry null if they lack the path. Only a person gets its checksum or a link's target
    * @param states newest first

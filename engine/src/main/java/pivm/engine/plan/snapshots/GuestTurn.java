@@ -28,7 +28,7 @@ final class GuestTurn {
   private Note note;
 
   /** True if a killed task may have left the guest frozen, and that couldn't be mended. */
-  private boolean standing;
+  private boolean mayBeFrozen;
 
   /**
    * @param hasStaleLock checks whether the guest now has a lock that no task will remove
@@ -60,19 +60,19 @@ final class GuestTurn {
         return note.ended(Result.EXCUSED, now, "");
       }
       boolean free = guest.lock() == null || unlock();
-      standing = guest.running() && all.stream().anyMatch(this::isHalfTaken) && !calls.revive();
+      mayBeFrozen = guest.running() && all.stream().anyMatch(this::isHalfTaken) && !calls.revive();
       note = free ? rotate(all, obstacle, mayPrune) : stillLocked();
     } catch (ProxmoxException.Locked meanwhile) {
       return note.ended(Result.EXCUSED, now, "");
     } catch (SnapshotCalls.Failed | ProxmoxException failed) {
-      if (failed instanceof SnapshotCalls.Failed task && task.isByReplication() && !standing) {
+      if (failed instanceof SnapshotCalls.Failed task && task.isByReplication() && !mayBeFrozen) {
         return note.ended(Result.EXCUSED, now, "");
       }
       note = note.ended(Result.FAILED, now, String.valueOf(failed.getMessage()).strip());
       unlockAfterFailure();
     }
     boolean thawed = calls.thaw();
-    if (standing) {
+    if (mayBeFrozen) {
       String commands =
           guest.type() == GuestType.QEMU
               ? "qm unlock %1$d; qm resume %1$d"
@@ -116,7 +116,7 @@ final class GuestTurn {
     ScheduledSnapshot next = next(all);
     calls.take(next);
     // Each snapshot ends with a thaw.
-    standing = false;
+    mayBeFrozen = false;
     kept.add(next);
     note = note.having(next.taken());
     prune(rotation.spent(kept, 0, now), kept);
@@ -182,7 +182,7 @@ final class GuestTurn {
       List<Snapshot> all = calls.list();
       if (isLeftByRound(all)) {
         var _ = unlock();
-        standing |= guest.running() && all.stream().anyMatch(this::isHalfTaken) && !calls.revive();
+        mayBeFrozen |= guest.running() && all.stream().anyMatch(this::isHalfTaken) && !calls.revive();
       }
     } catch (ProxmoxException away) {
       // The next round finds the lock.

@@ -99,9 +99,9 @@ record SnapshotCalls(Proxmox proxmox, NodeShell shell, RunWaits waits, ObservedG
   }
 
   /**
-   * Lets a running guest go on whose task was killed while it took a snapshot.
+   * Resumes a running guest after a task was killed while it took a snapshot.
    *
-   * @return false if it may still stand still
+   * @return false if it may still be paused or frozen
    */
   boolean revive() {
     try {

@@ -96,7 +96,7 @@ public final class SnapshotRound {
     return found;
   }
 
-  /** Returns what tells the time of a guest's latest scheduled snapshot without a call, or null. */
+  /** Looks up when a guest's latest scheduled snapshot was taken, without a call; null if unknown. */
   public static IntFunction<@Nullable Instant> latestKnown(Store store, Inventory seen) {
     var notes = new RoundNotes(store);
     return vmid -> {
@@ -136,7 +136,7 @@ public final class SnapshotRound {
 
   private static boolean mayBeDue(
       SnapshotRotation rotation, Note note, @Nullable ObservedGuest guest, Instant now) {
-    if (guest != null && isLockedBySnapshot(guest)) {
+    if (isLockedBySnapshot(guest)) {
       return true;
     }
     Instant shown = RoundNotes.shownBy(guest);
@@ -194,7 +194,7 @@ public final class SnapshotRound {
     if (waiting.isEmpty()) {
       return false;
     }
-    try (Store.Held _ = turn();
+    try (Store.Held _ = localLock();
         ClusterLock.Held lock = context.clusterLock().takeToChange(_ -> isLockAbandoned())) {
       if (!new History(context.store()).unfinished().isEmpty() || context.requests().owesChecks()) {
         // Its way back may be a rollback, which a later snapshot would block on ZFS.
@@ -213,7 +213,7 @@ public final class SnapshotRound {
   }
 
   /** Takes this machine's lock, unless a run has it or waits for it. */
-  private Store.Held turn() {
+  private Store.Held localLock() {
     try (Store.Place place = context.store().enqueue(false)) {
       if (place.ahead() > 0) {
         throw new Store.Busy("a run is waiting");

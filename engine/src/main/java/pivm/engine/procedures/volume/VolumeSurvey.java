@@ -179,7 +179,7 @@ public final class VolumeSurvey {
 
   /**
    * True if any node's task history shows that a guest was restored, started, moved or opened since
-   * a time. A backup is no use.
+   * a time. Backups don't count.
    */
   boolean wasUsedSince(int vmid, Instant time) {
     return tasks.keySet().stream()

@@ -56,7 +56,7 @@ public final class BackupDate {
               Integer.parseInt(timed.group(2)),
               Integer.parseInt(timed.group(3)),
               timed.group(4) == null ? 59 : Integer.parseInt(timed.group(4)));
-      // A time alone means the last time that it was.
+      // A time without a day means its most recent occurrence.
       String last = time.withSecond(0).isAfter(now.toLocalTime()) ? "yesterday" : "today";
       String day = timed.group(1).isEmpty() ? last : timed.group(1);
       return day(day, now).atTime(time).atZone(now.getZone()).toInstant();
