@@ -138,6 +138,16 @@ class CleanTest extends StorageScene {
     assertThat(shown())
         .containsPattern("disk-1: [^;]*; detached[^;]*; the backup from [^;]* holds a disk")
         .containsPattern("disk-2: [^;]*; detached[^;]*; no backup of guest 101 holds it");
+
+    call("POST", "/storage", "storage", "attic", "type", "dir", "path", "/attic", "content", "backup");
+    simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.path().endsWith("/attic/content")
+                ? new SimResponse(500, "I/O error", null, SimResponse.Outcome.ANSWERED)
+                : answer.apply(request));
+
+    assertThat(shown()).contains("no backup of guest 101 is known to hold it");
   }
 
   @Test

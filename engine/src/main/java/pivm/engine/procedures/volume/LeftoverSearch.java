@@ -169,7 +169,7 @@ public record LeftoverSearch(
     }
     Set<VolumeSurvey.Found> asked =
         new LinkedHashSet<>(List.of(backups.getLast(), backups.getFirst()));
-    boolean all = asked.size() == backups.size();
+    boolean all = asked.size() == backups.size() && survey.hasAllBackups(item.vmid());
     for (VolumeSurvey.Found backup : asked) {
       Storage.Volume archive = backup.volume();
       var saved =

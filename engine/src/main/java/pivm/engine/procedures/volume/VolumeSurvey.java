@@ -1,5 +1,6 @@
 package pivm.engine.procedures.volume;
 
+import pivm.engine.model.backup.BackupStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -242,6 +243,18 @@ public final class VolumeSurvey {
         .toList();
   }
 
+  /** True if each storage for backups was listed, and shows this guest's to this login. */
+  boolean hasAllBackups(int vmid) {
+    return inventory.storages().values().stream()
+        .filter(BackupStatus::holdsBackups)
+        .allMatch(one ->
+            unlisted(one).isEmpty() && inventory.rights().listsBackup(vmid, one.id() + ":"));
+  }
+
+  private List<String> unlisted(Storage storage) {
+    return unlisted(new VolumeName(storage.id() + ":", ""));
+  }
+
   /** Describes what is missing from the listings of some storages. */
   List<String> gaps(Predicate<Storage> which) {
     List<String> gaps = new ArrayList<>();
@@ -250,7 +263,7 @@ public final class VolumeSurvey {
         .forEach(node -> gaps.add(node + " and its guests, since it is offline"));
     for (Storage storage : inventory.storages().values().stream().filter(which).toList()) {
       List<String> nodes =
-          unlisted(new VolumeName(storage.id() + ":", "")).stream()
+          unlisted(storage).stream()
               .filter(inventory::online)
               .toList();
       if (!nodes.isEmpty()) {
