@@ -1,5 +1,6 @@
 package pivm.cli.recovery;
 
+import pivm.simulator.api.call.SimResponse;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -96,6 +97,26 @@ class KeepSnapshotsTest extends CollectionsFixture {
     pivm("guest", "release", "101");
     timer();
     assertThat(pivm("status")).doesNotContain("overdue");
+  }
+
+  @Test
+  void aScheduleThatCantBeCheckedIsNamed() throws IOException {
+    simulation
+        .cluster()
+        .change(all -> {
+          var config = requireNonNull(all.findGuest(101)).config();
+          config.putSnapshot("upgrade", Map.of());
+          config.put("parent", "upgrade");
+        });
+    simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.path().endsWith("/101/snapshot")
+                ? new SimResponse(500, "I/O error", null, SimResponse.Outcome.ANSWERED)
+                : answer.apply(request));
+    guests(existing(101, HOURLY));
+
+    assertThat(pivm("status", "--output", "json")).containsPattern("not read for [^\"]*db-101");
   }
 
   @Test

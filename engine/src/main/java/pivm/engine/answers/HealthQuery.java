@@ -80,12 +80,12 @@ public record HealthQuery(Inventory seen, TroubleReader.Depth depth)
         store,
         cluster.workspace().settings(),
         cluster.time().now(),
-        seen ->
+        (seen, unread) ->
             ScheduleTroubles.risks(
                 cluster.context(),
                 cluster.workspace(),
                 cluster.declared().ifValid(ResourceKinds.GUESTS),
-                seen),
+                seen, unread),
         (risks, seen) ->
             new PrecedingChanges(store, seen, seen.rights(), Readings.now())
                 .explain(risks, connection));

@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -64,7 +63,7 @@ public record TroubleReader(
     Store store,
     Settings settings,
     Instant now,
-    Function<Inventory, List<Risk>> schedules,
+    BiFunction<Inventory, Consumer<UnreadPart>, List<Risk>> schedules,
     BiFunction<List<Risk>, Inventory, List<Risk>> explanation) {
   private static final Duration SSD_READING = Duration.ofMinutes(10);
 
@@ -174,7 +173,7 @@ public record TroubleReader(
     servers.read(depth == Depth.QUICK, unread::add);
     troubles.addAll(servers.risks());
     troubles.addAll(
-        Reading.attempt(() -> schedules.apply(configured))
+        Reading.attempt(() -> schedules.apply(configured, unread::add))
             .orReport("scheduled snapshots", unread::add, List.of()));
     if (asRoot != null) {
       troubles.addAll(new NodeDifferences(hosted, asRoot, unread::add).of(guests));
@@ -298,7 +297,7 @@ public record TroubleReader(
                 ClusterHealth.of(hosted, same -> same, settings.healthLimits(), conditions, now)
                     .risks(),
                 new BackupServers(store, seen, now).risksOf(guest),
-                Reading.attempt(() -> schedules.apply(alone)).orElse(List.of()))
+                Reading.attempt(() -> schedules.apply(alone, _ -> {})).orElse(List.of()))
             .flatMap(List::stream)
             .filter(one -> one.guests().contains(guest.vmid()) && !InsideRisks.isInLoad(one, guest))
             .toList();

@@ -1,5 +1,7 @@
 package pivm.engine.plan.snapshots;
 
+import java.util.function.Consumer;
+import pivm.engine.model.inventory.UnreadPart;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -56,6 +58,7 @@ public final class ScheduleTroubles {
   private final Inventory seen;
   private final Instant now;
   private final Map<Finding, List<ObservedGuest>> found = new LinkedHashMap<>();
+  private final List<String> unchecked = new ArrayList<>();
   private @Nullable Boolean runsHere;
 
   private ScheduleTroubles(
@@ -67,10 +70,19 @@ public final class ScheduleTroubles {
     this.now = context.time().now();
   }
 
-  /** Guests with the same trouble share one risk. */
+  /**
+   * Guests with the same trouble share one risk.
+   *
+   * @param unread gets the guests that may be overdue, but whose snapshots weren't read
+   */
   public static List<Risk> risks(
-      PipelineContext context, Workspace workspace, DesiredState declared, Inventory seen) {
-    return new ScheduleTroubles(context, workspace, declared, seen).risks();
+      PipelineContext context, Workspace workspace, DesiredState declared, Inventory seen, Consumer<UnreadPart> unread) {
+    var troubles = new ScheduleTroubles(context, workspace, declared, seen);
+    List<Risk> risks = troubles.risks();
+    if (!troubles.unchecked.isEmpty()) {
+      unread.accept(new UnreadPart("scheduled snapshots", "not read for " + ConnectionWords.some(troubles.unchecked)));
+    }
+    return risks;
   }
 
   /** Returns the same as sentences for a plan, which may also be about to create the guests. */
@@ -174,6 +186,7 @@ public final class ScheduleTroubles {
               ? List.of()
               : Objects.requireNonNull(listed.guest(guest.vmid())).snapshots();
       if (all == null) {
+        unchecked.add(guest.subject());
         continue;
       }
       List<ScheduledSnapshot> own =
