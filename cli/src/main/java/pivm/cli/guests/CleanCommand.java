@@ -1,6 +1,5 @@
 package pivm.cli.guests;
 
-import pivm.engine.model.manifest.GuestSelector;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
@@ -12,6 +11,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.model.inventory.Leftover;
+import pivm.engine.model.manifest.GuestSelector;
 import pivm.engine.orders.Manager;
 import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.request.Request;

@@ -139,7 +139,17 @@ class CleanTest extends StorageScene {
         .containsPattern("disk-1: [^;]*; detached[^;]*; the backup from [^;]* holds a disk")
         .containsPattern("disk-2: [^;]*; detached[^;]*; no backup of guest 101 holds it");
 
-    call("POST", "/storage", "storage", "attic", "type", "dir", "path", "/attic", "content", "backup");
+    call(
+        "POST",
+        "/storage",
+        "storage",
+        "attic",
+        "type",
+        "dir",
+        "path",
+        "/attic",
+        "content",
+        "backup");
     simulation
         .cluster()
         .intercept((request, answer) ->

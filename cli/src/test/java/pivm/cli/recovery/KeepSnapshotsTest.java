@@ -1,6 +1,5 @@
 package pivm.cli.recovery;
 
-import pivm.simulator.api.call.SimResponse;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +14,7 @@ import pivm.cli.InProcess;
 import pivm.cli.fixture.CollectionsFixture;
 import pivm.engine.ExitCode;
 import pivm.engine.rails.ScheduledSnapshot;
+import pivm.simulator.api.call.SimResponse;
 
 class KeepSnapshotsTest extends CollectionsFixture {
   private static final String HOURLY = "'keep_snapshots': 'hourly=24'";

@@ -51,9 +51,7 @@ public record ScheduledSnapshot(int vmid, Instant taken, long number) {
     }
     var found = new ScheduledSnapshot(vmid, taken, Long.parseLong(number.group(1)));
     // Proxmox may end a description with a line break.
-    return found.description(name).equals(description.strip())
-        ? found
-        : null;
+    return found.description(name).equals(description.strip()) ? found : null;
   }
 
   /** Returns null unless a schedule gives such names. The name alone proves no ownership. */

@@ -85,7 +85,8 @@ public record HealthQuery(Inventory seen, TroubleReader.Depth depth)
                 cluster.context(),
                 cluster.workspace(),
                 cluster.declared().ifValid(ResourceKinds.GUESTS),
-                seen, unread),
+                seen,
+                unread),
         (risks, seen) ->
             new PrecedingChanges(store, seen, seen.rights(), Readings.now())
                 .explain(risks, connection));

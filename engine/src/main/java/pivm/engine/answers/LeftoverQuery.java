@@ -13,7 +13,8 @@ import pivm.proxmox.ProxmoxException;
 
 /**
  * The cluster's leftovers, from a search that is at most a day old. A search reads every guest and
- * snapshot, so its result is kept a day longer for each 200 guests. The answer is empty if it has failed.
+ * snapshot, so its result is kept a day longer for each 200 guests. The answer is empty if it has
+ * failed.
  *
  * @param guests the number of the cluster's guests
  */

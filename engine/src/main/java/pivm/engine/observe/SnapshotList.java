@@ -1,10 +1,10 @@
 package pivm.engine.observe;
 
-import pivm.proxmox.ApiCall;
-import pivm.proxmox.Proxmox;
 import java.time.Instant;
 import java.util.List;
 import pivm.engine.model.inventory.Snapshot;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
 /** Reads the API's list of a guest's snapshots. */

@@ -150,8 +150,7 @@ public record PastStates(
     Stream<PastState> snapshots(ObservedGuest guest) {
       List<Snapshot> all;
       try {
-        all =
-            SnapshotList.read(files.proxmox(), guest.path());
+        all = SnapshotList.read(files.proxmox(), guest.path());
       } catch (ProxmoxException failed) {
         failed.rethrowIfGeneral();
         unread.add(new UnreadPart("its snapshots", String.valueOf(failed.getMessage()).strip()));

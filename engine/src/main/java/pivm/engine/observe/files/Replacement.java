@@ -18,6 +18,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.observe.inside.GuestShell;
 import pivm.proxmox.GuestType;
 
 /**
@@ -28,9 +29,6 @@ import pivm.proxmox.GuestType;
 public final class Replacement {
   /** Each one costs the guest several processes. */
   private static final int MOST_ENTRIES = 50_000;
-
-  /** What a guest agent takes. */
-  private static final long MOST_FOR_VM = 64L << 20;
 
   /**
    * @param path in the guest
@@ -66,7 +64,7 @@ public final class Replacement {
             name -> "%d %<d".formatted(Objects.requireNonNull(past.get(name)).size())));
     // Each has a header, padding, and a line in the plan.
     long bytes = replacement.sent.stream().mapToLong(one -> one.size() + 1536).sum();
-    if (files.guest().type() == GuestType.QEMU && bytes > MOST_FOR_VM) {
+    if (files.guest().type() == GuestType.QEMU && bytes > GuestShell.MOST_VM_INPUT) {
       throw new IOException("a VM's guest agent takes at most 64 MiB; fetch it without --in-place");
     }
     return replacement;

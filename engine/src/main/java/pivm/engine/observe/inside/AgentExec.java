@@ -31,7 +31,6 @@ import pivm.proxmox.json.Json;
  * process, and passes little input and output, so further commands make up for that.
  */
 record AgentExec(Proxmox proxmox, NodeShell nodes, TimeSource time) {
-  private static final int MOST_INPUT = 64 << 20;
   private static final int MOST_OUTPUT = 16 << 20;
 
   /**
@@ -64,8 +63,8 @@ record AgentExec(Proxmox proxmox, NodeShell nodes, TimeSource time) {
       OutputStream out,
       OutputStream err)
       throws IOException, InterruptedException {
-    byte[] input = in == null ? new byte[0] : in.readNBytes(MOST_INPUT + 1);
-    if (input.length > MOST_INPUT) {
+    byte[] input = in == null ? new byte[0] : in.readNBytes(GuestShell.MOST_VM_INPUT + 1);
+    if (input.length > GuestShell.MOST_VM_INPUT) {
       throw new Unavailable("a VM's guest agent gets at most 64 MiB of input");
     }
     // The API is faster. But qm takes more input, hides it from other users, and needs no right.

@@ -22,6 +22,9 @@ import pivm.proxmox.command.NodeShell;
  * <p>It checks no rights: whoever has the node's shell gets into every guest there. Thread-safe.
  */
 public final class GuestShell {
+  /** The most bytes of input that a command in a VM can get through its guest agent. */
+  public static final int MOST_VM_INPUT = 64 << 20;
+
   /** The bytes that {@link #run} keeps of each stream. */
   private static final int KEPT = 4 << 20;
 

@@ -97,9 +97,7 @@ final class GuestTurn {
   }
 
   private Note rotate(List<Snapshot> all, @Nullable String obstacle, boolean mayPrune) {
-    var kept =
-        new ArrayList<>(
-            ScheduledSnapshot.completeAmong(guest.vmid(), all));
+    var kept = new ArrayList<>(ScheduledSnapshot.completeAmong(guest.vmid(), all));
     note = note.having(kept.isEmpty() ? null : kept.getLast().taken());
     if (mayPrune) {
       all.stream().filter(this::isHalfDone).forEach(this::deleteHalf);
@@ -182,7 +180,8 @@ final class GuestTurn {
       List<Snapshot> all = calls.list();
       if (isLeftByRound(all)) {
         var _ = unlock();
-        mayBeFrozen |= guest.running() && all.stream().anyMatch(this::isHalfTaken) && !calls.revive();
+        mayBeFrozen |=
+            guest.running() && all.stream().anyMatch(this::isHalfTaken) && !calls.revive();
       }
     } catch (ProxmoxException away) {
       // The next round finds the lock.

@@ -1,7 +1,5 @@
 package pivm.engine.plan.snapshots;
 
-import java.util.function.Consumer;
-import pivm.engine.model.inventory.UnreadPart;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -13,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +22,7 @@ import pivm.engine.model.inventory.ClusterHealth.Risk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.SnapshotSchedule;
@@ -76,11 +76,17 @@ public final class ScheduleTroubles {
    * @param unread gets the guests that may be overdue, but whose snapshots weren't read
    */
   public static List<Risk> risks(
-      PipelineContext context, Workspace workspace, DesiredState declared, Inventory seen, Consumer<UnreadPart> unread) {
+      PipelineContext context,
+      Workspace workspace,
+      DesiredState declared,
+      Inventory seen,
+      Consumer<UnreadPart> unread) {
     var troubles = new ScheduleTroubles(context, workspace, declared, seen);
     List<Risk> risks = troubles.risks();
     if (!troubles.unchecked.isEmpty()) {
-      unread.accept(new UnreadPart("scheduled snapshots", "not read for " + ConnectionWords.some(troubles.unchecked)));
+      unread.accept(
+          new UnreadPart(
+              "scheduled snapshots", "not read for " + ConnectionWords.some(troubles.unchecked)));
     }
     return risks;
   }
@@ -189,8 +195,7 @@ public final class ScheduleTroubles {
         unchecked.add(guest.subject());
         continue;
       }
-      List<ScheduledSnapshot> own =
-          ScheduledSnapshot.completeAmong(guest.vmid(), all);
+      List<ScheduledSnapshot> own = ScheduledSnapshot.completeAmong(guest.vmid(), all);
       Note note = notes.of(guest.vmid());
       if (own.isEmpty() && note.why().isEmpty()) {
         if (!runsHere()) {

@@ -96,7 +96,9 @@ public final class SnapshotRound {
     return found;
   }
 
-  /** Looks up when a guest's latest scheduled snapshot was taken, without a call; null if unknown. */
+  /**
+   * Looks up when a guest's latest scheduled snapshot was taken, without a call; null if unknown.
+   */
   public static IntFunction<@Nullable Instant> latestKnown(Store store, Inventory seen) {
     var notes = new RoundNotes(store);
     return vmid -> {

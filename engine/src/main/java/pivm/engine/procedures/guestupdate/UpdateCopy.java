@@ -34,9 +34,7 @@ record UpdateCopy(WorkContext context, GuestSession guest, Instant runBegan, Ins
 
   /** Reads the guest's latest safety snapshot, whichever run took it; null if there is none. */
   @Nullable SafetyCopy latestSnapshot() {
-    return SafetyCopies.among(
-            SnapshotList.read(context.proxmox(), guest.path()))
-        .latest();
+    return SafetyCopies.among(SnapshotList.read(context.proxmox(), guest.path())).latest();
   }
 
   /** Only the time tells for a snapshot of an early release, whose label names no run. */

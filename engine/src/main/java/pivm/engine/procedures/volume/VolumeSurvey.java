@@ -1,6 +1,5 @@
 package pivm.engine.procedures.volume;
 
-import pivm.engine.model.backup.BackupStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +15,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
@@ -247,8 +247,8 @@ public final class VolumeSurvey {
   boolean hasAllBackups(int vmid) {
     return inventory.storages().values().stream()
         .filter(BackupStatus::holdsBackups)
-        .allMatch(one ->
-            unlisted(one).isEmpty() && inventory.rights().listsBackup(vmid, one.id() + ":"));
+        .allMatch(
+            one -> unlisted(one).isEmpty() && inventory.rights().listsBackup(vmid, one.id() + ":"));
   }
 
   private List<String> unlisted(Storage storage) {
@@ -262,10 +262,7 @@ public final class VolumeSurvey {
         .filter(node -> !inventory.online(node))
         .forEach(node -> gaps.add(node + " and its guests, since it is offline"));
     for (Storage storage : inventory.storages().values().stream().filter(which).toList()) {
-      List<String> nodes =
-          unlisted(storage).stream()
-              .filter(inventory::online)
-              .toList();
+      List<String> nodes = unlisted(storage).stream().filter(inventory::online).toList();
       if (!nodes.isEmpty()) {
         gaps.add(storage.id() + ", which can't be listed on " + SpelledNumbers.list(nodes));
       }
