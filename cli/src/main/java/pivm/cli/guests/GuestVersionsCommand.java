@@ -123,7 +123,7 @@ final class GuestVersionsCommand implements Command {
             Json.array(
                 found.unread(),
                 one ->
-                    Json.object().put("what", one.subject()).put("reason", one.reason()).build()))
+                    Json.object().put("subject", one.subject()).put("reason", one.reason()).build()))
         .put("older_backups", found.beyond())
         .build();
   }
