@@ -123,7 +123,10 @@ final class GuestVersionsCommand implements Command {
             Json.array(
                 found.unread(),
                 one ->
-                    Json.object().put("subject", one.subject()).put("reason", one.reason()).build()))
+                    Json.object()
+                        .put("subject", one.subject())
+                        .put("reason", one.reason())
+                        .build()))
         .put("older_backups", found.beyond())
         .build();
   }

@@ -17,9 +17,7 @@ import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.connect.OwnLogin;
-import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.model.inventory.Inventory;
 import pivm.engine.orders.Decision;
 import pivm.engine.orders.EditRun;
 import pivm.engine.orders.KeepSnapshots;
@@ -272,13 +270,7 @@ public final class ApplyFlow implements ApplyClient {
   private void doScheduledWork() throws InterruptedException {
     var stop = new StopSignal();
     try (var _ = InterruptHandler.asking(stop, () -> {})) {
-      if (request instanceof Request.Reconcile all
-          && all.resources().contains(ResourceKinds.GUESTS)
-          && all.guests().isEmpty()) {
-        Inventory seen =
-            outcome().run() == null ? outcome().prepared().planned().inventory() : null;
-        manager.carryOut(new KeepSnapshots(seen, false, stop));
-      }
+      manager.carryOut(KeepSnapshots.after(request, outcome(), stop));
       manager.carryOut(ScheduledPlans.runningDue(new RunObserver(stop)));
     } catch (PivmException | ProxmoxException | IOException | UncheckedIOException later) {
       call.printProgress("warning: a scheduled plan can't start yet: " + later.getMessage());

@@ -3,9 +3,12 @@ package pivm.engine.orders;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.plan.result.ApplyOutcome;
 import pivm.engine.plan.snapshots.SnapshotRound;
+import pivm.engine.request.Request;
 import pivm.engine.run.follow.StopSignal;
 import pivm.proxmox.ProxmoxException;
 
@@ -20,6 +23,17 @@ import pivm.proxmox.ProxmoxException;
  */
 public record KeepSnapshots(@Nullable Inventory seen, boolean ofCommit, StopSignal stop)
     implements Instruction<Boolean> {
+
+  /** Of the timers' applies, only that of all guests has a round. */
+  public static Instruction<Boolean> after(Request request, ApplyOutcome outcome, StopSignal stop) {
+    if (request instanceof Request.Reconcile all
+        && all.resources().contains(ResourceKinds.GUESTS)
+        && all.guests().isEmpty()) {
+      return new KeepSnapshots(
+          outcome.run() == null ? outcome.prepared().planned().inventory() : null, false, stop);
+    }
+    return _ -> false;
+  }
 
   @Override
   public Boolean carryOut(ClusterManager manager) throws InterruptedException {
