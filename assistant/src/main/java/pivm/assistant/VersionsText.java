@@ -55,6 +55,12 @@ record VersionsText(ToolContext context, Visibility reader) {
     if (found.versions().isEmpty()) {
       lines.add("No snapshot or backup was read.");
     }
+    if (found.foreign() > 0) {
+      lines.add(
+          "Left out: "
+              + CountedNouns.of(found.foreign(), "backup")
+              + " that may be of another guest with this VMID.");
+    }
     if (found.beyond() > 0) {
       lines.add("Not read: " + CountedNouns.of(found.beyond(), "older backup") + ".");
     }

@@ -83,6 +83,9 @@ final class GuestVersionsCommand implements Command {
       call.printReason(
           "The present one wasn't compared: " + PrintableText.line(found.presentUnread()) + ".");
     }
+    if (found.leftOut() != null) {
+      call.printReason(PrintableText.line(found.leftOut()));
+    }
     if (found.beyond() > 0) {
       call.printReason(
           "Not read: " + CountedNouns.of(found.beyond(), "older backup") + "; raise --backups.");
@@ -128,6 +131,7 @@ final class GuestVersionsCommand implements Command {
                         .put("reason", one.reason())
                         .build()))
         .put("older_backups", found.beyond())
+        .put("foreign_backups", found.foreign())
         .build();
   }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import pivm.cli.InProcess;
@@ -114,6 +115,22 @@ class CleanTest extends StorageScene {
     pivm.run("clean", "--yes");
 
     assertThat(volumes()).as(approved.toString()).doesNotContain(ORPHAN, UNUSED);
+  }
+
+  @Test
+  void aGuestThatIsDestroyedDuringTheSearchIsLeftOut() {
+    untidy();
+    call("POST", "/nodes/pve-2/qemu/101/status/stop");
+    var searched = new AtomicBoolean();
+    Faults.in(simulation.cluster())
+        .once(
+            request -> {
+              searched.compareAndSet(false, request.path().endsWith("/101/snapshot"));
+              return searched.get() && request.path().equals("/cluster/resources");
+            },
+            new Fault.ConcurrentChange("destroyed", _ -> call("DELETE", "/nodes/pve-2/qemu/101")));
+
+    assertThat(shown()).contains(ORPHAN).doesNotContain("no guest 101", "upgrade", UNUSED);
   }
 
   @Test

@@ -57,13 +57,26 @@ public record CleanRequests(
     }
     VolumeSurvey survey = survey();
     LeftoverReport report = find(request, survey);
-    List<Leftover> offered = report.offered();
     var guests = new TreeSet<Integer>();
-    offered.stream().filter(CleanRequests::isOfGuest).forEach(one -> guests.add(one.vmid()));
+    report.offered().stream()
+        .filter(CleanRequests::isOfGuest)
+        .forEach(one -> guests.add(one.vmid()));
     PlanningResult planned =
         answers.planDirectly(
-            pipeline, declared, guests, (inventory, _) -> plan(offered, survey, inventory));
-    return PreparedPlan.of(request, planned).with(report);
+            pipeline,
+            declared,
+            guests,
+            (inventory, _) -> plan(remaining(report, inventory).offered(), survey, inventory));
+    return PreparedPlan.of(request, planned).with(remaining(report, planned.request().inventory()));
+  }
+
+  /** Leaves out what went with a guest that was destroyed during the search. */
+  private static LeftoverReport remaining(LeftoverReport report, Inventory now) {
+    List<Leftover> items =
+        report.items().stream()
+            .filter(one -> !isOfGuest(one) || now.guest(one.vmid()) != null)
+            .toList();
+    return new LeftoverReport(report.at(), report.before(), items, report.unread());
   }
 
   private static boolean isOfGuest(Leftover item) {

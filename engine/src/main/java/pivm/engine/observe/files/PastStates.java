@@ -2,8 +2,8 @@ package pivm.engine.observe.files;
 
 import java.time.Instant;
 import java.time.ZonedDateTime;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,8 +24,9 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.observe.BackupReader;
-import pivm.engine.observe.CreationTimes;
+import pivm.engine.observe.ForeignBackups;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.SnapshotList;
 import pivm.engine.rails.backup.BackupName;
@@ -37,7 +38,7 @@ import pivm.proxmox.ProxmoxException;
  * The snapshots and backups of a guest, newest first.
  *
  * @param guest null if it was destroyed
- * @param earlier the backups of former guests with its VMID, which only count if they are named
+ * @param earlier the backups that may be of other guests with its VMID; they only count if named
  * @param unread what may hold more
  */
 public record PastStates(
@@ -65,18 +66,14 @@ public record PastStates(
     ObservedGuest guest = seen.guest(vmid);
     List<UnreadPart> unread = new CopyOnWriteArrayList<>();
     var reading = new Listing(files, seen, vmid, List.of(seen.rights(), viewer), unread);
-    List<PastState> backups = reading.backups();
-    Instant created =
-        guest == null || backups.isEmpty()
-            ? Instant.MIN
-            : CreationTimes.read(files.proxmox(), seen, Map.of(vmid, backups.getLast().taken()))
-                .getOrDefault(vmid, Instant.MIN);
+    Map<ForeignBackups.Listed, PastState> backups = reading.backups();
+    Set<String> foreign =
+        guest == null
+            ? Set.of()
+            : new ForeignBackups(files.proxmox(), seen).among(List.copyOf(backups.keySet()), guest);
     Map<Boolean, List<PastState>> own =
-        backups.stream()
-            .collect(
-                Collectors.partitioningBy(one ->
-                    !one.taken().isBefore(created)
-                        && (guest == null || guest.type() == one.type())));
+        newestFirst(backups.values().stream()).stream()
+            .collect(Collectors.partitioningBy(one -> !foreign.contains(one.name())));
     return new PastStates(
         vmid,
         guest,
@@ -100,8 +97,8 @@ public record PastStates(
       List<AccessRights> rights,
       List<UnreadPart> unread) {
 
-    List<PastState> backups() {
-      List<PastState> found = new ArrayList<>();
+    Map<ForeignBackups.Listed, PastState> backups() {
+      var found = new LinkedHashMap<ForeignBackups.Listed, PastState>();
       for (StoragePlace place : StoragePlace.of(seen)) {
         String id = place.storage().id();
         if (BackupStatus.holdsBackups(place.storage())
@@ -120,8 +117,10 @@ public record PastStates(
               volumes.stream()
                   .filter(
                       volume -> rights.stream().allMatch(one -> one.listsBackup(vmid, volume.id())))
-                  .forEach(volume -> found.add(backup(volume, place))));
-      return newestFirst(found.stream());
+                  .forEach(volume ->
+                      found.put(
+                          new ForeignBackups.Listed(volume, place.node()), backup(volume, place))));
+      return found;
     }
 
     private PastState backup(Storage.Volume volume, StoragePlace place) {
@@ -220,6 +219,14 @@ public record PastStates(
               .toList(),
           noDate);
     }
+  }
+
+  /** Says which backups don't count as its own; null if all do. */
+  public @Nullable String leftOut() {
+    return earlier.isEmpty()
+        ? null
+        : "Left out: %s that may be of another guest with VMID %d. Only guest restore --path reads one, by its name: --from %s"
+            .formatted(CountedNouns.of(earlier.size(), "backup"), vmid, earlier.getFirst().name());
   }
 
   public Stream<String> unreadLines() {

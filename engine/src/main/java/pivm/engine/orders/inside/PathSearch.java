@@ -67,6 +67,9 @@ public record PathSearch(
         T found = attempt.in(state);
         if (found != null) {
           List<String> remarks = new ArrayList<>(unread(states, failures));
+          if (states.earlier().contains(state)) {
+            remarks.add("That backup may be of another guest with VMID " + vmid + ".");
+          }
           if (lacking > 0) {
             remarks.add("It is missing from the " + newer(lacking) + ".");
           }
@@ -112,9 +115,13 @@ public record PathSearch(
   }
 
   private List<String> unread(PastStates states, Map<String, List<PastState>> failures) {
-    boolean named = states.all().stream().anyMatch(one -> from != null && one.isCalled(from));
+    boolean named =
+        Stream.concat(states.all().stream(), states.earlier().stream())
+            .anyMatch(one -> from != null && one.isCalled(from));
     return Stream.concat(
-            named ? Stream.empty() : states.unreadLines(),
+            named
+                ? Stream.empty()
+                : Stream.concat(Stream.ofNullable(states.leftOut()), states.unreadLines()),
             grouped(failures).map(one -> "Not read: " + one.subject() + ": " + one.reason()))
         .toList();
   }

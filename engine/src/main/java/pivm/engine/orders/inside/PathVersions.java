@@ -35,6 +35,8 @@ import pivm.engine.rails.Actor;
  * @param presentUnread why the present one wasn't compared; null if it was
  * @param unread reasons may hold the guest's words
  * @param beyond how many older backups were left out
+ * @param foreign how many backups were left out because they may be another guest's
+ * @param leftOut says so; null if there are none
  */
 public record PathVersions(
     int vmid,
@@ -43,7 +45,9 @@ public record PathVersions(
     @Nullable FileEntry present,
     @Nullable String presentUnread,
     List<UnreadPart> unread,
-    int beyond) {
+    int beyond,
+    int foreign,
+    @Nullable String leftOut) {
 
   /** More would slow the node's guests down. */
   private static final int AT_ONCE = 3;
@@ -120,7 +124,9 @@ public record PathVersions(
           person ? present : withoutContent(present),
           why,
           Stream.concat(states.unread().stream(), failures(looks)).toList(),
-          recent.size() - chosen.size());
+          recent.size() - chosen.size(),
+          states.earlier().size(),
+          states.leftOut());
     }
 
     private List<Look> looks(PastFiles files, List<PastState> states, String path) {

@@ -24,6 +24,7 @@ import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.observe.ForeignBackups;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.SavedConfig;
 import pivm.engine.rails.backup.BackupName;
@@ -63,11 +64,15 @@ public record LeftoverSearch(
         unread.add(guest.subject() + ", which can't be read");
       }
     }
+    var foreign = new ForeignBackups(proxmox, seen);
     List<Leftover> items =
         found.stream()
             .filter(one -> request.covers(one.kind().group()))
             .map(one -> judged(one, seen))
-            .map(one -> one.isOffered() && one.isVolume() ? one.withBackup(backup(one)) : one)
+            .map(one ->
+                one.isOffered() && one.isVolume()
+                    ? one.withBackup(backup(one, seen.guest(one.vmid()), foreign))
+                    : one)
             .toList();
     return new LeftoverReport(now, before, items, unread);
   }
@@ -155,21 +160,36 @@ public record LeftoverSearch(
    * Only a backup's configuration tells which disks it holds. The newest may be from after the disk
    * was detached, so the oldest is asked too.
    */
-  private String backup(Leftover item) {
+  private String backup(Leftover item, @Nullable ObservedGuest guest, ForeignBackups foreign) {
     if (item.kind() == Kind.IMAGE) {
       return "no backup holds images";
     }
-    List<VolumeSurvey.Found> backups =
+    List<VolumeSurvey.Found> listed =
         survey.all(storage -> storage.content().contains("backup")).stream()
             .filter(one -> one.volume().usableBackup() && one.name().owner() == item.vmid())
             .sorted(Comparator.comparingLong(one -> one.volume().created()))
             .toList();
-    if (backups.isEmpty()) {
+    if (listed.isEmpty()) {
       return "no backup of guest " + item.vmid() + " was found";
+    }
+    // Another guest with its VMID had disks of the same names.
+    Set<String> others =
+        guest == null
+            ? Set.of()
+            : foreign.among(
+                listed.stream()
+                    .map(one -> new ForeignBackups.Listed(one.volume(), one.node()))
+                    .toList(),
+                guest);
+    List<VolumeSurvey.Found> backups =
+        listed.stream().filter(one -> !others.contains(one.volume().id())).toList();
+    if (backups.isEmpty()) {
+      return "no backup of guest %d was found, only %d that may be of another guest with its VMID"
+          .formatted(item.vmid(), listed.size());
     }
     Set<VolumeSurvey.Found> asked =
         new LinkedHashSet<>(List.of(backups.getLast(), backups.getFirst()));
-    boolean all = asked.size() == backups.size() && survey.hasAllBackups(item.vmid());
+    boolean all = asked.size() == listed.size() && survey.hasAllBackups(item.vmid());
     for (VolumeSurvey.Found backup : asked) {
       Storage.Volume archive = backup.volume();
       var saved =
