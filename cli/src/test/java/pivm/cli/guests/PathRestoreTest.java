@@ -13,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +23,10 @@ import pivm.cli.InProcess;
 import pivm.cli.InProcess.Result;
 import pivm.cli.fixture.AssistantScene;
 import pivm.engine.ExitCode;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.run.history.History;
 import pivm.proxmox.json.JsonText;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.state.Access;
 import pivm.simulator.state.Backups;
 import pivm.simulator.state.GuestFile;
@@ -186,11 +191,105 @@ class PathRestoreTest extends AssistantScene {
     assertNothingStoredHasTheContent();
   }
 
-  @Test
-  void theSafetySnapshotIsReadBeforeTheRunReplacesItWithItsOwn() throws IOException {
+  /** Leaves the good version in a safety copy alone. */
+  private void overwrite() throws IOException {
     Files.writeString(folder.resolve("other"), "other\n");
     files(100).put("/etc/app.conf", GOOD);
     done(person("guest cp other 100:/etc/app.conf"));
+  }
+
+  private Set<String> snapshots() {
+    return simulation
+        .cluster()
+        .with(
+            all -> Set.copyOf(Objects.requireNonNull(all.findGuest(100)).config().snapshotNames()));
+  }
+
+  @Test
+  void aFailedWriteKeepsTheSafetySnapshotThatItComesFrom() throws IOException {
+    overwrite();
+    Map<String, GuestFile> live = files(100);
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          if (request.isWrite() && request.path().endsWith("/snapshot")) {
+            live.put("/etc/app.conf", BAD);
+          }
+          return answer.apply(request);
+        });
+
+    Result failed = person("guest restore 100 --path /etc/app.conf --in-place");
+    done(person("guest restore 100 --path /etc/app.conf --from pre_automation_backup"));
+
+    assertThat(failed.exit()).as(failed.toString()).isEqualTo(ExitCode.FAILED);
+    assertThat(folder.resolve("app.conf")).hasContent(GOOD.text());
+  }
+
+  @Test
+  void aKilledRunKeepsItsSourceAndResumeSaysThatItHasNotWritten() throws IOException {
+    overwrite();
+    String line = "guest restore 100 --path /etc/app.conf --from pre_automation_backup --in-place";
+    var journals = new ConcurrentHashMap<String, String>();
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          if (!journals.isEmpty()) {
+            return SimResponse.empty(401, "killed");
+          }
+          if (request.isWrite()
+              && request.path().endsWith("/snapshot")
+              && !request.toString().contains(OwnSnapshot.INTERIM)) {
+            new History(store()).names().forEach(run -> journals.put(run, store().journal(run)));
+          }
+          return answer.apply(request);
+        });
+    person(line);
+    simulation.cluster().intercept((request, answer) -> answer.apply(request));
+    // This process lives on, so its lock and its journal wouldn't count as abandoned.
+    simulation.cluster().change(all -> all.pools().keySet().removeIf(id -> id.startsWith("pivm")));
+    try (Stream<Path> all = Files.walk(folder.resolve("state"))) {
+      for (Path file : all.toList()) {
+        String left = journals.get(String.valueOf(file.getFileName()).replace(".jsonl", ""));
+        if (left != null) {
+          Files.writeString(
+              file, left.replace(" " + ProcessHandle.current().pid() + "\"", " 999999999\""));
+        }
+      }
+    }
+    simulation.cluster().advance(Duration.ofMinutes(1));
+
+    Result resumed = person("resume --yes");
+
+    assertThat(resumed.exit()).as(resumed.toString()).isEqualTo(ExitCode.PARTLY_DONE);
+    assertThat(resumed.err()).contains("ended before").doesNotContain("anything left");
+    assertThat(snapshots()).containsOnly("pre_automation_backup", "pre_automation_backup_2");
+    done(person(line));
+    assertThat(files(100)).containsEntry("/etc/app.conf", GOOD);
+    done(person("resume --yes"));
+  }
+
+  @Test
+  void aSafetyBackupIsKeptAsTheSourceAndDoesNotServeAsTheWayBack() throws IOException {
+    simulation
+        .cluster()
+        .change(all ->
+            Objects.requireNonNull(all.findGuest(100)).config().put("mp0", "/tank,mp=/tank"));
+    overwrite();
+
+    Result written = done(person("guest restore 100 --path /etc/app.conf --in-place"));
+    Result versions = done(person("guest versions 100 /etc/app.conf --json"));
+
+    assertThat(files(100)).containsEntry("/etc/app.conf", GOOD);
+    assertThat(snapshots()).isEmpty();
+    assertThat(JsonText.read(versions.out()).asObject().get("versions").objects())
+        .as(written.toString())
+        .extracting(one -> one.text("now"))
+        .containsExactly("differs", "same_size_and_time");
+  }
+
+  @Test
+  void aRestoreFromTheSafetySnapshotHasItsOwnWayBack() throws IOException {
+    overwrite();
 
     done(person("guest restore 100 --path /etc/app.conf --in-place"));
 

@@ -349,6 +349,33 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
         || steps().stream().anyMatch(step -> step.operation() instanceof CommandRun);
   }
 
+  /**
+   * Returns a sentence for each command that an interruption has kept from starting, and for each
+   * path that it may have left unwritten. No resume does them.
+   */
+  public List<String> cutOffCommands() {
+    List<String> sentences = new ArrayList<>();
+    for (StepId step : wasCutOff() ? notDone() : List.<StepId>of()) {
+      StepRecord sent =
+          steps().stream()
+              .filter(one -> one.step().equals(step.text()) && one.mayHaveEffect())
+              .findFirst()
+              .orElse(null);
+      if (sent == null && step.is(CommandRun.class)) {
+        sentences.add(
+            "Run %s ended before it ran its command or wrote its files in guest %d. To do that, repeat it."
+                .formatted(id, step.vmid()));
+      } else if (sent != null
+          && sent.operation() instanceof CommandRun command
+          && command.source() != null) {
+        sentences.add(
+            "Run %s ended while it restored a path in guest %d. To be sure of it, repeat it with --from %s"
+                .formatted(id, step.vmid(), command.source()));
+      }
+    }
+    return sentences;
+  }
+
   /** Returns the plan's steps that haven't succeeded. */
   public List<StepId> notDone() {
     Set<String> done =

@@ -31,6 +31,7 @@ import pivm.engine.plan.result.Finished;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
+import pivm.engine.run.history.CommandProcess;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
 
@@ -206,6 +207,12 @@ public final class Resumption {
           "Run "
               + last.id()
               + " recorded too little to be finished. Repeat its command, such as pivm apply.");
+      return ExitCode.PARTLY_DONE;
+    }
+    List<String> commands =
+        last == null || CommandProcess.isRunning(last) ? List.of() : last.cutOffCommands();
+    if (!commands.isEmpty()) {
+      lost.addAll(commands);
       return ExitCode.PARTLY_DONE;
     }
     return tried.isEmpty() ? client.nothingLeft() : ExitCode.DONE;

@@ -21,8 +21,8 @@ import pivm.engine.report.PrintableText;
 import pivm.proxmox.TimeSource;
 
 /**
- * Provides what a restore in place writes. It is read before the run, whose safety snapshot may
- * replace the very snapshot that it comes from. The last one is kept, since an archive is slow.
+ * Provides what a restore in place writes. It is read before the run. The last one is kept, since
+ * an archive is slow.
  */
 public final class PathRestores implements AutoCloseable {
   private record Kept(PastState source, String path, Replacement replacement) {}

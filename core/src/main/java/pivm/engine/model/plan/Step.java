@@ -107,6 +107,11 @@ public record Step(
     return operation instanceof CommandRun;
   }
 
+  /** Returns the snapshot or the backup from which it restores a path; null if it doesn't. */
+  public @Nullable String pathSource() {
+    return operation instanceof CommandRun run ? run.source() : null;
+  }
+
   /** True if the step may start or restart its guest. */
   public boolean boots() {
     return operation.power().boots()

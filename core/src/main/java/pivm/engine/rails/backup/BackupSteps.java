@@ -240,9 +240,10 @@ final class BackupSteps {
                                 : ""))));
   }
 
+  /** Empty if no earlier backup will do: it lacks the data that a restored path overwrites. */
   private String meaning() {
     PlanBasis basis = request.plan().basis().get(vmid);
-    return basis == null ? "" : basis.meaning();
+    return basis == null || changes.getFirst().pathSource() != null ? "" : basis.meaning();
   }
 
   private SortedSet<String> serves() {

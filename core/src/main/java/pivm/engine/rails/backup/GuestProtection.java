@@ -11,7 +11,6 @@ import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.GuestHealth;
-import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.GuestFileOperation;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
@@ -323,7 +322,7 @@ public final class GuestProtection {
   private boolean continuesSeries(ObservedGuest of) {
     SafetyCopy copy = SafetyCopies.among(of.snapshots()).latest();
     if (!changes.getFirst().isCommand()
-        || (changes.getFirst().operation() instanceof CommandRun run && run.source() != null)
+        || changes.getFirst().pathSource() != null
         || copy == null
         || copy.purpose() != CopyPurpose.COMMAND
         || !copy.isLasting()

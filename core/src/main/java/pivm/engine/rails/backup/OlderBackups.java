@@ -71,7 +71,8 @@ final class OlderBackups {
         copies.replacedBy(
             SafetyCopy.Form.BACKUP, request.policy().keepUpdateSnapshot(), request.now());
     for (SafetyCopy one : copies.only(copy -> !copy.id().equals(inUse)).all().reversed()) {
-      if (replaced.contains(one)) {
+      boolean source = one.id().equals(changes.getFirst().pathSource());
+      if (replaced.contains(one) && !source) {
         removed.add(one.id());
         String name = "backup-remove" + (removed.size() == 1 ? "" : "-" + removed.size());
         insert(
@@ -85,7 +86,7 @@ final class OlderBackups {
             "; "
                 + one.id()
                 + " loses its protection, because its storage allows no more protected backups";
-      } else {
+      } else if (!source) {
         kept = "; the backup from " + one.moment() + " " + copies.staysUntil(one, request);
       }
     }

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
@@ -76,7 +77,8 @@ final class SnapshotSteps {
    */
   Taken take(List<Step> changes, String description, ChangeEffect effect) {
     List<String> remarks = new ArrayList<>();
-    List<Snapshot> old = new ArrayList<>(obsolete(remarks));
+    String source = changes.getFirst().pathSource();
+    List<Snapshot> old = new ArrayList<>(obsolete(source, remarks));
     boolean replaces = old.stream().anyMatch(one -> OwnSnapshot.isLastingName(one.name()));
     var chain = new Chain(changes, effect);
     Snapshot holder = SnapshotTree.named(OwnSnapshot.NAME, all);
@@ -84,7 +86,9 @@ final class SnapshotSteps {
     if (shared.borrows()) {
       // The owner may not know of this guest, so it is this guest that keeps out of the way.
       name = freeName(OwnSnapshot.NAME + "_" + guest.vmid());
-    } else if (shared.taken(name) != null || shared.taken(OwnSnapshot.INTERIM) != null) {
+    } else if (shared.taken(name) != null
+        || shared.taken(OwnSnapshot.INTERIM) != null
+        || OwnSnapshot.INTERIM.equals(source)) {
       name = freeName(name);
     } else if (holder != null && old.contains(holder) && (!isLatest(holder) || !isCostly(effect))) {
       old.remove(holder);
@@ -123,7 +127,7 @@ final class SnapshotSteps {
   }
 
   /** Returns the safety snapshots that may be deleted, and says why the others stay. */
-  private List<Snapshot> obsolete(List<String> remarks) {
+  private List<Snapshot> obsolete(@Nullable String source, List<String> remarks) {
     SafetyCopies copies = SafetyCopies.among(all).only(one -> own.contains(one.id()));
     List<SafetyCopy> replaced =
         copies.replacedBy(
@@ -132,7 +136,9 @@ final class SnapshotSteps {
     for (SafetyCopy one : copies.all()) {
       SharedDisks.Sharing twice = shared.endangered(one.id());
       SharedDisks.Sharing used = shared.inUse(one.id(), ObservedGuest::running);
-      if (twice != null) {
+      if (one.id().equals(source)) {
+        remarks.add(source + " stays, because the path is restored from it");
+      } else if (twice != null) {
         remarks.add(one.id() + " stays, because " + twice.namesake());
       } else if (used != null) {
         remarks.add(one.id() + " stays, because " + used.use());
