@@ -57,6 +57,8 @@ class RecommendedCommandsTest {
           Map.entry("qm resume", Set.of()),
           Map.entry("qm destroy", Set.of("--purge", "--skiplock")),
           Map.entry("qm guest exec", Set.of("--timeout", "--pass-stdin")),
+          Map.entry("qm guest cmd", Set.of()),
+          Map.entry("qm clone", Set.of("--full", "--snapname")),
           Map.entry("qm set", Set.of("--cicustom", "--delete", "--usb")),
           Map.entry("qm terminal", Set.of("--iface", "--escape")),
           Map.entry("pct list", Set.of()),
