@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static pivm.proxmox.command.NodeCommand.quoted;
 
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
-import pivm.proxmox.ApiCall;
 
 /** The workflows of GEMINI.md, on a cluster that follows git. */
 @EnabledIfEnvironmentVariable(named = "PIVM_E2E_WHOLE_NODE", matches = "yes")
@@ -54,18 +52,10 @@ class CommitJourneyTest extends Journey {
     assertThat(type("cat update-logs/*.log")).contains("journey-app");
   }
 
-  /** The agent doesn't use a person's login, so it gets a token of its own. */
   private void followGit() throws Exception {
-    String connection = " --endpoint $ENDPOINT --fingerprint " + node.fingerprint();
     type(
-        "umask 077; pivm setup --token-only --token-name journey --also VM.Console --also Sys.Modify --yes"
-            + connection
-            + " >~/tokens");
-    for (String use : List.of("look", "change")) {
-      afterwards(() -> api.call(ApiCall.delete("/access/users/pivm@pve/token/journey-" + use)));
-    }
-    type("umask 077; grep PIVM_TOKEN= ~/tokens | tail -1 | cut -d\\' -f2 >~/token");
-    type("PIVM_SSH_USER=root pivm gitops enable $PWD --token file:$HOME/token" + connection);
+        "PIVM_SSH_USER=root pivm gitops enable $PWD"
+            + ownToken(" --also VM.Console --also Sys.Modify"));
     afterwards(() -> type("pivm gitops disable"));
   }
 

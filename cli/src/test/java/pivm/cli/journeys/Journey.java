@@ -102,6 +102,25 @@ abstract class Journey {
     return laptop.type(command);
   }
 
+  /**
+   * Makes a token for a timer or the git agent, which don't use a person's login.
+   *
+   * @return the options that connect with it
+   */
+  String ownToken(String morePrivileges) throws Exception {
+    String connection = " --endpoint $ENDPOINT --fingerprint " + node.fingerprint();
+    type(
+        "umask 077; pivm setup --token-only --token-name journey --yes"
+            + morePrivileges
+            + connection
+            + " >~/tokens");
+    for (String use : List.of("look", "change")) {
+      afterwards(() -> api.call(ApiCall.delete("/access/users/pivm@pve/token/journey-" + use)));
+    }
+    type("umask 077; grep PIVM_TOKEN= ~/tokens | tail -1 | cut -d\\' -f2 >~/token");
+    return " --token file:$HOME/token" + connection;
+  }
+
   /** Sets the next VMID and address aside. In commands, they are {@code $VMID} and {@code $IP}. */
   Guest next(String name, String user) {
     int index = guests++;

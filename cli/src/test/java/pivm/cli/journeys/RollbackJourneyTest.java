@@ -26,7 +26,7 @@ class RollbackJourneyTest extends Journey {
     type("pivm snapshot journey-wiki good");
     wiki.writeData();
     type("pivm guest set journey-wiki keep_snapshots=hourly=2 --apply");
-    type(TIMER);
+    type(TIMER + ownToken(""));
     assertThat(snapshots(wiki)).hasSize(2).anyMatch(name -> name.startsWith("scheduled_"));
     wiki.writeData();
 
