@@ -93,11 +93,11 @@ final class FilesystemObserver implements Observer {
       SortedMap<String, HaResource> ha) {
     GuestLocation location = location(file);
     ObservedGuest listed = listed(location, status, nodes, pools, ha);
-    GuestConfigFile config = read(file);
+    GuestConfig config = ClusterFilesystem.config(file);
     if (config == null) {
       return null;
     }
-    ObservedGuest guest = GuestFacts.with(listed, config.config());
+    ObservedGuest guest = GuestFacts.with(listed, config);
     StatusFile.GuestStatus reported = guest.running() ? status.guest(guest.vmid()) : null;
     if (reported != null && guest.lock() != null) {
       guest =

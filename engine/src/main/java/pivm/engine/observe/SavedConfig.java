@@ -45,7 +45,7 @@ public final class SavedConfig {
     String text = proxmox.call(ApiCall.get(path).with("volume", backup)).asText();
     return text == null || text.isBlank()
         ? null
-        : GuestConfigFile.read(type, withoutHints(text).getBytes(StandardCharsets.UTF_8)).config();
+        : GuestConfigFile.configIn(type, withoutHints(text).getBytes(StandardCharsets.UTF_8));
   }
 
   /**

@@ -48,7 +48,7 @@ record LastConfigs(FormerCluster former, Survivors survivors, RebuildChoices cho
   }
 
   private static GuestConfig parse(LostGuest guest, String text) {
-    return GuestConfigFile.read(guest.type(), text.getBytes(StandardCharsets.UTF_8)).config();
+    return GuestConfigFile.configIn(guest.type(), text.getBytes(StandardCharsets.UTF_8));
   }
 
   private static Set<String> disks(GuestConfig config) {

@@ -1,8 +1,10 @@
 package pivm.proxmox.config;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -14,31 +16,45 @@ import pivm.proxmox.GuestType;
 final class ConfigFileReader {
   static final String ENVIRONMENT = "lxc.environment.runtime";
 
-  private static final Pattern HEADER = Pattern.compile("\\[([^\\]]*)\\]\\s*");
-
-  private static final Pattern SPECIAL = Pattern.compile("special:(cloudinit|fleecing)");
+  private static final Set<String> SPECIAL = Set.of("special:cloudinit", "special:fleecing");
   private static final Pattern SNAPSHOT = Pattern.compile("[a-zA-Z][a-zA-Z0-9_-]+");
   private static final Pattern RAW = Pattern.compile("(lxc\\.[a-z0-9_.-]+)(?::|\\s*=) ?(.*)");
 
   private final GuestType type;
+  private final boolean readsSnapshots;
   private final SectionBuilder current = new SectionBuilder();
   private @Nullable SectionBuilder pending;
   private final TreeMap<String, SectionBuilder> special = new TreeMap<>();
   private final TreeMap<String, SectionBuilder> snapshots = new TreeMap<>();
   private @Nullable SectionBuilder now = current;
 
-  ConfigFileReader(GuestType type) {
+  ConfigFileReader(GuestType type, boolean readsSnapshots) {
     this.type = type;
+    this.readsSnapshots = readsSnapshots;
   }
 
-  void line(String line) {
+  GuestConfigFile read(byte[] content) {
+    String text = new String(content, StandardCharsets.UTF_8);
+    for (int at = 0; at < text.length(); ) {
+      // A section that is skipped lasts until the next header.
+      int end = text.indexOf(now == null && text.charAt(at) != '[' ? "\n[" : "\n", at);
+      end = end < 0 ? text.length() : end;
+      if (now != null || text.charAt(at) == '[') {
+        line(text.substring(at, end > at && text.charAt(end - 1) == '\r' ? end - 1 : end));
+      }
+      at = end + 1;
+    }
+    return file(ConfigDigest.ofFile(content));
+  }
+
+  private void line(String line) {
     if (line.isBlank()) {
       return;
     }
     if (line.charAt(0) == '[') {
-      Matcher header = HEADER.matcher(line);
-      if (header.matches()) {
-        now = section(header.group(1));
+      int end = line.indexOf(']');
+      if (end > 0 && line.substring(end + 1).isBlank()) {
+        now = section(line.substring(1, end));
       }
     } else if (now != null) {
       now.line(line, type);
@@ -55,16 +71,16 @@ final class ConfigFileReader {
       pending = waiting;
       return waiting;
     }
-    Matcher note = SPECIAL.matcher(name);
-    if (type == GuestType.QEMU && note.matches()) {
-      return special.computeIfAbsent(note.group(1), _ -> new SectionBuilder());
+    if (type == GuestType.QEMU && SPECIAL.contains(name)) {
+      return special.computeIfAbsent(
+          name.substring(name.indexOf(':') + 1), _ -> new SectionBuilder());
     }
-    return SNAPSHOT.matcher(name).matches()
+    return readsSnapshots && SNAPSHOT.matcher(name).matches()
         ? snapshots.computeIfAbsent(name, _ -> new SectionBuilder())
         : null;
   }
 
-  GuestConfigFile file(ConfigDigest digest) {
+  private GuestConfigFile file(ConfigDigest digest) {
     return new GuestConfigFile(
         type,
         current.section(),

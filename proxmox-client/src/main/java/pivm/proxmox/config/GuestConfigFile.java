@@ -1,6 +1,5 @@
 package pivm.proxmox.config;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,9 +34,12 @@ public record GuestConfigFile(
 
   /** Parses a config file. Skips invalid lines, as Proxmox does. */
   public static GuestConfigFile read(GuestType type, byte[] content) {
-    var reader = new ConfigFileReader(type);
-    new String(content, StandardCharsets.UTF_8).lines().forEach(reader::line);
-    return reader.file(ConfigDigest.ofFile(content));
+    return new ConfigFileReader(type, true).read(content);
+  }
+
+  /** Returns a file's {@link #config}. It skips the snapshots, which can be most of the file. */
+  public static GuestConfig configIn(GuestType type, byte[] content) {
+    return new ConfigFileReader(type, false).read(content).config();
   }
 
   /**

@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.Digits;
+import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.GuestConfigFile;
 import pivm.proxmox.https.CertificateFingerprint;
 import pivm.proxmox.json.Json;
@@ -104,6 +105,12 @@ public record ClusterFilesystem(Path root) {
         .map(ClusterFilesystem::guest)
         .filter(Objects::nonNull)
         .toList();
+  }
+
+  /** Like {@link #guest}, without the snapshots. */
+  public static @Nullable GuestConfig config(GuestFile file) {
+    byte[] content = bytes(file.path());
+    return content == null ? null : GuestConfigFile.configIn(file.type(), content);
   }
 
   /** Reads a guest's config; returns null if the file no longer exists. */

@@ -70,6 +70,19 @@ class GuestConfigFileTest {
     return GuestConfigFile.read(type, text.getBytes(StandardCharsets.UTF_8));
   }
 
+  @Test
+  void theConfigurationIsTheSameWithoutTheSnapshots() {
+    String text = "memory: 1\n\n[s1]\nmemory: 2\n\n[s2]\n[PENDING]\nmemory: 3\n\n[s3]\ncores: 4";
+    for (String end : new String[] {"\n", "\r\n"}) {
+      String file = text.replace("\n", end);
+      GuestConfig config =
+          GuestConfigFile.configIn(GuestType.QEMU, file.getBytes(StandardCharsets.UTF_8));
+      assertThat(config).isEqualTo(read(GuestType.QEMU, file).config());
+      assertThat(config.values()).containsOnlyKeys("memory").containsEntry("memory", "1");
+      assertThat(config.pending()).containsOnlyKeys("memory");
+    }
+  }
+
   /** Writes a file as Proxmox does, to show that reading loses nothing. */
   private static String written(GuestConfigFile file) {
     boolean vm = file.type() == GuestType.QEMU;
