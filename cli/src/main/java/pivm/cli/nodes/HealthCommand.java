@@ -30,6 +30,7 @@ import pivm.engine.rails.rebuild.RebuildForecast;
 import pivm.engine.report.BackupJson;
 import pivm.engine.report.BackupText;
 import pivm.engine.report.DateText;
+import pivm.engine.report.LeftoverReport;
 import pivm.engine.report.NameList;
 import pivm.engine.report.RebuildJson;
 import pivm.engine.report.RebuildReport;
@@ -86,10 +87,14 @@ public final class HealthCommand implements Command {
             : new OutageOutput(call, report.outages());
     show(call, report, outages, omits(call, StandingAdvice.REBUILD) ? null : report.rebuild());
     if (!call.output().json()) {
-      String leftovers =
-          report.leftovers() == null ? "" : report.leftovers().summary(call.output().dates());
+      LeftoverReport found = report.leftovers();
+      String leftovers = found == null ? "" : found.summary(call.output().dates());
       if (!leftovers.isEmpty()) {
         call.output().line("\nLeftovers: " + leftovers + ". To choose what goes: pivm clean");
+      } else if (found != null && !found.unread().isEmpty()) {
+        call.output()
+            .line(
+                "\nLeftovers: some places couldn't be read. To search again: pivm clean --dry-run");
       }
       footnotes(call, report);
       if (health.risks().stream()
