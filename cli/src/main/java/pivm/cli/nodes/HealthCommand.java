@@ -91,10 +91,6 @@ public final class HealthCommand implements Command {
       String leftovers = found == null ? "" : found.summary(call.output().dates());
       if (!leftovers.isEmpty()) {
         call.output().line("\nLeftovers: " + leftovers + ". To choose what goes: pivm clean");
-      } else if (found != null && !found.unread().isEmpty()) {
-        call.output()
-            .line(
-                "\nLeftovers: some places couldn't be read. To search again: pivm clean --dry-run");
       }
       footnotes(call, report);
       if (health.risks().stream()

@@ -3,6 +3,7 @@ package pivm.cli.guests;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,6 +18,8 @@ import pivm.cli.InProcess.Result;
 import pivm.cli.fixture.StorageScene;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manifests.SafeFile;
 import pivm.engine.rails.ScheduledSnapshot;
 import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.api.call.SimResponse;
@@ -395,6 +398,26 @@ class CleanTest extends StorageScene {
       assertThat(pivm.with(environment).run("clean", "--yes").exit())
           .isEqualTo(ExitCode.NOT_PERMITTED);
     }
+  }
+
+  @Test
+  void overviewsSayIfTheSearchHasMissedAStorage() {
+    simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.path().endsWith("/local-lvm/content")
+                ? SimResponse.empty(500, "got timeout")
+                : answer.apply(request));
+
+    assertThat(pivm.run("health").out()).contains("Leftovers: not everything could be read");
+    assertThat(pivm.run("status").out()).containsPattern("Leftovers +not everything could be read");
+  }
+
+  @Test
+  void healthSaysIfTheSearchHasFailed() throws IOException {
+    SafeFile.write(folder.resolve(ResourceKinds.IMAGES.path()), "[{");
+
+    assertThat(pivm.run("health").out()).contains("Leftovers: not everything could be read");
   }
 
   @Test

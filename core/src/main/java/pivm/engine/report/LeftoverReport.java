@@ -43,10 +43,10 @@ public record LeftoverReport(
     return new LeftoverReport(at, before, items.stream().filter(gone.negate()).toList(), unread);
   }
 
-  /** One line for an overview; empty if there is too little to mention. It names nothing. */
+  /** One line for an overview; empty if there is known to be little. It names nothing. */
   public String summary(DateText dates) {
     if (bytes(items) < NOTABLE) {
-      return "";
+      return unread.isEmpty() ? "" : "not everything could be read " + dates.moment(at);
     }
     List<String> parts = new ArrayList<>();
     if (!offered().isEmpty()) {

@@ -2,6 +2,7 @@ package pivm.engine.answers;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import pivm.engine.PivmException;
 import pivm.engine.answers.viewer.Visibility;
@@ -13,8 +14,8 @@ import pivm.proxmox.ProxmoxException;
 
 /**
  * The cluster's leftovers, from a search that is at most a day old. A search reads every guest and
- * snapshot, so its result is kept a day longer for each 200 guests. The answer is empty if it has
- * failed.
+ * snapshot, so its result is kept a day longer for each 200 guests. A search that fails altogether
+ * ends early, and isn't kept. The answer is empty if none is known, and none is possible.
  *
  * @param guests the number of the cluster's guests
  */
@@ -37,7 +38,8 @@ public record LeftoverQuery(int guests) implements Query<Optional<LeftoverReport
           new CleanRequests(cluster.context(), cluster.declared(), cluster.workspace()).find());
     } catch (PivmException | ProxmoxException unread) {
       // Whoever asks reports a broken manifest or connection in its own place.
-      return Optional.empty();
+      return Optional.of(
+          new LeftoverReport(now, now, List.of(), List.of("the cluster: " + unread.getMessage())));
     }
   }
 }
