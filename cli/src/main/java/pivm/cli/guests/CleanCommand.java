@@ -1,6 +1,5 @@
 package pivm.cli.guests;
 
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
@@ -13,7 +12,6 @@ import pivm.engine.ExitCode;
 import pivm.engine.model.inventory.Leftover;
 import pivm.engine.model.manifest.GuestSelector;
 import pivm.engine.orders.Manager;
-import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.request.Request;
 
 /** {@code pivm clean}: deletes leftovers. */
@@ -28,24 +26,15 @@ final class CleanCommand implements Command {
             "GUEST",
             "only this guest, tag:NAME or pool:NAME; it may be a VMID that is gone")
         .value("--storage", "STORAGE", "only this storage")
-        .values("--only", "KIND", GROUPS)
-        .value(
-            "--before",
-            "TIME",
-            "snapshots, restored guests and images count from this age or day (default: rails.expireSafetyCopies, or "
-                + SafetyCopies.USUAL_DAYS
-                + "d)");
+        .values("--only", "KIND", GROUPS);
+    BeforeOption.declare(
+        options, "snapshots, restored guests and images count from this age or day");
     ApplyFlow.declare(options).manifest();
   }
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
-    var before =
-        call.parsed().has("--before")
-            ? call.parsed()
-                .moment("--before", "", call.output().dates())
-                .truncatedTo(ChronoUnit.SECONDS)
-            : null;
+    var before = BeforeOption.of(call);
     List<Leftover.Group> only = words(call, "--only").map(word -> group(call, word)).toList();
     try (Manager manager = call.followed().acting()) {
       var guests = new TreeSet<Integer>();

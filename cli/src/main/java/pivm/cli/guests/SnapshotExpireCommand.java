@@ -1,7 +1,6 @@
 package pivm.cli.guests;
 
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -15,32 +14,20 @@ import pivm.engine.answers.ExpiredCopies;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.orders.Manager;
-import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.request.Request;
 
 /** {@code pivm snapshot expire}: deletes old safety copies. */
 final class SnapshotExpireCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
-    options
-        .value(
-            "--before",
-            "TIME",
-            "an age such as 7d, or a day such as 2026-12-17 (default: rails.expireSafetyCopies, or "
-                + SafetyCopies.USUAL_DAYS
-                + "d)")
+    BeforeOption.declare(options, "an age such as 7d, or a day such as 2026-12-17")
         .values("--guest", "GUEST", "only this guest, tag:NAME or pool:NAME");
     ApplyFlow.declare(options).manifest();
   }
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
-    Instant given =
-        call.parsed().has("--before")
-            ? call.parsed()
-                .moment("--before", "", call.output().dates())
-                .truncatedTo(ChronoUnit.SECONDS)
-            : null;
+    Instant given = BeforeOption.of(call);
     List<String> named = call.parsed().texts("--guest");
     try (Manager manager = call.followed().acting()) {
       Instant before = given != null ? given : manager.ask(new ExpiredCopies.OldBefore());
