@@ -324,7 +324,8 @@ final class PlanTools {
     }
     if (task.action() == Action.ROLL_BACK && detail.isEmpty()) {
       return task.with(
-          Parameter.SNAPSHOT, newestWayBack(context.manager().guests(task.targets()).first()));
+          Parameter.ROLLBACK_TARGET,
+          newestWayBack(context.manager().guests(task.targets()).first()));
     }
     if (task.action() == Action.ROLL_BACK) {
       return withTarget(task);
@@ -378,7 +379,7 @@ final class PlanTools {
       throw Order.refused(
           "to: a time means another snapshot for each guest; roll them back one by one.");
     }
-    return task.with(Parameter.SNAPSHOT, target.id())
+    return task.with(Parameter.ROLLBACK_TARGET, target.id())
         .with(Parameter.BACKUP_TIME, target.asked().toString());
   }
 

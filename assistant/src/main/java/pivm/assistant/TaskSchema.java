@@ -48,9 +48,7 @@ final class TaskSchema {
           .filter(parameter -> parameter.field().equals(field))
           .forEach(parameter ->
               tasks
-                  .computeIfAbsent(
-                      action == Action.ROLL_BACK ? "a snapshot or time" : parameter.meaning(),
-                      _ -> new ArrayList<>())
+                  .computeIfAbsent(parameter.meaning(), _ -> new ArrayList<>())
                   .add(action.task()));
     }
     return tasks.entrySet().stream()

@@ -103,7 +103,7 @@ public final class ActionRequests {
               guests,
               new GuestActionPlanner.DeleteSnapshot(snapshot(details.value(Parameter.SNAPSHOT))));
       case ROLL_BACK -> {
-        String target = details.value(Parameter.SNAPSHOT);
+        String target = details.value(Parameter.ROLLBACK_TARGET);
         String asked = details.values().get(Parameter.BACKUP_TIME);
         yield rollback(
             guests,

@@ -201,7 +201,7 @@ record ActionForms(AccessRights rights) {
                       && !seen.cluster().isOutOfService(node))
               .map(node -> new Choice(node, node))
               .toList();
-      case SNAPSHOT ->
+      case SNAPSHOT, ROLLBACK_TARGET ->
           Objects.requireNonNullElse(guest.snapshots(), List.<Snapshot>of()).reversed().stream()
               .map(one -> new Choice(one.name(), one.name()))
               .toList();

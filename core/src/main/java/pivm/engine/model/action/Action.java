@@ -154,7 +154,7 @@ public enum Action {
           .page("Delete snapshot", "Delete the snapshot DETAIL of NAME", "")
           .needs("VM.Snapshot")),
   ROLL_BACK(
-      on(Target.GUESTS, Parameter.SNAPSHOT, Parameter.BACKUP_TIME)
+      on(Target.GUESTS, Parameter.ROLLBACK_TARGET, Parameter.BACKUP_TIME)
           .task("roll_back")
           .page("Roll back", "Roll NAME back to DETAIL", "")
           .needs("VM.Snapshot.Rollback", "VM.Snapshot")

@@ -8,13 +8,16 @@ public enum Parameter {
   /** The storage for a backup; PIVM chooses one if it is left out. */
   BACKUP_STORAGE("Storage", "to", "a storage", false),
   NOTE("Note", "note", "its note", false),
-  /** An existing snapshot; assistants get the newest one if it is left out. */
   SNAPSHOT("Snapshot", "to", "the snapshot's name", true),
+  /** Where a rollback goes; assistants get the newest snapshot if it is left out. */
+  ROLLBACK_TARGET("Snapshot", "to", "a snapshot or time", true),
   /** Front ends make up a name if it is left out. */
   NEW_SNAPSHOT("Name", "to", "the snapshot's name", true),
   /** A backup's volume, or a date; the latest backup if it is left out. */
   BACKUP("Backup", "to", "a backup or date, default latest", false),
-  /** The moment that a date in {@link #BACKUP} or {@link #SNAPSHOT} meant when it was given. */
+  /**
+   * The moment that a date in {@link #BACKUP} or {@link #ROLLBACK_TARGET} meant when it was given.
+   */
   BACKUP_TIME("", "", "", false),
   PATH("Path", "path", "a file or folder", true),
   /** A snapshot's name, or a backup's volume. */
