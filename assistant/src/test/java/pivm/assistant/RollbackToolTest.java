@@ -15,6 +15,7 @@ import pivm.engine.manifests.SafeFile;
 import pivm.engine.rails.ScheduledSnapshot;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.api.call.SimRequest;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.config.Kind;
 
 class RollbackToolTest {
@@ -62,6 +63,16 @@ class RollbackToolTest {
                   .call("plan_task", "{'task': 'roll_back', 'targets': ['300'], 'to': '5h'}")
                   .text())
           .contains("its oldest is " + target);
+      cluster.intercept((request, answer) ->
+          request.path().endsWith("/content")
+              ? SimResponse.empty(500, "got timeout")
+              : answer.apply(request));
+      assertThat(
+              place
+                  .call("plan_task", "{'task': 'roll_back', 'targets': ['300'], 'to': '5h'}")
+                  .text())
+          .contains("Not known:", "got timeout");
+      cluster.intercept((request, answer) -> answer.apply(request));
 
       ToolAnswer planned =
           place.call("plan_task", "{'task': 'roll_back', 'targets': ['300'], 'to': '2h'}");

@@ -10,7 +10,6 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.PivmException;
 import pivm.engine.answers.ClusterCopies;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.records.HoldsQuery;
@@ -89,7 +88,7 @@ public final class RollbackCommand implements Command {
     var copies = manager.ask(ClusterCopies.of(vmids));
     try {
       if (!named.isEmpty()) {
-        return ActionRequests.rollback(vmids, target(call, copies, vmid, named));
+        return ActionRequests.rollback(vmids, copies.target(vmid, named, call.output().dates()));
       }
       SameReasons.unread(copies.unread()).forEach(call::printProgress);
       SafetyCopy copy = copies.wayBack(vmid);
@@ -97,16 +96,6 @@ public final class RollbackCommand implements Command {
           vmids, new RollbackTarget(copy == null ? OwnSnapshot.NAME : copy.id(), null));
     } catch (IllegalArgumentException wrong) {
       throw call.parsed().usage(String.valueOf(wrong.getMessage()));
-    }
-  }
-
-  private static RollbackTarget target(
-      CommandCall call, ClusterCopies copies, int vmid, String named) {
-    try {
-      return copies.target(vmid, named, call.output().dates());
-    } catch (RollbackTarget.NoneThatOld none) {
-      SameReasons.unread(copies.unread()).forEach(call::printProgress);
-      throw new PivmException(ExitCode.BLOCKED, none, String.valueOf(none.getMessage()));
     }
   }
 }

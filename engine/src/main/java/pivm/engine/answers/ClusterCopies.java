@@ -1,6 +1,7 @@
 package pivm.engine.answers;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
@@ -8,6 +9,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.RollbackTarget;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -18,6 +21,7 @@ import pivm.engine.plan.edit.NamedGuest;
 import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.report.DateText;
+import pivm.engine.report.SameReasons;
 
 /** The safety copies of some guests, as read from the cluster. */
 public record ClusterCopies(
@@ -77,15 +81,22 @@ public record ClusterCopies(
   /**
    * Returns where a rollback to a snapshot's name, a backup's volume or a time goes.
    *
-   * @throws IllegalArgumentException if there is no such place
+   * @throws IllegalArgumentException if the text is none of these
+   * @throws PivmException if no snapshot is known from that time
    */
   public RollbackTarget target(int vmid, String text, DateText dates) {
-    return RollbackTarget.of(
-        text,
-        NamedGuest.in(inventory, vmid),
-        inventory,
-        dates.now().atZone(dates.zone()),
-        dates::moment);
+    try {
+      return RollbackTarget.of(
+          text,
+          NamedGuest.in(inventory, vmid),
+          inventory,
+          dates.now().atZone(dates.zone()),
+          dates::moment);
+    } catch (RollbackTarget.NoneThatOld none) {
+      var lines = new ArrayList<>(List.of(String.valueOf(none.getMessage())));
+      lines.addAll(SameReasons.unread(unread));
+      throw new PivmException(ExitCode.BLOCKED, lines, none);
+    }
   }
 
   /** Returns the guests that have expired copies. */
