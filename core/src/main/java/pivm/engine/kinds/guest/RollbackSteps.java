@@ -148,11 +148,9 @@ final class RollbackSteps {
         rollBack(scheduled ? ScheduledSteps.STEP_BACK : "step-back", later.name(), running, chain);
         running = false;
       }
-      // Replication needs a snapshot in common with the replica; the older one takes that role.
-      boolean force = !later.complete() || !jobs.isEmpty();
       chain.add(
           scheduled ? ScheduledSteps.REMOVE : "snapshot-remove",
-          new Operation.DeleteSnapshot(guest.type(), guest.vmid(), later.name(), force),
+          WayBack.deletion(later, guest, inventory),
           ChangeEffect.NONE);
       if (!scheduled) {
         String whose = OwnSnapshot.is(later) ? ", which PIVM took," : "";

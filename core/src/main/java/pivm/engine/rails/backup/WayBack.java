@@ -18,6 +18,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.rails.DiskReach;
@@ -52,6 +53,16 @@ public record WayBack(
     obstacles = List.copyOf(obstacles);
     inTheWay = List.copyOf(inTheWay);
     costs = List.copyOf(costs);
+  }
+
+  /**
+   * Returns the call that deletes a snapshot in the way. Replication needs a snapshot in common
+   * with the replica, but the older one takes that role.
+   */
+  public static Operation.DeleteSnapshot deletion(
+      Snapshot later, ObservedGuest guest, Inventory inventory) {
+    boolean force = !later.complete() || !inventory.cluster().replicationOf(guest.vmid()).isEmpty();
+    return new Operation.DeleteSnapshot(guest.type(), guest.vmid(), later.name(), force);
   }
 
   /** Returns a guest's ways back, latest first; null if the guest or its snapshots weren't read. */

@@ -134,10 +134,9 @@ final class PatchUndo {
           "the scheduled snapshot "
               + later.name()
               + " is deleted, because it would prevent the rollback");
-      boolean force = !later.complete() || !seen.cluster().replicationOf(guest.vmid()).isEmpty();
       TaskEnd end =
           context.run(
-              new Operation.DeleteSnapshot(guest.type(), guest.vmid(), later.name(), force),
+              WayBack.deletion(later, Objects.requireNonNull(seen.guest(guest.vmid())), seen),
               guest.node());
       if (!end.ok()) {
         return "the later snapshot " + later.name() + " could not be deleted: " + end.exitStatus();
