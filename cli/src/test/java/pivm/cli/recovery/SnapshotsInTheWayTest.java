@@ -211,6 +211,17 @@ class SnapshotsInTheWayTest {
   }
 
   @Test
+  void aFailedUpdateDeletesNothingWhileZfsCannotListTheSnapshots() throws IOException {
+    assertThat(
+            failedUpdate(() -> {
+              scheduled(ON_ZFS, 0);
+              addMissingVolume("pre_automation_backup");
+            }))
+        .contains("not rolled back", "ZFS doesn't list its snapshot on tank/subvol-300-disk-9");
+    assertThat(snapshots(ON_ZFS)).hasSize(2);
+  }
+
+  @Test
   void aFailedUpdateNeverDeletesAPersonsSnapshot() throws IOException {
     assertThat(
             failedUpdate(() -> {
@@ -324,6 +335,12 @@ class SnapshotsInTheWayTest {
     String target = scheduled(ON_ZFS, 150);
     assertThat(text(asRoot().run("rollback", "web", "--to", "2h", "--dry-run")))
         .doesNotContain("zfs list failed");
+    addMissingVolume(target);
+    assertThat(text(asRoot().run("rollback", "web", "--to", "2h", "--dry-run")))
+        .contains("zfs list failed for tank/subvol-300-disk-9 (cannot open");
+  }
+
+  private void addMissingVolume(String target) {
     simulation
         .cluster()
         .change(cluster -> {
@@ -333,8 +350,6 @@ class SnapshotsInTheWayTest {
           config.put("mp0", "tank:subvol-300-disk-9,mp=/data,size=1G");
           config.putSnapshot(target, section);
         });
-    assertThat(text(asRoot().run("rollback", "web", "--to", "2h", "--dry-run")))
-        .contains("zfs list failed for tank/subvol-300-disk-9 (cannot open");
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.ZfsObstacles;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
@@ -110,18 +111,27 @@ final class PatchUndo {
         .orElse(null);
   }
 
-  /** Only a person deletes a later snapshot that isn't a scheduled one. */
+  /**
+   * Only a person deletes a later snapshot that isn't a scheduled one, or any while ZFS may refuse
+   * the rollback all the same.
+   */
   private Stream<String> othersSnapshots(WayBack way, Inventory seen) {
     ObservedGuest now = seen.guest(guest.vmid());
-    List<String> unlisted =
+    ZfsObstacles zfs =
         now == null || way.inTheWay().isEmpty()
-            ? List.of()
-            : UnlistedSnapshots.against(way.snapshot().name(), now, seen, guest.nodes()).later();
+            ? ZfsObstacles.NONE
+            : UnlistedSnapshots.against(way.snapshot().name(), now, seen, guest.nodes());
+    List<String> doubtful = Stream.concat(zfs.lacking().stream(), zfs.unread().stream()).toList();
+    if (!doubtful.isEmpty()) {
+      return Stream.of(
+          "ZFS doesn't list its snapshot on %s; to go on: pivm rollback %d"
+              .formatted(doubtful.getFirst(), guest.vmid()));
+    }
     return Stream.concat(
             way.inTheWay().stream()
                 .filter(one -> !ScheduledSnapshot.is(guest.vmid(), one))
                 .map(Snapshot::name),
-            unlisted.stream())
+            zfs.later().stream())
         .map(later ->
             "its storage can only roll back to the latest snapshot, and %s was taken later; to go on: pivm rollback %d"
                 .formatted(later, guest.vmid()));
