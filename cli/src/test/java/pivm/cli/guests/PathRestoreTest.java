@@ -26,6 +26,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.run.history.History;
 import pivm.proxmox.json.JsonText;
+import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.state.Access;
 import pivm.simulator.state.Backups;
@@ -350,6 +351,38 @@ class PathRestoreTest extends AssistantScene {
   void aRootShellGivesNoMoreThanTheTokenMayRead() {
     snapshot("good");
     backUp(100, "server");
+
+    Result refused = withRole("PVEAuditor").run("guest", "restore", "100", "--path", CONF);
+
+    assertThat(refused.exit()).isEqualTo(ExitCode.FAILED);
+    assertThat(refused.err())
+        .contains("snapshot good: this needs VM.Backup", "backups on server: this needs");
+  }
+
+  @Test
+  void whoeverOnlyMayBackUpReadsNoMountPointThatBackupsLeaveOut() {
+    simulation
+        .cluster()
+        .complete(
+            SimRequest.of("PUT", "/nodes/pve-1/lxc/100/config")
+                .with("mp0", "local-lvm:1,mp=/srv/app")
+                .root());
+    files(100).put("/srv/open", BAD);
+    snapshot("good");
+    InProcess limited = withRole("PVEVMUser");
+    Path fetched = folder.resolve("fetched");
+
+    assertThat(limited.run("guest", "restore", "100", "--path", CONF, "--to", "" + fetched).err())
+        .contains("/srv/app isn't backed up, so reading it needs VM.Config.Disk");
+    assertThat(
+            limited.run("guest", "restore", "100", "--path", "/srv", "--to", "" + fetched).exit())
+        .isEqualTo(ExitCode.PARTLY_DONE);
+    assertThat(fetched.resolve("open")).exists();
+    assertThat(fetched.resolve("app")).doesNotExist();
+    assertThat(done(person("guest versions 100 /srv/app")).out()).contains("good");
+  }
+
+  private InProcess withRole(String role) {
     simulation
         .cluster()
         .change(all -> {
@@ -357,17 +390,11 @@ class PathRestoreTest extends AssistantScene {
               .addUser("ops@pve")
               .tokens()
               .put("t", new User.Token("secret", false, 0, null));
-          all.access().grant(new Access.Entry("/", "user", "ops@pve", "PVEAuditor", true));
+          all.access().grant(new Access.Entry("/", "user", "ops@pve", role, true));
         });
     var variables = new HashMap<>(as("human").environment());
     variables.put("PIVM_TOKEN", "ops@pve!t=secret");
-    InProcess limited = as("human").with(variables);
-
-    Result refused = limited.run("guest", "restore", "100", "--path", CONF);
-
-    assertThat(refused.exit()).isEqualTo(ExitCode.FAILED);
-    assertThat(refused.err())
-        .contains("snapshot good: this needs VM.Backup", "backups on server: this needs");
+    return as("human").with(variables);
   }
 
   private void assertNothingStoredHasTheContent() throws IOException {

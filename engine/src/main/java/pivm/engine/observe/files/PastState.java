@@ -10,6 +10,7 @@ import pivm.proxmox.GuestType;
  * @param name the snapshot's name, or the backup's volume
  * @param node one that can read it
  * @param obstacle why its files can't be read, as a fragment; null if they can
+ * @param allMounts true if it also yields the mount points that backups leave out
  */
 public record PastState(
     Kind kind,
@@ -18,7 +19,8 @@ public record PastState(
     String name,
     Instant taken,
     String node,
-    @Nullable String obstacle) {
+    @Nullable String obstacle,
+    boolean allMounts) {
 
   public enum Kind {
     SNAPSHOT,

@@ -57,7 +57,8 @@ public record PastStates(
 
   /**
    * A root shell mustn't give anybody more than Proxmox would. Whoever may back a guest up may read
-   * its files, so that is what a snapshot needs.
+   * its files, so that is what a snapshot needs. Mount points that backups leave out also need the
+   * privilege to change that.
    *
    * @param viewer the rights of the person who asks, if they aren't the connection's
    */
@@ -143,7 +144,8 @@ public record PastStates(
           volume.id(),
           Instant.ofEpochSecond(volume.created()),
           place.node(),
-          obstacle);
+          obstacle,
+          false);
     }
 
     Stream<PastState> snapshots(ObservedGuest guest) {
@@ -160,7 +162,7 @@ public record PastStates(
               ? ("a VM's snapshot only holds whole disks; make a copy, and take the file from"
                       + " there: qm clone %d NEWID --full --snapname NAME")
                   .formatted(vmid)
-              : rights.stream().allMatch(one -> one.has("/vms/" + vmid, "VM.Backup"))
+              : has("VM.Backup")
                   ? withoutRoot(guest.node())
                   : "this needs VM.Backup on /vms/" + vmid;
       // A running backup has a snapshot of its own, which it must be able to delete.
@@ -174,7 +176,12 @@ public record PastStates(
                   one.name(),
                   Objects.requireNonNullElse(one.taken(), Instant.EPOCH),
                   guest.node(),
-                  obstacle));
+                  obstacle,
+                  has("VM.Config.Disk")));
+    }
+
+    private boolean has(String privilege) {
+      return rights.stream().allMatch(one -> one.has("/vms/" + vmid, privilege));
     }
 
     private @Nullable String withoutRoot(String node) {

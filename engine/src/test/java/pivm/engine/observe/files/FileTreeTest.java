@@ -181,7 +181,14 @@ class FileTreeTest {
     return new PastFiles(server, NodeShell.none(), TimeSource.system())
         .fetch(
             new PastState(
-                PastState.Kind.SERVER, type, 100, "pbs:backup/x", Instant.EPOCH, "pve", null),
+                PastState.Kind.SERVER,
+                type,
+                100,
+                "pbs:backup/x",
+                Instant.EPOCH,
+                "pve",
+                null,
+                false),
             path);
   }
 
