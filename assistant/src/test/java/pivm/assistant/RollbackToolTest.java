@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -97,12 +96,10 @@ class RollbackToolTest {
             .with("snapname", one.name())
             .with("description", one.description())
             .root());
-    cluster.change(state -> {
-      var config = Objects.requireNonNull(state.findGuest(300)).config();
-      var section = new HashMap<>(Objects.requireNonNull(config.snapshot(one.name())));
-      section.put("snaptime", Long.toString(one.taken().getEpochSecond()));
-      config.putSnapshot(one.name(), section);
-    });
+    cluster.change(state ->
+        Objects.requireNonNull(state.findGuest(300))
+            .config()
+            .putInSnapshot(one.name(), "snaptime", one.taken().getEpochSecond()));
     return one.name();
   }
 

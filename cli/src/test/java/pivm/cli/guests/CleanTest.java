@@ -51,10 +51,7 @@ class CleanTest extends StorageScene {
     simulation
         .cluster()
         .change(all -> {
-          var config = requireNonNull(all.findGuest(101)).config();
-          var old = new HashMap<>(requireNonNull(config.snapshot(name)));
-          old.put("snaptime", "1700000000");
-          config.putSnapshot(name, old);
+          requireNonNull(all.findGuest(101)).config().putInSnapshot(name, "snaptime", 1700000000);
           all.changed();
         });
   }

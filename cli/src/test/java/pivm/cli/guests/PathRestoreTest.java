@@ -88,15 +88,7 @@ class PathRestoreTest extends AssistantScene {
 
   @BeforeEach
   void plant() {
-    simulation
-        .cluster()
-        .change(all ->
-            all.storages()
-                .define(
-                    "server",
-                    "pbs",
-                    Map.of("content", "backup", "server", "127.0.0.1", "datastore", "main"),
-                    1L << 40));
+    simulation.cluster().change(all -> all.storages().defineBackupServer("server"));
     files(100).put(CONF, GOOD);
   }
 

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import pivm.cli.InProcess.Result;
@@ -19,15 +18,7 @@ class ReusedVmidTest extends StorageScene {
 
   @BeforeEach
   void addServer() {
-    simulation
-        .cluster()
-        .change(all ->
-            all.storages()
-                .define(
-                    "server",
-                    "pbs",
-                    Map.of("content", "backup", "server", "127.0.0.1", "datastore", "main"),
-                    1L << 40));
+    simulation.cluster().change(all -> all.storages().defineBackupServer("server"));
     call("POST", NODE + "/lxc/100/status/stop");
     cloneAs("gone");
   }

@@ -1,12 +1,10 @@
 package pivm.cli.nodes;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -178,10 +176,8 @@ class SingleNodeChoresTest {
         scene.guest(
             101,
             guest -> {
-              var old = new HashMap<>(requireNonNull(guest.config().snapshot(name)));
-              old.put("snaptime", "1700000000");
-              guest.config().putSnapshot(name, old);
-              return old;
+              guest.config().putInSnapshot(name, "snaptime", 1700000000);
+              return guest;
             });
       }
       assertThat(scene.run("health")).contains("2 old snapshots", "pivm clean");

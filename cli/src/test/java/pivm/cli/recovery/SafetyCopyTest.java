@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -136,11 +134,8 @@ class SafetyCopyTest {
         scene.guest(
             vmid,
             guest -> {
-              var old =
-                  new HashMap<>(Objects.requireNonNull(guest.config().snapshot(OwnSnapshot.NAME)));
-              old.put("snaptime", "1700000000");
-              guest.config().putSnapshot(OwnSnapshot.NAME, old);
-              return old;
+              guest.config().putInSnapshot(OwnSnapshot.NAME, "snaptime", 1700000000);
+              return guest;
             });
       }
       scene.run("guest hold 100");

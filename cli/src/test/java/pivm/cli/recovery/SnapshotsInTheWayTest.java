@@ -97,12 +97,10 @@ class SnapshotsInTheWayTest {
     long taken = Instant.now().minus(Duration.ofMinutes(minutesAgo)).getEpochSecond();
     simulation
         .cluster()
-        .change(cluster -> {
-          var config = Objects.requireNonNull(cluster.findGuest(vmid)).config();
-          var section = new HashMap<>(Objects.requireNonNull(config.snapshot(name)));
-          section.put("snaptime", Long.toString(taken));
-          config.putSnapshot(name, section);
-        });
+        .change(cluster ->
+            Objects.requireNonNull(cluster.findGuest(vmid))
+                .config()
+                .putInSnapshot(name, "snaptime", taken));
     return name;
   }
 
@@ -345,10 +343,9 @@ class SnapshotsInTheWayTest {
         .cluster()
         .change(cluster -> {
           var config = Objects.requireNonNull(cluster.findGuest(ON_ZFS)).config();
-          var section = new HashMap<>(Objects.requireNonNull(config.snapshot(target)));
-          section.put("mp0", "tank:subvol-300-disk-9,mp=/data,size=1G");
+
           config.put("mp0", "tank:subvol-300-disk-9,mp=/data,size=1G");
-          config.putSnapshot(target, section);
+          config.putInSnapshot(target, "mp0", "tank:subvol-300-disk-9,mp=/data,size=1G");
         });
   }
 

@@ -3,6 +3,7 @@ package pivm.simulator.config;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -149,6 +150,13 @@ public final class GuestConfig {
   public void putSnapshot(String name, Map<String, String> content) {
     snapshots.put(name, new TreeMap<>(content));
     digest = null;
+  }
+
+  /** Changes one value of an existing snapshot, such as its {@code snaptime}. */
+  public void putInSnapshot(String name, String key, Object value) {
+    var content = new TreeMap<>(Objects.requireNonNull(snapshot(name)));
+    content.put(key, value.toString());
+    putSnapshot(name, content);
   }
 
   public void removeSnapshot(String name) {

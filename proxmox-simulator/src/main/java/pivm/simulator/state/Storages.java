@@ -85,6 +85,15 @@ public final class Storages {
     return storage;
   }
 
+  /** Defines the storage of a backup server whose own API nobody calls. */
+  public Storage defineBackupServer(String id) {
+    return define(
+        id,
+        "pbs",
+        Map.of("content", "backup", "server", "127.0.0.1", "datastore", "main"),
+        1L << 40);
+  }
+
   /**
    * Lets a storage of another cluster outlive it: its volumes appear once it is defined here, under
    * the same ID.
