@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Set;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.rails.backup.WayBack;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TaskEntry;
@@ -39,7 +42,7 @@ public record StaleLocks(Proxmox proxmox, Observer observer) {
                     inventory.online(node)
                         && inventory.rights().has("/nodes/" + node, "Sys.Audit")
                         && tasks.computeIfAbsent(node, this::running).stream()
-                            .noneMatch(task -> mayHold(task.upid(), vmid, lock)))
+                            .noneMatch(task -> mayHold(task.upid(), guest, lock)))
             && isStillLocked(vmid, lock)) {
           stale.add(vmid);
         }
@@ -54,13 +57,22 @@ public record StaleLocks(Proxmox proxmox, Observer observer) {
     return TaskQuery.active(node).limit(1000).read(proxmox);
   }
 
-  private static boolean mayHold(Upid task, int vmid, String lock) {
+  private static boolean mayHold(Upid task, ObservedGuest guest, String lock) {
     String type = task.type();
     return !type.matches(".*(proxy|shell)")
-        && (task.id().matches(".*\\b" + vmid + "\\b.*")
-            || (lock.matches("backup|snapshot.*") && type.equals("vzdump"))
+        && (task.id().matches(".*\\b" + guest.vmid() + "\\b.*")
+            || (type.equals("vzdump") && task.id().isEmpty() && mayBeOfBackup(lock, guest))
             || ((INDIRECT.contains(lock) || lock.equals("disk"))
                 && type.matches(".*(clone|migrat|tunnel).*")));
+  }
+
+  /** A backup only takes a snapshot of a container, and that is listed while it has the lock. */
+  private static boolean mayBeOfBackup(String lock, ObservedGuest guest) {
+    List<Snapshot> all = guest.snapshots();
+    return lock.equals("backup")
+        || (lock.startsWith("snapshot")
+            && guest.type() == GuestType.LXC
+            && (all == null || all.stream().anyMatch(one -> WayBack.isOfBackup(one, guest))));
   }
 
   /** Its task may have ended since the guest was read. */

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -20,6 +21,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.NodeClock;
 import pivm.engine.observe.ParallelReads;
 import pivm.engine.observe.StaleLocks;
@@ -281,9 +283,12 @@ public final class SnapshotRound {
     int vmid = guest.vmid();
     Instant now = now();
     try {
-      // A backup job fails for a guest that is locked when it gets there.
-      if (new TaskFollower(proxmox, waits)
-          .typesAtWork(guest.node(), vmid).stream().anyMatch(type -> !type.endsWith("proxy"))) {
+      // A backup job fails for a guest that is locked when it gets there. One that a killed
+      // snapshot has left locked, and maybe frozen, can't wait for the job's end.
+      boolean busy =
+          new TaskFollower(proxmox, waits)
+              .typesAtWork(guest.node(), vmid).stream().anyMatch(type -> !type.endsWith("proxy"));
+      if (busy && !isLockedBySnapshot(guest)) {
         end(vmid, Result.EXCUSED, "");
         return false;
       }
@@ -296,8 +301,8 @@ public final class SnapshotRound {
                   notes.of(vmid),
                   now)
               .run(
-                  obstacle(guest, seen),
-                  !guest.running() || SnapshotAbility.pausing(guest, seen).isEmpty());
+                  busy ? "its node is making a backup" : obstacle(guest, seen),
+                  !busy && (!guest.running() || SnapshotAbility.pausing(guest, seen).isEmpty()));
       notes.change(vmid, _ -> after);
       waiting.remove(vmid);
       return after.latest() != null && !after.latest().isBefore(now.minusSeconds(1));
@@ -316,11 +321,13 @@ public final class SnapshotRound {
   }
 
   private boolean hasStaleLock(int vmid) {
-    Inventory fresh = context.observer().observe(List.of(vmid));
+    var vmids = new TreeSet<>(List.of(vmid));
+    Inventory fresh =
+        context
+            .observer()
+            .details(context.observer().observe(vmids), PlanningNeeds.snapshotsOf(vmids));
     return isLockedBySnapshot(fresh.guest(vmid))
-        && !new StaleLocks(context.proxmox(), context.observer())
-            .among(List.of(vmid), fresh)
-            .isEmpty();
+        && !new StaleLocks(context.proxmox(), context.observer()).among(vmids, fresh).isEmpty();
   }
 
   /** Ends the wait of a guest that is missing, away, held or locked, and returns true for it. */

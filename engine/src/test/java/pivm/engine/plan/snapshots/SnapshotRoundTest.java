@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -107,9 +106,7 @@ class SnapshotRoundTest {
     change(
         vmid,
         guest -> {
-          var section = new TreeMap<>(guest.config().snapshot(name));
-          section.put("snapstate", state);
-          guest.config().putSnapshot(name, section);
+          guest.config().putInSnapshot(name, "snapstate", state);
           guest.config().put("lock", lock);
         });
   }
@@ -192,6 +189,30 @@ class SnapshotRoundTest {
     assertThat(snapshots(102)).hasSize(2).doesNotContain(half);
     assertThat(cluster.<Boolean>with(all -> requireNonNull(all.findGuest(102)).isFrozen()))
         .isFalse();
+  }
+
+  @Test
+  void aKilledTasksGuestDoesNotWaitForTheNodesBackupJob() throws InterruptedException {
+    hours(1, declared);
+    for (int vmid : List.of(101, 102)) {
+      interrupt(vmid, snapshots(vmid).getLast(), "snapshot", "prepare");
+    }
+    change(102, guest -> guest.frozen(true));
+    cluster.change(all ->
+        all.tasks()
+            .start(
+                "pve-01",
+                "vzdump",
+                "",
+                "root@pam",
+                task -> task.after(Duration.ofDays(1), _ -> {})));
+
+    timer.round(declared);
+
+    assertThat(List.of(lock(101), lock(102))).containsOnly("");
+    assertThat(cluster.<Boolean>with(all -> requireNonNull(all.findGuest(102)).isFrozen()))
+        .isFalse();
+    assertThat(snapshots(102)).as("none is taken during the job").hasSize(1);
   }
 
   @Test
