@@ -55,7 +55,8 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT PIPE TERM
 cd "$work" && [ "$(stat -c %u .)" = "$(id -u)" ] || fail "its new files don't belong to root"
 exec 9<.
-tar -xpf - 2>errors || fail "nothing is written: $(head -n 1 errors)"
+free=$(df -hP . 2>/dev/null | { read -r _ && read -r _ _ _ size _ && echo " ($size were free)"; })
+errors=$(tar -xpf - 2>&1) || fail "nothing is written: $(printf '%s\n' "$errors" | head -n 1)$free"
 checksum <plan
 [ "$sum" = "$3" ] || fail "the content has changed on its way, so nothing is written"
 exec 7<plan 8<plan
