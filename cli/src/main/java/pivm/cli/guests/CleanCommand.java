@@ -44,7 +44,7 @@ final class CleanCommand implements Command {
                 ? List.of(Integer.valueOf(word))
                 : manager.guests(List.of(word)));
       }
-      var request = new Request.Clean(guests, call.parsed().given("--storage"), only, before);
+      var request = new Request.Clean(guests, call.parsed().given("--storage"), only, before, null);
       return new ApplyFlow(call, manager, request).apply();
     }
   }

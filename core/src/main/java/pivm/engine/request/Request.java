@@ -316,14 +316,25 @@ public sealed interface Request {
    * @param only empty for all
    * @param before snapshots, copies and images from before this time are old; null for the usual
    *     age
+   * @param chosen null for all
    */
   record Clean(
       SortedSet<Integer> guests,
       @Nullable String storage,
       List<Leftover.Group> only,
-      @Nullable Instant before)
+      @Nullable Instant before,
+      @Nullable Chosen chosen)
       implements Request {
-    public static final Clean ALL = new Clean(new TreeSet<>(), null, List.of(), null);
+    public static final Clean ALL = new Clean(new TreeSet<>(), null, List.of(), null, null);
+
+    /**
+     * @param ids see {@link Leftover#id}
+     */
+    public record Chosen(List<String> ids) {}
+
+    public static Clean of(List<String> ids) {
+      return new Clean(new TreeSet<>(), null, List.of(), null, new Chosen(List.copyOf(ids)));
+    }
 
     public Clean {
       guests = Collections.unmodifiableSortedSet(new TreeSet<>(guests));
@@ -336,6 +347,10 @@ public sealed interface Request {
 
     public boolean covers(Storage one) {
       return storage == null || storage.equals(one.id());
+    }
+
+    public boolean covers(Leftover item) {
+      return covers(item.kind().group()) && (chosen == null || chosen.ids().contains(item.id()));
     }
 
     public boolean covers(Leftover.Group group) {

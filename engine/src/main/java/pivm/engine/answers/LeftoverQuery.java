@@ -13,14 +13,18 @@ import pivm.engine.report.LeftoverReport;
 import pivm.proxmox.ProxmoxException;
 
 /**
- * The cluster's leftovers, from a search that is at most a day old. A search reads every guest and
- * snapshot, so its result is kept a day longer for each 200 guests. A search that fails altogether
- * ends early, and isn't kept. The answer is empty if none is known, and none is possible.
+ * The cluster's leftovers. A search that fails altogether ends early, and isn't kept. The answer is
+ * empty if none is known, and none is possible.
  *
- * @param guests the number of the cluster's guests
+ * @param kept how old the last search may be
  */
-public record LeftoverQuery(int guests) implements Query<Optional<LeftoverReport>> {
+public record LeftoverQuery(Duration kept) implements Query<Optional<LeftoverReport>> {
   private static final int GUESTS_PER_DAY = 200;
+
+  /** Searches once a day. That reads every guest and snapshot, so each 200 guests add a day. */
+  public LeftoverQuery(int guests) {
+    this(Duration.ofDays(1 + guests / GUESTS_PER_DAY));
+  }
 
   @Override
   public Optional<LeftoverReport> answer(ClusterSession cluster, Visibility viewer) {
@@ -28,9 +32,7 @@ public record LeftoverQuery(int guests) implements Query<Optional<LeftoverReport
     LeftoverReport known = new LastLeftovers(cluster.context().store()).read();
     Instant now = cluster.time().now();
     if (!cluster.connection().hasApi()
-        || (known != null
-            && !known.at().isAfter(now)
-            && known.at().plus(Duration.ofDays(1 + guests / GUESTS_PER_DAY)).isAfter(now))) {
+        || (known != null && !known.at().isAfter(now) && known.at().plus(kept).isAfter(now))) {
       return Optional.ofNullable(known);
     }
     try {

@@ -124,6 +124,7 @@ public final class ActionRequests {
               details.values().get(Parameter.BACKUP_STORAGE),
               details.values().get(Parameter.NOTE));
       case DELETE_VOLUME -> new Request.DeleteVolumes(details.names());
+      case CLEAN -> Request.Clean.of(List.of(details.value(Parameter.LEFTOVERS).split(" ")));
       case REHEARSE -> new Request.Rehearse(guests, 100, null);
       case TRY -> new Request.TryOut(guests, false);
       case RESTORE -> new Request.Restore(guests.first(), restore(details));

@@ -43,6 +43,7 @@ record ActionForms(AccessRights rights) {
           Action.BACK_UP,
           Action.RESTORE,
           Action.RESTORE_COPY,
+          Action.RESTORE_PATH,
           Action.REHEARSE,
           Action.EMPTY_NODE,
           Action.BRING_BACK_NODE,

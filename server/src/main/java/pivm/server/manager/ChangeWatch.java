@@ -9,14 +9,16 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.CatchUp;
 import pivm.engine.answers.InsideWatch;
+import pivm.engine.answers.InventoryQuery;
+import pivm.engine.answers.LeftoverQuery;
 import pivm.engine.orders.KeepSnapshots;
 import pivm.engine.orders.Manager;
 import pivm.engine.run.follow.StopSignal;
 import pivm.server.manager.cache.ClusterCache;
 
 /**
- * Keeps the record of observed changes, the looks inside guests and the scheduled snapshots
- * current, whether or not a page is open.
+ * Keeps the record of observed changes, the looks inside guests, the leftovers and the scheduled
+ * snapshots current, whether or not a page is open.
  */
 final class ChangeWatch implements AutoCloseable {
   private static final Duration FIRST = Duration.ofSeconds(10);
@@ -59,6 +61,8 @@ final class ChangeWatch implements AutoCloseable {
     try {
       cache.read(manager -> manager.ask(CatchUp.ifDue(null)));
       cache.read(manager -> manager.ask(new InsideWatch.Round(null)));
+      cache.read(manager ->
+          manager.ask(new LeftoverQuery(manager.ask(new InventoryQuery.Listed()).size())));
     } catch (RuntimeException away) {
       // The pages report a cluster or database that is away, and the next tick tries again.
     } finally {

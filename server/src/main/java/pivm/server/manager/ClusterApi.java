@@ -32,6 +32,7 @@ import pivm.server.manager.cache.BackgroundReadings;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.ClusterIndex;
 import pivm.server.manager.cache.RunIndex;
+import pivm.server.manager.plan.FileVersionApi;
 import pivm.server.manager.plan.PlanApi;
 import pivm.server.manager.plan.PlanFilter;
 import pivm.server.manager.run.HistoryApi;
@@ -57,7 +58,11 @@ import pivm.server.service.GuestView;
 import pivm.server.service.HistorySearch;
 import pivm.server.service.HistoryView;
 import pivm.server.service.ImagesView;
+import pivm.server.service.InsideOffer;
+import pivm.server.service.InsideView;
 import pivm.server.service.LatestChanges;
+import pivm.server.service.LeftoversView;
+import pivm.server.service.LogView;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.LoginOptions;
 import pivm.server.service.LoginResult;
@@ -84,6 +89,7 @@ import pivm.server.service.SessionService;
 import pivm.server.service.StorageView;
 import pivm.server.service.TaskLog;
 import pivm.server.service.UpdatesView;
+import pivm.server.service.VersionsView;
 import pivm.server.socket.ErrorFilter;
 
 /**
@@ -176,11 +182,13 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     this.updates = new UpdateApi(cache);
     this.history = new HistoryApi(cache, index, time);
     this.assistants = new AssistantPlans(managers, visitors, starter);
-    this.answers = answers();
+    this.answers = answers(time);
   }
 
   /** All that pages can ask about the cluster. */
-  private PageAnswers answers() {
+  private PageAnswers answers(TimeSource time) {
+    var inside = new InsideApi(managers, cache, index, time);
+    var files = new FileVersionApi(managers, cache, time);
     var backups = new BackupsApi(cache);
     var firewall = new FirewallApi(cache, index.side());
     return new PageAnswers(cache)
@@ -195,6 +203,12 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
             SearchQuery.class,
             (rights, search) -> finder.find(index.guests(), index.runs(), rights, search))
         .view(GuestView.class, Integer.class, guests::guest)
+        .view(InsideOffer.class, Integer.class, inside::offer)
+        .view(InsideView.class, InsideView.Asked.class, inside::look)
+        .view(LogView.class, LogView.Asked.class, inside::log)
+        .view(VersionsView.class, VersionsView.Asked.class, files::versions)
+        .view(VersionsView.Comparison.class, VersionsView.Asked.class, files::comparison)
+        .view(LeftoversView.class, Boolean.class, new LeftoverApi(cache)::leftovers)
         .view(
             DestroyedGuest.class,
             Integer.class,
@@ -474,6 +488,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
                 .toList(),
             Stream.concat(objects.planned(overview.view()).stream(), managed.facts().stream())
                 .toList(),
+            LeftoverApi.facts(status.leftovers(), overview.view().dates(), rights),
             managed.fine() && unsentNotices != null && differing != null && readings.areRecent());
     return new OverviewBuilder(overview, status, runIndex, rights, cache.asOf(), neighbours.name())
         .overview(

@@ -50,10 +50,14 @@ final class GuestCopies {
     List<RestorePoint> named = all.stream().filter(one -> !isScheduled(one)).toList();
     List<RestorePoint> scheduled = all.stream().filter(this::isScheduled).toList();
     return Html.of(
-        "<header><h2>Snapshots</h2>{}</header>{}{}",
+        "<header><h2>Snapshots</h2>{}</header>{}{}{}",
         button(Action.SNAPSHOT),
         Html.when(!named.isEmpty() || scheduled.isEmpty(), list(named, "none")),
-        scheduled.isEmpty() ? Html.NONE : scheduled(scheduled));
+        scheduled.isEmpty() ? Html.NONE : scheduled(scheduled),
+        Html.onlyIf(
+            !seen.saved().isEmpty() && seen.inside().versionsObstacle().isEmpty(),
+            "<p class=\"copy copy-links\"><a href=\"{}\">Versions of a file, in snapshots and backups</a></p>",
+            seen.inside().versionsAddress("")));
   }
 
   /**

@@ -50,7 +50,7 @@ public final class GuestPage {
         """
         <div class="guest-page"><div>
         <header class="guest-head"><div><h1>{}</h1> {}<p class="soft">{} {} on <a href="/nodes/{}">{}</a>{}{}</p></div>{}</header>
-        <div class="guest-panels"><div>{}{}</div><div><div id="condition">{}{}</div>{}</div></div>
+        <div class="guest-panels"><div>{}{}{}</div><div><div id="condition">{}{}</div>{}</div></div>
         <div class="panel guest-folds">{}</div>
         </div>{}</div>
         """,
@@ -64,6 +64,7 @@ public final class GuestPage {
         condition(),
         new GuestPower(forms).render(),
         new GuestHardware(forms).render(),
+        InsidePage.panel(seen.inside()),
         new GuestCopies(forms).render(),
         notices.render(),
         load(changes, cause, notices.namesCause()),

@@ -71,6 +71,7 @@ public final class OverviewPage {
         Html.ifAny("<section><h2>Next maintenance window</h2><p>{}</p></section>", seen.window()),
         Html.when(seen.facts().forecasts(), outages(seen.facts().outages())),
         facts("Also managed", seen.facts().managed()),
+        facts("Clean up", seen.facts().leftovers()),
         seen.git() == null ? Html.NONE : hold(seen, frame),
         later(seen),
         seen.assistants() == null || seen.assistants().may().isEmpty()

@@ -75,6 +75,7 @@ public record GuestView(
     boolean edits,
     boolean proposes,
     @Nullable LoadView load,
+    InsideOffer inside,
     List<Overview.Fact> troubles) {
 
   /**

@@ -133,6 +133,7 @@ public record Overview(
    * @param forecasts true if the user may see outages
    * @param outages empty until they are predicted
    * @param managed the state of images, networks and updates
+   * @param leftovers at most one
    * @param restIsFine true if those have no fault, and no reading is missing or old
    */
   public record Facts(
@@ -145,6 +146,7 @@ public record Overview(
       boolean forecasts,
       List<Fact> outages,
       List<Fact> managed,
+      List<Fact> leftovers,
       boolean restIsFine) {}
 
   /**

@@ -55,6 +55,11 @@ public record PageRequest(Action action, String object, String detail) {
     return action == Action.APPLY && detail.equals(REVERT);
   }
 
+  /** Writes a file or a folder back from a snapshot or a backup. */
+  public static PageRequest restoring(int vmid, String path, String source) {
+    return new PageRequest(Action.RESTORE_PATH, Integer.toString(vmid), path + " " + source);
+  }
+
   /** Merges a proposal, and applies it. */
   public static PageRequest merging(String proposal) {
     return new PageRequest(Action.APPLY, PROPOSAL, proposal);
@@ -128,7 +133,9 @@ public record PageRequest(Action action, String object, String detail) {
   public Map<Parameter, String> values() {
     List<Parameter> parameters = action.parameters();
     int required = (int) parameters.stream().filter(Parameter::isRequired).count();
-    String[] words = detail.split(" ", Math.max(1, required));
+    // A path may have spaces, and the name after it has none.
+    String space = parameters.contains(Parameter.PATH) ? " (?=[^ ]*$)" : " ";
+    String[] words = detail.split(space, Math.max(1, required));
     var values = new EnumMap<Parameter, String>(Parameter.class);
     for (int i = 0; i < Math.min(words.length, parameters.size()); i++) {
       if (!words[i].isEmpty()) {

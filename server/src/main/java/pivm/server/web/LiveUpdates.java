@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import pivm.server.service.ChangeCounter;
 import pivm.server.service.ClusterService;
@@ -80,5 +81,10 @@ final class LiveUpdates {
   private static void write(OutputStream out, String text) throws IOException {
     out.write(text.getBytes(StandardCharsets.UTF_8));
     out.flush();
+  }
+
+  /** True if an open page is updating itself. */
+  static boolean isUpdate(Request request) {
+    return request.getHeaders().contains("X-By-Itself");
   }
 }

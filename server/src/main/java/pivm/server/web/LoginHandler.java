@@ -114,7 +114,7 @@ final class LoginHandler {
   /** Returns the session on this cluster. */
   @Nullable Session own(Request request) {
     // Automatic updates of a page don't extend the session.
-    boolean byItself = request.getHeaders().contains("X-By-Itself");
+    boolean byItself = LiveUpdates.isUpdate(request);
     String sent = cookie(request, name(request));
     if (sent != null) {
       sessions.lookUp(sent, !byItself);

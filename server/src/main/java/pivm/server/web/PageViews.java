@@ -27,6 +27,7 @@ import pivm.server.page.GuestsPage;
 import pivm.server.page.HistoryPage;
 import pivm.server.page.Html;
 import pivm.server.page.ImagesPage;
+import pivm.server.page.LeftoversPage;
 import pivm.server.page.Navigation;
 import pivm.server.page.Navigation.Section;
 import pivm.server.page.Navigation.Tab;
@@ -62,6 +63,7 @@ import pivm.server.service.HistorySearch;
 import pivm.server.service.HistoryView;
 import pivm.server.service.ImagesView;
 import pivm.server.service.LatestChanges;
+import pivm.server.service.LeftoversView;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.NetworksView;
 import pivm.server.service.NodeDetails;
@@ -99,6 +101,7 @@ record PageViews(ClusterService service) {
    * A request for a page.
    *
    * @param id the variable part of the path; empty if there is none
+   * @param byItself true if an open page is updating itself
    */
   record Visit(
       ClusterService service,
@@ -106,7 +109,8 @@ record PageViews(ClusterService service) {
       String id,
       FormData query,
       LoggedInUser visitor,
-      PageFrame frame) {
+      PageFrame frame,
+      boolean byItself) {
 
     <R extends Record> R ask(Class<R> answer) {
       return new Asker(service, visitor).ask(answer);
@@ -184,6 +188,14 @@ record PageViews(ClusterService service) {
               on -> OutagesPage.of(on.ask(OutagesView.class))),
           route("/guests/{vmid}", on -> on.frame.page(GUESTS, "Guest " + on.vmid(), guest(on))),
           below(GUESTS, SelectionPage.PATH, "Selected guests", PageViews::selection),
+          below(GUESTS, "/guests/{vmid}/inside", "Inside", InsideRoutes::look),
+          below(GUESTS, "/guests/{vmid}/logs", "Logs", InsideRoutes::log),
+          below(GUESTS, "/guests/{vmid}/versions", "Versions", InsideRoutes::versions),
+          below(
+              "/",
+              LeftoversView.PATH,
+              "Clean up",
+              on -> LeftoversPage.of(on.ask(LeftoversView.class, on.byItself))),
           route("/guests/{vmid}/edit", PageViews::declaration),
           route(DeclarationForms.ADD, PageViews::declaration),
           below(
@@ -280,7 +292,15 @@ record PageViews(ClusterService service) {
     return found
         .handler()
         .html()
-        .apply(new Visit(service, path, found.id(), query, session.visitor(), frame));
+        .apply(
+            new Visit(
+                service,
+                path,
+                found.id(),
+                query,
+                session.visitor(),
+                frame,
+                LiveUpdates.isUpdate(request)));
   }
 
   private static Html objects(Visit on, String word) {

@@ -189,6 +189,7 @@ public enum Action {
   RESTORE_PATH(
       on(Target.GUEST, Parameter.PATH, Parameter.SOURCE)
           .task("restore_path")
+          .page("Restore a file", "Restore files in NAME", "")
           .needs("VM.Backup")
           .wayBack("To lose all changes since its snapshot: plan_task roll_back NAME")),
   REHEARSE(
@@ -210,6 +211,8 @@ public enum Action {
               "pivm volume delete nas:backup/vzdump-lxc-210-2026_11_24-12_00_00.tar.zst",
               "a backup, even a protected one")
           .wayBack("A deleted volume can't be brought back.")),
+  /** Deletes the leftovers that a person has chosen. */
+  CLEAN(on(Target.ANY, Parameter.LEFTOVERS).page("Clean up", "", "Clean up")),
   /** Tests the planned changes on copies. */
   TRY(
       on(Target.GUESTS_OR_ALL)
@@ -250,7 +253,7 @@ public enum Action {
     /** At least one volume on a storage. */
     VOLUMES(
         "VOLUME", "STORAGE:NAME, as pivm storages lists it; add @NODE if several nodes have it"),
-    /** Guests or nodes. */
+    /** Objects of several kinds, such as guests and nodes. */
     ANY("", ""),
     /** What the manifests declare. */
     DECLARED("", ""),

@@ -28,6 +28,8 @@ public enum Parameter {
   COMMAND("Command", "command", "a shell script", true),
   /** A service of systemd or OpenRC, or {@code docker:NAME}. */
   UNIT("Service", "", "a service", true),
+  /** The ids of leftovers, separated by spaces. */
+  LEFTOVERS("", "", "at least one leftover to delete", true),
   /** The seconds that a guest is given to shut down. Only commands offer it. */
   TIMEOUT("Timeout", "", "", false),
   /** Present if an update also includes the running VMs that the manifest leaves out. */

@@ -84,6 +84,11 @@ public record Leftover(
     };
   }
 
+  /** Identifies it in a request, by one word. */
+  public String id() {
+    return TextDigest.of(label(), 8);
+  }
+
   public Leftover withBackup(String words) {
     return new Leftover(kind, name, vmid, node, size, origin, words, doubt);
   }

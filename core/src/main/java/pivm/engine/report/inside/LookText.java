@@ -32,6 +32,11 @@ public record LookText(GuestLook look, DateText dates, List<Finding> findings) {
     this(look, dates, Diagnosis.of(look, dates));
   }
 
+  /** True for a service that every system has. */
+  public static boolean isUsual(String service) {
+    return service.matches(USUAL);
+  }
+
   public boolean isWrong() {
     return faults() > 0;
   }
@@ -193,7 +198,7 @@ public record LookText(GuestLook look, DateText dates, List<Finding> findings) {
             .toList();
     String own =
         some(
-            running.stream().filter(name -> !name.matches(USUAL)),
+            running.stream().filter(name -> !isUsual(name)),
             name -> look.shown(name.replaceFirst("\\.service$", "")));
     return running.size()
         + (running.size() == 1 ? " runs" : " run")

@@ -67,7 +67,7 @@ public record LeftoverSearch(
     var foreign = new ForeignBackups(proxmox, seen);
     List<Leftover> items =
         found.stream()
-            .filter(one -> request.covers(one.kind().group()))
+            .filter(request::covers)
             .map(one -> judged(one, seen))
             .map(one ->
                 one.isOffered() && one.isVolume()

@@ -73,7 +73,7 @@ class RequestFormTest {
           new Request.Restore(
               210, new RestoreOptions(null, null, Instant.EPOCH, "900", "pve-2", true)),
           new Request.BackUp(GUESTS, "nas", null),
-          new Request.Clean(GUESTS, "nas", List.of(Leftover.Group.DISKS), Instant.EPOCH),
+          new Request.Clean(GUESTS, "nas", List.of(Leftover.Group.DISKS), Instant.EPOCH, null),
           new Request.Maintenance(
               "pve-2",
               false,

@@ -59,13 +59,17 @@ public record GuestOffers(ClusterCache.View view, AccessRights rights) {
     return permits(action, vmid)
         && obstacle(action).isEmpty()
         && (guest == null || !guest.template() || action.is(Action.Trait.ON_TEMPLATES))
-        && (guest == null || action != Action.RESTART_UNIT || runsCommands(guest));
+        && (guest == null || runsCommands(action, guest));
   }
 
   /** The user needs the privilege for the guest's type, and PIVM a way in. */
-  private boolean runsCommands(ObservedGuest guest) {
+  private boolean runsCommands(Action action, ObservedGuest guest) {
+    if (action != Action.RESTART_UNIT && action != Action.RESTORE_PATH) {
+      return true;
+    }
+    String source = action == Action.RESTORE_PATH ? "any" : null;
     var command =
-        new CommandRun(guest.type(), guest.vmid(), "", "", true, false, false, null, null);
+        new CommandRun(guest.type(), guest.vmid(), "", "", true, false, false, null, source);
     Predicate<AccessRights> may =
         held -> command.privileges(guest.node(), true).stream().allMatch(one -> one.holds(held));
     return may.test(rights)
@@ -91,7 +95,7 @@ public record GuestOffers(ClusterCache.View view, AccessRights rights) {
 
   /** Says why an action can't work on any guest; empty if it can. */
   public String obstacle(Action action) {
-    if (action.privileges().contains("VM.Backup")) {
+    if (action.privileges().contains("VM.Backup") && action != Action.RESTORE_PATH) {
       List<Storage> storages =
           view.planned().inventory().storages().values().stream()
               .filter(BackupStatus::holdsBackups)

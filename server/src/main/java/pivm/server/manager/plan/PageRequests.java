@@ -44,7 +44,7 @@ public final class PageRequests {
    */
   public static Request request(PageRequest request) {
     Action action = request.action();
-    if (action == Action.EXEC || action == Action.RESTORE_PATH) {
+    if (action == Action.EXEC) {
       throw new AccessRefused(false, "The web page runs no commands in guests.");
     }
     if (action == Action.APPLY) {
@@ -140,11 +140,29 @@ public final class PageRequests {
       case RUN -> {
         // The run's record lists the guests; see PastRuns.checkUndo.
       }
-      case ANY -> throw new AccessRefused(false, "This action isn't available on the web page.");
+      case ANY -> {
+        if (action != Action.CLEAN) {
+          throw new AccessRefused(false, "This action isn't available on the web page.");
+        }
+        checkClean(rights);
+      }
     }
+    // A file may come from a snapshot; its search leaves out the backups that the user can't read.
     need(
-        !first.equals("VM.Backup") || rights.hasOnAny("/storage", "Datastore.AllocateSpace"),
+        !first.equals("VM.Backup")
+            || action == Action.RESTORE_PATH
+            || rights.hasOnAny("/storage", "Datastore.AllocateSpace"),
         "Datastore.AllocateSpace");
+  }
+
+  /**
+   * Leftovers name any guest's volumes and backups.
+   *
+   * @throws AccessRefused unless Proxmox would list them all for the user
+   */
+  public static void checkClean(AccessRights rights) {
+    need(new Visibility(rights).seesEverything(), "the role PVEAuditor on /");
+    need(rights.hasBelow("/storage", "Datastore.Allocate"), "Datastore.Allocate on /storage");
   }
 
   private static void checkNode(Action action, String node, AccessRights rights) {
@@ -190,7 +208,7 @@ public final class PageRequests {
   }
 
   /** True if the user has one of the action's privileges on a path. */
-  static boolean holds(Action action, String path, AccessRights rights) {
+  public static boolean holds(Action action, String path, AccessRights rights) {
     return action.privileges().stream().anyMatch(privilege -> rights.has(path, privilege));
   }
 

@@ -59,7 +59,7 @@ public record PlanApi(
           .of(edit);
     }
     check(request, rights);
-    ClusterCache.View view = cache.plan(PageRequests.request(request));
+    ClusterCache.View view = cache.plan(translated(request, rights));
     PastRuns.checkEdits(view.prepared(), rights);
     if (!PageRequests.against(request, view.planned().desired()).isEmpty()) {
       PageRequests.until(request.detail(), time.now());
@@ -80,7 +80,8 @@ public record PlanApi(
       return applyEdit(visitor, request, plan, answers, rights);
     }
     check(request, rights);
-    ClusterCache.View view = cache.planToAnswer(PageRequests.request(request));
+    Request asked = translated(request, rights);
+    ClusterCache.View view = cache.planToAnswer(asked);
     PastRuns.checkEdits(view.prepared(), rights);
     var userPlan = new UserPlan(visitor, request, view, rights);
     // If the request is about a single object, the user only selects questions; all other changes
@@ -103,7 +104,7 @@ public record PlanApi(
     return starter.start(
         new RunStarter.RunOrder(
             visitor,
-            timed(request(request, choice, view.next()), request, chosen),
+            timed(request(request, asked, choice, view.next()), request, chosen),
             choice,
             again -> against(visitor, again)),
         chosen,
@@ -185,6 +186,10 @@ public record PlanApi(
     return apply(visitor, PageRequest.ALL, "", answers, false);
   }
 
+  private Request translated(PageRequest request, AccessRights rights) {
+    return new FileVersionApi(managers, cache, time).request(request, rights);
+  }
+
   private void check(PageRequest request, AccessRights rights) {
     PageRequests.check(request, rights);
     if (request.action() == Action.UNDO) {
@@ -193,13 +198,14 @@ public record PlanApi(
   }
 
   /** Restricts an "apply all" request to the selected guests. */
-  private static Request request(PageRequest request, PlanSelection choice, NextChanges next) {
+  private static Request request(
+      PageRequest request, Request asked, PlanSelection choice, NextChanges next) {
     Request.Reconcile commit = next.request();
     if (commit != null) {
       return commit;
     }
     if (!request.isAll() || !choice.steps().isEmpty()) {
-      return PageRequests.request(request);
+      return asked;
     }
     return new Request.Reconcile(
         new TreeSet<>(ResourceKinds.applied()), new TreeSet<>(choice.done().keySet()));
@@ -216,7 +222,7 @@ public record PlanApi(
             .map(one -> new Submission(one.question(), Answer.When.NOW, one.typed(), one.backup()))
             .toList();
     var userPlan =
-        new UserPlan(visitor, request, cache.planToAnswer(PageRequests.request(request)), rights);
+        new UserPlan(visitor, request, cache.planToAnswer(translated(request, rights)), rights);
     PlanSelection choice = userPlan.choice(answers, false).orElse(null);
     String wrong = wrong(userPlan, choice, plan, answers, false);
     if (choice != null && wrong.isEmpty()) {

@@ -21,7 +21,7 @@ class PageRequestsTest {
 
   @ParameterizedTest
   @EnumSource(
-      names = {"UPDATE", "UPDATE_VMS", "EXEC", "RESTORE_PATH"},
+      names = {"UPDATE", "UPDATE_VMS", "EXEC"},
       mode = EnumSource.Mode.EXCLUDE)
   void everyActionOfThePageIsOneOfTheEngine(Action verb) {
     String detail =
@@ -35,7 +35,7 @@ class PageRequestsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"UPDATE", "UPDATE_VMS", "EXEC", "RESTORE_PATH"})
+  @EnumSource(names = {"UPDATE", "UPDATE_VMS", "EXEC"})
   void theOthersAreRefused(Action verb) {
     assertThat(PageRequests.may(new PageRequest(verb, "100", ""), AccessRights.all())).isFalse();
   }

@@ -1,0 +1,98 @@
+package pivm.server.manager;
+
+import java.time.Duration;
+import java.util.List;
+import pivm.engine.answers.GuestLog;
+import pivm.engine.answers.InventoryQuery;
+import pivm.engine.answers.LookQuery;
+import pivm.engine.answers.viewer.Visibility;
+import pivm.engine.model.action.Action;
+import pivm.engine.model.inside.GuestLook;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.operation.CommandRun;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.TimeSource;
+import pivm.server.manager.cache.AskedReadings;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.cache.ClusterIndex;
+import pivm.server.manager.plan.PageRequests;
+import pivm.server.service.GuestLine;
+import pivm.server.service.InsideOffer;
+import pivm.server.service.InsideView;
+import pivm.server.service.LogView;
+
+/** Looks inside a guest and reads its logs, with the user's own rights. */
+record InsideApi(ManagerFactory managers, ClusterCache cache, ClusterIndex index, TimeSource time) {
+  private static final int MOST_LINES = 300;
+
+  InsideOffer offer(AccessRights rights, int vmid) {
+    GuestOverview overview = index.guests();
+    return offer(GuestApi.line(overview, rights, vmid), overview.view(), rights);
+  }
+
+  static InsideOffer offer(GuestLine guest, ClusterCache.View view, AccessRights rights) {
+    GuestType type = guest.type().equals("lxc") ? GuestType.LXC : GuestType.QEMU;
+    String lack = new Visibility(rights).lacksToEnter(type, guest.vmid());
+    boolean entered =
+        view.hasRoot()
+            || (type == GuestType.QEMU
+                && view.planned()
+                    .inventory()
+                    .rights()
+                    .has("/vms/" + guest.vmid(), CommandRun.privilege(type)));
+    boolean running = guest.running() && guest.unseen() == null;
+    return new InsideOffer(
+        guest.vmid(),
+        guest.name(),
+        running,
+        lack != null
+            ? "You can’t see its services and logs: " + lack + "."
+            : !entered
+                ? "PIVM can only read its services and logs as root on a node, or with ssh"
+                    + (type == GuestType.QEMU
+                        ? ", or with " + CommandRun.privilege(type) + "."
+                        : ".")
+                : running ? "" : "Its logs can only be read while it runs.",
+        PageRequests.holds(Action.RESTORE_PATH, "/vms/" + guest.vmid(), rights)
+            ? ""
+            : "You can’t see the versions of its files: this requires VM.Backup.");
+  }
+
+  InsideView look(AccessRights rights, InsideView.Asked asked) {
+    InsideOffer offer = offer(rights, asked.vmid());
+    var viewer = new Visibility(rights);
+    List<Integer> vmids = List.of(asked.vmid());
+    GuestLook look =
+        new AskedReadings(cache, managers, rights, asked.vmid())
+            .get(
+                List.of("look"),
+                asked.byItself() ? null : ClusterCache.AT_ONCE,
+                manager ->
+                    manager
+                        .ask(
+                            new LookQuery(manager.ask(InventoryQuery.of(vmids)), vmids, List.of()),
+                            viewer)
+                        .getFirst());
+    return new InsideViews(look, offer, cache.view(), rights).view();
+  }
+
+  LogView log(AccessRights rights, LogView.Asked asked) {
+    int vmid = offer(rights, asked.vmid()).vmid();
+    return new AskedReadings(cache, managers, rights, vmid)
+        .get(
+            List.of("log", asked.unit(), asked.hours(), asked.find()),
+            asked.byItself() ? null : ClusterCache.AT_ONCE,
+            manager -> {
+              var query =
+                  new GuestLog.Of(
+                      manager.ask(InventoryQuery.OUTLINE),
+                      vmid,
+                      asked.unit(),
+                      Duration.ofHours(asked.hours()),
+                      asked.find(),
+                      MOST_LINES);
+              GuestLog log = manager.ask(query, new Visibility(rights));
+              return new LogView(time.now(), InsideViews.masked(log.lines()), log.notes());
+            });
+  }
+}

@@ -1,0 +1,65 @@
+package pivm.server.manager;
+
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.answers.LeftoverQuery;
+import pivm.engine.answers.viewer.Visibility;
+import pivm.engine.model.action.Action;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.report.DateText;
+import pivm.engine.report.LeftoverReport;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.plan.PageRequests;
+import pivm.server.service.LeftoversView;
+import pivm.server.service.Overview;
+import pivm.server.service.PageRequest;
+import pivm.server.service.ServiceUnavailable;
+
+/** Serves the leftovers, and their line on the overview. */
+record LeftoverApi(ClusterCache cache) {
+  /** A search reads every guest, and its result must outlast it. */
+  private static final int GUESTS_PER_MINUTE = 50;
+
+  /**
+   * @param byItself true if an open page is updating itself, for which the daily search will do
+   */
+  LeftoversView leftovers(AccessRights rights, boolean byItself) {
+    PageRequests.checkClean(rights);
+    int guests = cache.view().planned().inventory().guests().size();
+    var query =
+        byItself
+            ? new LeftoverQuery(guests)
+            : new LeftoverQuery(Duration.ofMinutes(1 + guests / GUESTS_PER_MINUTE));
+    return cache
+        .get(
+            LeftoversView.class,
+            Duration.ZERO,
+            manager -> manager.ask(query, new Visibility(rights)))
+        .map(LeftoversView::new)
+        .orElseThrow(
+            () -> new ServiceUnavailable("PIVM can’t search for leftovers without Proxmox’s API."));
+  }
+
+  /**
+   * Returns the overview's line; none for those who can't clean up, unless there is much.
+   *
+   * @param last null if there was no search
+   */
+  static List<Overview.Fact> facts(
+      @Nullable LeftoverReport last, DateText dates, AccessRights rights) {
+    String summary = last == null ? "" : last.summary(dates);
+    if (!PageRequests.may(new PageRequest(Action.CLEAN, "", "any"), rights)) {
+      return summary.isEmpty() ? List.of() : List.of(new Overview.Fact("Leftovers", summary, "/"));
+    }
+    String little =
+        last == null
+            ? "not searched yet"
+            : (last.items().isEmpty() ? "none" : "little")
+                + " (read "
+                + dates.moment(last.at())
+                + ")";
+    return List.of(
+        new Overview.Fact("Leftovers", summary.isEmpty() ? little : summary, LeftoversView.PATH));
+  }
+}
