@@ -207,6 +207,18 @@ class FinishedFormsTest {
   }
 
   @Test
+  void theSameEditIsProposedOnceAndABlockedOneIsNotMerged() throws Exception {
+    follow(MERGES);
+    propose("900G");
+    String page = propose("900G");
+
+    assertThat(git("branch", "--list", "pivm/*").lines()).hasSize(1);
+    assertThat(root.get(page).body())
+        .contains("merged here while it is blocked", "/discard")
+        .doesNotContain("action=\"/apply\"");
+  }
+
+  @Test
   void aProposalIsMergedOrDiscarded() throws Exception {
     follow(MERGES);
     PageForm.of(root.get(propose("700")).body(), "/discard").send(root);

@@ -44,7 +44,7 @@ class KeyboardTest {
         browser.enter();
         return browser.page().contains("backed up first: local:backup/vzdump-lxc-102");
       });
-      assertThat(browser.page()).contains("pivm guest restore 102");
+      assertThat(browser.page()).contains("go to guest 102’s backups");
       assertThat(site.value(100, "memory")).isEqualTo("512");
     }
   }

@@ -88,7 +88,7 @@ class PagesTest {
     awaitMemory(102, "gone");
     site.await(() -> root.get("/run").body().contains("<h2>Done</h2>"));
     assertThat(root.get("/run").body())
-        .contains("backed up first: local:backup/vzdump-lxc-102", "pivm guest restore 102");
+        .contains("backed up first: local:backup/vzdump-lxc-102", "go to guest 102’s backups");
   }
 
   @Test

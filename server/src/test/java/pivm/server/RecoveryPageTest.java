@@ -85,7 +85,8 @@ class RecoveryPageTest {
       root.post("/apply", root.answers());
       site.awaitIdle();
       assertThat(site.value(100, "memory")).isEqualTo("gone");
-      assertThat(root.get("/run").body()).contains("href=\"/guests/100\">restore it here");
+      assertThat(root.get("/run").body())
+          .contains("href=\"/guests/100\">go to guest 100’s backups");
       site.await(
           () -> root.get("/guests/100").body().contains("no longer exists, but has 1 backup"));
       assertThat(root.get("/backups").body())

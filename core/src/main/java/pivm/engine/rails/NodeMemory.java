@@ -72,7 +72,7 @@ public sealed interface NodeMemory {
       if (policy.ramBasis() == RailPolicy.RamBasis.COMMITTED && holds(used + own, policy)) {
         return "; to count only the "
             + SpelledNumbers.memory(used)
-            + " in use, set rails.ramBasis to 'used'";
+            + " in use, set rails.ramBasis to 'used' in variables.json";
       }
       return holds(refused, RailPolicy.defaults()) ? "; or lower rails.ramHeadroomPercent" : "";
     }

@@ -111,6 +111,7 @@ public final class AddressReader {
         .flatMap(card -> card.get("ip-addresses").objects().stream())
         .map(one -> one.text("ip-address", ""))
         .filter(address -> !CachedPatterns.matches("|::1|127\\..*|fe80:.*", address))
+        .distinct()
         .toList();
   }
 }

@@ -329,6 +329,10 @@ public final class GitProposals implements Proposals, ManifestRepository.Branch 
         }
       }
       String requester = PrintableText.line(draft.by().label());
+      SentProposal earlier = OpenProposals.same(preview, draft.commit(), requester);
+      if (earlier != null) {
+        return earlier;
+      }
       preview.repository().proposed().note(preview.mirror(), draft.commit(), requester);
       return delivery.send(
           draft.commit(),

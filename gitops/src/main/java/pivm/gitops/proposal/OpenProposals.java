@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.settings.GitKeys;
 import pivm.gitops.agent.MergePreview;
@@ -77,6 +78,25 @@ final class OpenProposals {
               new Proposals.Revision(newest.id(), request.head(), request.ref(), request.own())));
     }
     return open;
+  }
+
+  /** Returns the requester's open proposal with the same files as a commit; null if none has. */
+  static Proposals.@Nullable SentProposal same(
+      MergePreview preview, Commit commit, String requester)
+      throws GitException, InterruptedException {
+    for (SentBranch sent : SentBranch.open(preview.mirror(), preview.newest(), MOST)) {
+      if (preview.repository().proposed().by(sent.commit()).equals(requester)
+          && preview.mirror().difference(sent.commit(), commit).isEmpty()) {
+        // A branch outlasts a pull request that was closed.
+        for (OpenProposal open : of(preview)) {
+          if (open.revision().head().equals(sent.commit().id())) {
+            return new Proposals.SentProposal(
+                sent.name(), preview.repository().branch(), open.page(), open.merging());
+          }
+        }
+      }
+    }
+    return null;
   }
 
   /** Returns the plan from PIVM's own comment. */

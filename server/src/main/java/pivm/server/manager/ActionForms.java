@@ -84,7 +84,7 @@ record ActionForms(AccessRights rights) {
   }
 
   /**
-   * Returns one form for several guests. A new snapshot's name is made up later.
+   * Returns one form for several guests. A new snapshot without a name gets one later.
    *
    * @param guests with their snapshots
    */
@@ -107,8 +107,10 @@ record ActionForms(AccessRights rights) {
                     Kind.ONE_OF,
                     ActionForm.HOLD_TIMES))
             : required(action)
-                .filter(one -> one != Parameter.NEW_SNAPSHOT)
-                .map(one -> field(one, shared(one, guests, view.planned().inventory())))
+                .map(one ->
+                    one == Parameter.NEW_SNAPSHOT
+                        ? new Field(one.label(), Kind.OPTIONAL_TEXT, List.of())
+                        : field(one, shared(one, guests, view.planned().inventory())))
                 .toList());
   }
 

@@ -22,7 +22,7 @@ record BackupScopes(ObservedGuest guest, @Nullable DesiredGuest entry, AccessRig
         .filter(disk -> !disk.inBackup())
         .forEach(disk -> omissions.add(omission(disk)));
     if (setup.jobs() == null || !rights.has("/", "Sys.Audit")) {
-      return new BackupScope(null, omissions);
+      return new BackupScope(false, List.of(), omissions);
     }
     List<BackupJob> jobs = setup.selecting(guest);
     if (guest.type() == GuestType.LXC) {
@@ -38,6 +38,7 @@ record BackupScopes(ObservedGuest guest, @Nullable DesiredGuest entry, AccessRig
       }
     }
     return new BackupScope(
+        true,
         jobs.stream().map(job -> job.schedule().isEmpty() ? job.id() : job.schedule()).toList(),
         omissions);
   }

@@ -39,6 +39,7 @@ import pivm.server.manager.cache.ClusterIndex;
 import pivm.server.manager.plan.GuestOffers;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.BackupsView;
+import pivm.server.service.DestroyedGuest;
 import pivm.server.service.GuestSelection;
 import pivm.server.service.Overview;
 import pivm.server.service.RehearsalView;
@@ -70,6 +71,15 @@ public record BackupsApi(ClusterCache cache) {
           .forEach(one -> names.put(one.guest().vmid(), BackupText.name(one)));
     }
     return names;
+  }
+
+  /** Returns the destroyed guests that have a backup. It doesn't wait for a slow storage. */
+  static List<DestroyedGuest> destroyed(
+      ClusterCache cache, ClusterCache.View view, AccessRights rights) {
+    BackupStatus status = cache.isAway() ? null : cache.shortly(KEY, FRESH, reading(view));
+    return status == null
+        ? List.of()
+        : new DestroyedGuests(cache, rights).all(status.seenBy(rights));
   }
 
   static ClusterCache.Reading<BackupStatus> reading(ClusterCache.View view) {

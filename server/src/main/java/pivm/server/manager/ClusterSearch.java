@@ -34,8 +34,10 @@ import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.ClusterIndex;
 import pivm.server.manager.cache.RunIndex;
 import pivm.server.service.Count;
+import pivm.server.service.DestroyedGuest;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestSelection;
+import pivm.server.service.GuestView.RestorePoint;
 import pivm.server.service.Overview.GuestGroup;
 import pivm.server.service.Overview.NodeView;
 import pivm.server.service.RunLine;
@@ -118,7 +120,9 @@ final class ClusterSearch {
         words.isEmpty() ? List.of() : nodes(overview, rights, words),
         page > 1 || words.isEmpty() || found.isEmpty() ? List.of() : map(overview, rights, found),
         words.isEmpty() || search.state() != null ? List.of() : runs(runIndex, rights, words),
-        words.isEmpty() || search.state() != null ? List.of() : others(rights, words),
+        words.isEmpty() || search.state() != null
+            ? List.of()
+            : others(overview.view(), rights, words),
         ProposalApi.mayCreate(rights));
   }
 
@@ -165,13 +169,24 @@ final class ClusterSearch {
       case NAME -> Comparator.comparing(GuestLine::name, String.CASE_INSENSITIVE_ORDER);
       case NODE -> Comparator.comparing(GuestLine::node);
       case POWER -> Comparator.comparing(GuestLine::power);
-      case MEMORY -> Comparator.comparingLong(guest -> -guest.memory());
+      case MEMORY ->
+          Comparator.comparingDouble((GuestLine guest) -> memoryShare(overview, guest))
+              .thenComparingLong(GuestLine::memory)
+              .reversed();
       case LOAD -> {
         Map<Integer, Double> cpus = cpus(overview.view());
         yield Comparator.comparingDouble(
             guest -> guest.running() ? -cpus.getOrDefault(guest.vmid(), 0.0) : 1);
       }
     };
+  }
+
+  /** Returns the share of its memory that a guest uses; -1 if it doesn't run. */
+  private static double memoryShare(GuestOverview overview, GuestLine line) {
+    ObservedGuest guest = overview.view().planned().inventory().guest(line.vmid());
+    return guest == null || !guest.running() || guest.maxMemory() == 0
+        ? -1
+        : (double) guest.usedMemory() / guest.maxMemory();
   }
 
   /** One call returns the CPU usage of all guests. It is repeated with each observation. */
@@ -264,6 +279,15 @@ final class ClusterSearch {
       Set<Integer> members = new DatacenterApi(cache).inJob(word.substring(4), rights);
       return guest -> members.contains(guest.vmid());
     }
+    Subnet subnet = Subnet.parse(word);
+    if (subnet != null) {
+      SortedMap<Integer, List<String>> known = addresses(overview);
+      Predicate<String> fits =
+          subnet.equals(subnet.network())
+              ? subnet::holds
+              : one -> subnet.address().equals(Subnet.address(one));
+      return guest -> known.getOrDefault(guest.vmid(), List.of()).stream().anyMatch(fits);
+    }
     if (ADDRESS.matcher(word).matches()) {
       SortedMap<Integer, List<String>> known = addresses(overview);
       return guest ->
@@ -332,14 +356,24 @@ final class ClusterSearch {
     return NetworkCard.of(guest.config()).stream()
         .flatMap(card -> card.networks().stream())
         .map(own -> Subnet.shortened(own.address()))
+        .distinct()
         .toList();
   }
 
-  private List<Other> others(AccessRights rights, List<String> words) {
+  private List<Other> others(ClusterCache.View view, AccessRights rights, List<String> words) {
     Predicate<String> fits =
         name -> words.stream().allMatch(name.toLowerCase(Locale.ROOT)::contains);
     List<Other> others = new ArrayList<>(images.find(rights, fits));
     others.addAll(proposals.find(rights, fits));
+    if (!view.isLarge() && words.stream().noneMatch(word -> word.contains(":"))) {
+      for (DestroyedGuest one : BackupsApi.destroyed(cache, view, rights)) {
+        String notes =
+            one.backups().stream().map(RestorePoint::note).collect(Collectors.joining(" "));
+        if (fits.test(one.vmid() + " " + one.name() + " " + notes)) {
+          others.add(new Other("Destroyed, with a backup", one.name(), "/guests/" + one.vmid()));
+        }
+      }
+    }
     return others;
   }
 

@@ -79,12 +79,14 @@ record FirewallApi(ClusterCache cache, BackgroundReadings side) {
       }
       picture = ConnectionPicture.of(groups, network, search.page());
     }
+    var rules = new VisibleRules(all.reading.inventory, reader.rights());
     return new FirewallView(
         all.summary,
         picture,
         all.promises,
         answers,
-        new VisibleRules(all.reading.inventory, reader.rights()).rules(),
+        rules.rules(),
+        rules.mayAdd(),
         problem,
         all.isPartial,
         all.reading.at);

@@ -78,7 +78,9 @@ record FormEdits(ClusterCache cache, NewestManifests manifests) {
     String title =
         request.title().isBlank() ? title(name, request, changes) : request.title().strip();
     return new Titled(
-        title.substring(0, Math.min(LONGEST_TITLE, title.length())),
+        title.length() <= LONGEST_TITLE
+            ? title
+            : title.substring(0, LONGEST_TITLE - 1).replaceFirst("( [^ =]*=| )[^ ]*$", "$1") + "…",
         changes,
         request.kind() == Kind.ADD_HARDWARE
                 && changes.getFirst() instanceof ManifestChange.SetFields(_, var fields, _)

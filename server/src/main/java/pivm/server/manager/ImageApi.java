@@ -107,7 +107,8 @@ record ImageApi(ClusterCache cache, TimeSource time) implements ManagedKinds.Sou
         List.copyOf(places),
         joined(declared),
         joined(obsolete),
-        Duration.between(cachedStates.at(), time.now()).toSeconds());
+        Duration.between(cachedStates.at(), time.now()).toSeconds(),
+        !new Visibility(rights).seesEverything());
   }
 
   /** Combines the locations of each file into one line. */

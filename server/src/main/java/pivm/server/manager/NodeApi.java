@@ -43,7 +43,7 @@ record NodeApi(ClusterCache cache, ClusterIndex index) {
                 loads.week(),
                 node.total(),
                 all.view().dates());
-    return new NodeDetails(node, guests, charts, maintains, forms);
+    return new NodeDetails(node, guests, charts, maintains, OutageApi.may(rights), forms);
   }
 
   private @Nullable NodeReport load(ClusterCache.View view, String name) {

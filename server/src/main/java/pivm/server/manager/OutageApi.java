@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -14,7 +14,6 @@ import pivm.engine.answers.cluster.OutageQuery;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.outage.Outage;
 import pivm.engine.model.outage.OutageForecast;
 import pivm.engine.report.OutageText;
@@ -60,8 +59,7 @@ record OutageApi(ClusterCache cache) {
     var text = new OutageText(view.dates());
     var filter = new PlanFilter(view.planned(), rights);
     return new OutagesView(
-        Objects.requireNonNullElseGet(
-            OutageText.risk(forecast), () -> OutageText.headline(forecast.powerCut())),
+        OutageText.headline(Collections.max(forecast.all(), Outage.BY_HARM)),
         forecast.all().stream().map(outage -> prediction(outage, text, filter)).toList(),
         unread,
         view.dates().now(),
@@ -115,15 +113,7 @@ record OutageApi(ClusterCache cache) {
   }
 
   private static List<Fact> facts(OutageForecast forecast) {
-    Stream<Outage> worst =
-        forecast.all().stream()
-            .filter(outage -> outage.node() != null)
-            .max(
-                Comparator.comparing((Outage outage) -> Boolean.FALSE.equals(outage.quorate()))
-                    .thenComparingInt(outage -> outage.letDown().size())
-                    .thenComparingInt(outage ->
-                        outage.guests().size() - outage.with(GuestOutcome.Result.STARTS).size()))
-            .stream();
+    Stream<Outage> worst = forecast.nodes().stream().max(Outage.BY_HARM).stream();
     return Stream.concat(worst, Stream.of(forecast.powerCut()))
         .map(outage ->
             new Fact(

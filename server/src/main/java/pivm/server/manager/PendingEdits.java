@@ -67,7 +67,8 @@ public record PendingEdits(
           merging(() -> proposals.service().merge(draft)));
     } catch (PivmException failure) {
       throw new AccessRefused(
-          false, String.join("\n", PlanFilter.errors(failure, overview.view().planned(), rights)));
+          false,
+          String.join("\n", PlanFilter.editErrors(failure, overview.view().planned(), rights)));
     } catch (InterruptedException interrupted) {
       throw ProposalApi.interrupted(interrupted);
     }

@@ -181,7 +181,7 @@ public final class ProposalApi implements ProposalService {
       Proposals.Draft draft = drafted(overview, visitor, rights, request);
       return previews.of(draft.lines(), draft.planned(), null);
     } catch (PivmException failure) {
-      return previews.of(List.of(), null, failure);
+      return DraftView.refused(PlanFilter.editErrors(failure, overview.view().planned(), rights));
     } catch (AccessRefused failure) {
       if (failure.unknown()) {
         throw failure;

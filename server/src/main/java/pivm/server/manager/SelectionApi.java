@@ -14,6 +14,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.plan.ActionRequests;
+import pivm.engine.report.NameList;
 import pivm.proxmox.GuestType;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.plan.GuestOffers;
@@ -57,13 +58,17 @@ record SelectionApi(ClusterCache cache, GuestOverview overview, AccessRights rig
         continue;
       }
       String obstacle = offers.obstacle(action);
-      if (obstacle.isEmpty()) {
-        forms.add(new ActionForms(rights).of(action, suited, view));
-      } else {
+      ActionForm form = new ActionForms(rights).of(action, suited, view);
+      if (!obstacle.isEmpty()) {
         obstacles.add(obstacle);
+      } else if (!form.lacksChoice()) {
+        forms.add(form);
+      } else if (action == Action.ROLL_BACK) {
+        obstacles.add(withoutSharedSnapshot(suited));
+      } else if (action == Action.MOVE && view.planned().inventory().nodes().size() > 1) {
+        obstacles.add("No other node is online and in service, so nothing can be moved.");
       }
     }
-    forms.removeIf(ActionForm::lacksChoice);
     List<Integer> editable =
         lines.stream()
             .map(GuestLine::vmid)
@@ -78,6 +83,21 @@ record SelectionApi(ClusterCache cache, GuestOverview overview, AccessRights rig
             : new DatacenterApi(cache).joinableJobs(rights),
         GuestSelection.of(editable),
         followed);
+  }
+
+  private static String withoutSharedSnapshot(List<ObservedGuest> guests) {
+    List<String> lacking =
+        guests.stream()
+            .filter(one -> List.of().equals(one.snapshots()))
+            .map(ObservedGuest::name)
+            .toList();
+    return "To roll back together, all guests need a snapshot of the same name"
+        + (lacking.isEmpty()
+            ? ""
+            : ", and "
+                + NameList.inSentence(lacking)
+                + (lacking.size() == 1 ? " has none" : " have none"))
+        + ". Each guest’s page has its own snapshots.";
   }
 
   /**

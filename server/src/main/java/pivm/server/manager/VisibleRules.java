@@ -55,6 +55,10 @@ record VisibleRules(Inventory read, AccessRights rights) {
             owner.word(), owner.equals(FirewallScope.CLUSTER) ? "all nodes" : "node " + owner.id());
   }
 
+  boolean mayAdd() {
+    return owners().anyMatch(owner -> mayChange(rights, owner));
+  }
+
   /** Leaves out the nodes and guests that have no rules, unless a guest's firewall is on. */
   List<FirewallView.Rules> rules() {
     List<FirewallView.Rules> lists = new ArrayList<>();

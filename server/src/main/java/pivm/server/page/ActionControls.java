@@ -33,6 +33,8 @@ final class ActionControls {
       case OBJECT -> select("of", field);
       case ONE_OF -> select("with", field);
       case TEXT -> Html.of("<label>{}<input name=\"with\" required></label>", field.label());
+      case OPTIONAL_TEXT ->
+          Html.of("<label>{}<input name=\"with\" placeholder=\"optional\"></label>", field.label());
       case ANY_OF ->
           Html.of(
               "<fieldset><legend>{}</legend>{}</fieldset>",

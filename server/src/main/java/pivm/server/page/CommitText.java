@@ -9,12 +9,12 @@ final class CommitText {
   static Html of(CommitLine commit) {
     return commit.at() == null
         ? id(commit)
-        : Html.of(
-            "{} “{}” by {} {}",
-            id(commit),
-            commit.title(),
-            people(commit),
-            MomentText.past(commit.at()));
+        : Html.of("{} by {} {}", titled(commit), people(commit), MomentText.past(commit.at()));
+  }
+
+  /** Not everybody may read a commit's title. */
+  private static Html titled(CommitLine commit) {
+    return Html.all(id(commit), Html.ifAny(" “{}”", commit.title()));
   }
 
   /** {@code priya, merged by jonas}. */
@@ -34,9 +34,8 @@ final class CommitText {
    */
   static Html written(CommitLine commit) {
     return Html.of(
-        "{} “{}” by {}{}{}",
-        id(commit),
-        commit.title(),
+        "{} by {}{}{}",
+        titled(commit),
         commit.by(),
         commit.at() == null ? "" : " " + MomentText.past(commit.at()),
         merger(commit));

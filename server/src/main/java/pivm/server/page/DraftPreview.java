@@ -76,7 +76,7 @@ public record DraftPreview(
   static Html problems(DraftView draft) {
     return Html.of(
         "<div class=\"refusal problems\" role=\"alert\">{}</div>",
-        Html.repeat("<p>{}</p>", draft.problems()));
+        Html.repeat("<p>{}</p>", MessageText.of(draft.problems())));
   }
 
   static Html diff(List<String> lines) {

@@ -17,7 +17,7 @@ public final class FirewallPage {
     int broken = (int) seen.promises().stream().filter(PromiseResult::isBroken).count();
     return Html.of(
         """
-        <header class="lead side"><div><h1>{}</h1><p>By the rules as they were {}. {}{}</p></div><a class="button" href="/firewall/rule">Add a rule</a></header>
+        <header class="lead side"><div><h1>{}</h1><p>By the rules as they were {}. {}{}</p></div>{}</header>
         {}{}
         <div class="split"><div class="stack">{}<section class="panel padded">{}{}</section>{}</div><div class="stack">{}{}{}</div></div>
         """,
@@ -26,8 +26,10 @@ public final class FirewallPage {
         MomentText.past(seen.seen()),
         ReachText.NOT_CHECKED,
         seen.partial() ? " Guests that you or PIVM don’t have permission to see are left out." : "",
+        Html.when(seen.mayAdd(), Controls.button(RuleForm.PATH, "Add a rule")),
         form(search),
-        Html.ifAny("<p class=\"refusal after\" role=\"alert\">{}</p>", seen.problem()),
+        Html.ifAny(
+            "<p class=\"refusal after\" role=\"alert\">{}</p>", MessageText.of(seen.problem())),
         ReasonTables.of(seen.answers()),
         ConnectionFigure.of(seen.picture()),
         pages(seen, search),

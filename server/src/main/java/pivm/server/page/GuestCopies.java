@@ -83,8 +83,8 @@ final class GuestCopies {
 
   private Html schedules() {
     List<String> schedules = seen.backupScope().schedules();
-    return schedules == null
-        ? Html.NONE
+    return !seen.backupScope().known()
+        ? new Html("<p class=\"soft\">you can’t see the jobs</p>")
         : Html.of(
             "<p><a class=\"{}\" href=\"/backups\">{}</a></p>",
             schedules.isEmpty() ? "stir" : "soft",

@@ -95,7 +95,9 @@ final class GuestNotices {
       return Html.NONE;
     }
     List<Html> notes =
-        seen.notes().stream().map(note -> Html.of("<p class=\"small soft\">{}</p>", note)).toList();
+        MessageText.of(seen.notes()).stream()
+            .map(note -> Html.of("<p class=\"small soft\">{}</p>", note))
+            .toList();
     GuestView.Requested requested = seen.requested();
     if (differ.stream().anyMatch(one -> one.name().equals("state") && one.git().equals("absent"))
         && guest.state() != GuestState.SCHEDULED

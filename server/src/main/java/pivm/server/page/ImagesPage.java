@@ -23,6 +23,10 @@ import pivm.server.service.PageRequest;
 public final class ImagesPage {
 
   public static Html of(ImagesView seen) {
+    if (seen.images().isEmpty() && seen.partial()) {
+      return new Html(
+          "<header class=\"lead\"><h1>There are no images that you can see</h1></header>");
+    }
     if (seen.images().isEmpty()) {
       return Html.of(
           """

@@ -25,7 +25,7 @@ public final class NodePage {
         Html.when(seen.maintains(), MaintenancePage.button(node)),
         ActionControls.section(seen.forms()),
         Html.onlyIf(
-            node.online(),
+            node.online() && seen.predicts(),
             "<p><a href=\"/outages#{}\">What if {} fails?</a></p>",
             node.name(),
             node.name()),

@@ -55,7 +55,7 @@ public final class OutagesPage {
         row.outcome(),
         Html.all(links),
         more > 0 ? "and " + NumberText.of(more) + " more" : "",
-        row.reason());
+        MessageText.of(row.reason()));
   }
 
   private OutagesPage() {}

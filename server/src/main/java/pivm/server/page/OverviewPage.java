@@ -35,7 +35,7 @@ public final class OverviewPage {
         seen.first() == null ? Html.NONE : WelcomePage.steps(seen.first(), frame),
         figures == null
             ? Html.of("<div class=\"whole panel\">{}{}</div>", balance(seen), NodeMap.of(seen))
-            : VitalsPanel.of(figures),
+            : VitalsPanel.of(figures, seen.nodes()),
         figures == null ? " below-map" : "",
         WaitingPanels.waits(seen),
         WaitingPanels.drifts(seen, all.changes(), frame),

@@ -110,7 +110,7 @@ public final class Pages {
   public static Html problem(String sentence, String next) {
     return Html.of(
         "<header class=\"lead\"><h1>{}</h1>{}<p><a href=\"/\">Back to the overview</a></p></header>",
-        sentence,
+        MessageText.of(sentence),
         Html.ifAny("<p>{}</p>", next));
   }
 

@@ -21,7 +21,8 @@ final class PlanForm {
   private static final Html CHECKED = new Html(" checked");
 
   /**
-   * The Decline button belongs to a separate form, so that pressing Enter never declines a change.
+   * Decline sends the other rows' choices along, so that they can be shown again. Enter presses a
+   * form's first button, so a hidden twin of Approve comes before it.
    */
   static Html asks(
       PlanView plan, Part part, AtomicInteger numbers, PageFrame frame, FormValues filled) {
@@ -37,9 +38,17 @@ final class PlanForm {
     }
     return Html.of(
         """
-        <form class="panel padded asks" method="post" action="/apply">{}{}<input type="hidden" name="plan" value="{}"><h2>{} <span>{}</span></h2><ol class="list">{}</ol>
-        <div class="verdict">{}<p class="tally"><span class="t-takes">selected <b></b></span> <span class="t-later">at the next restart <b></b></span> <span class="t-typed">{} <b></b></span> <span class="t-leave">left out <b></b></span><small>{}</small></p>{}</div></form>{}
+        <form class="panel padded asks"{} method="post" action="/apply">{}{}{}<input type="hidden" name="plan" value="{}"><h2>{} <span>{}</span></h2><ol class="list">{}</ol>
+        <div class="verdict">{}<p class="tally"><span class="t-takes">selected <b></b></span> <span class="t-later">at the next restart <b></b></span> <span class="t-typed">{} <b></b></span> <span class="t-leave">left out <b></b></span><small>{}</small></p>{}</div></form>
         """,
+        Html.onlyIf(!filled.isEmpty(), " data-filled"),
+        Html.onlyIf(
+            each,
+            "<button class=\"hide\" tabindex=\"-1\" aria-hidden=\"true\" {}></button>",
+            new Html(
+                plan.opens().isEmpty()
+                    ? "name=\"answer\" value=\"approve\""
+                    : "name=\"when\" value=\"window\"")),
         frame.field(),
         PageRequestForm.fields(plan.request()),
         plan.id(),
@@ -53,13 +62,9 @@ final class PlanForm {
             : "Only the changes listed here are made.",
         Html.onlyIf(
             declines,
-            "<div class=\"with-note\"><small>changes nothing</small><button form=\"decline\""
+            "<div class=\"with-note\"><small>changes nothing</small><button formaction=\"/decline\" formnovalidate"
                 + " name=\"question\" value=\"\">{}</button></div>",
-            may.size() == 1 ? "Decline" : may.size() == 2 ? "Decline both" : "Decline all"),
-        Html.onlyIf(
-            declines,
-            "<form id=\"decline\" method=\"post\" action=\"/decline\">{}</form>",
-            frame.field()));
+            may.size() == 1 ? "Decline" : may.size() == 2 ? "Decline both" : "Decline all"));
   }
 
   /**
@@ -125,7 +130,7 @@ final class PlanForm {
         answer,
         Html.onlyIf(
             declines,
-            "<p class=\"slim no\"><button form=\"decline\" name=\"question\" value=\"{}\""
+            "<p class=\"slim no\"><button formaction=\"/decline\" formnovalidate name=\"question\" value=\"{}\""
                 + " aria-label=\"Decline: {}\">Decline</button></p>",
             question.id(),
             question.text()));

@@ -61,7 +61,7 @@ public final class PlanPage {
         Html.onlyIf(
             !filled.refusal().isEmpty(),
             "<p class=\"refusal\" role=\"alert\">{}</p><a id=\"own-address\" href=\"{}\" hidden></a>",
-            filled.refusal(),
+            MessageText.of(filled.refusal()),
             plan.request().isAll() ? "/plan" : plan.request().address()),
         consequences(plan.consequences(), ConnectionFigure.ofPlan(plan.connections())),
         RootEffectList.of(plan.asRoot()),
@@ -89,7 +89,7 @@ public final class PlanPage {
     PlanView.Edited edit = Objects.requireNonNull(plan.edit());
     String refusal = filled.refusal().isEmpty() ? edit.obstacle() : filled.refusal();
     return Html.all(
-        Html.ifAny("<p class=\"refusal\" role=\"alert\">{}</p>", refusal),
+        Html.ifAny("<p class=\"refusal\" role=\"alert\">{}</p>", MessageText.of(refusal)),
         consequences(plan.consequences(), ConnectionFigure.ofPlan(plan.connections())),
         RootEffectList.of(plan.asRoot()),
         plan.parts().isEmpty()
@@ -125,7 +125,9 @@ public final class PlanPage {
     String worst = ClusterNotice.worst(banner);
     if (seen == null || worst.isEmpty()) {
       return Html.of(
-          "<h1>{}</h1><p>{}</p>", plan.title(), plan.id().isEmpty() ? plan.emptyReason() : commit);
+          "<h1>{}</h1><p>{}</p>",
+          plan.title(),
+          plan.id().isEmpty() ? MessageText.of(plan.emptyReason()) : commit);
     }
     return Html.of(
         "<h1>{}</h1>{}{}<p>{}{}</p>",
@@ -239,12 +241,9 @@ public final class PlanPage {
             move.free(),
             move.node())
         : Html.of(
-            "<p>{} has room for {}: <code>pivm guest set {} node={}{}</code></p>",
+            "<p>{} has room for {}, but you don’t have permission to put it there.</p>",
             move.node(),
-            guest,
-            move.vmid(),
-            move.node(),
-            move.pins() ? " node_policy=pin" : "");
+            guest);
   }
 
   /** The commit is only shown if it is known for every guest on this line of the plan. */
@@ -284,7 +283,7 @@ public final class PlanPage {
         line.place(),
         Html.ifAny("<p class=\"field\">{}</p>", line.what()),
         Html.each(row.rooms(), PlanPage::room),
-        Html.repeat("<p class=\"soft\">{}</p>", line.notes()),
+        Html.repeat("<p class=\"soft\">{}</p>", MessageText.of(line.notes())),
         commits(plan, line),
         reply);
   }
@@ -319,14 +318,14 @@ public final class PlanPage {
         sign,
         line.direction().word(),
         line.guests(),
-        line.text());
+        MessageText.of(line.text()));
   }
 
   private static Html noteSection(PlanView.NoteSection section) {
     return Html.of(
         "<section class=\"panel padded part\"><h2>{}</h2><ul class=\"list\">{}</ul></section>",
         section.title(),
-        Html.repeat("<li>{}</li>", section.lines()));
+        Html.repeat("<li>{}</li>", MessageText.of(section.lines())));
   }
 
   private static Html room(Room room) {
@@ -442,7 +441,7 @@ public final class PlanPage {
         line.names(),
         line.place(),
         Html.ifAny("<p>{}</p>", line.what()),
-        Html.repeat("<small>{}</small>", line.notes()),
+        Html.repeat("<small>{}</small>", MessageText.of(line.notes())),
         word(line));
   }
 

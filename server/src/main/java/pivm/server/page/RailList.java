@@ -37,7 +37,7 @@ final class RailList {
         // This rail also asks about restarts, which destroy nothing.
         check.rail() == Rail.DESTRUCTIVE ? "downtime or loss" : check.rail().word(),
         check.state().word(),
-        check.text());
+        MessageText.of(check.text()));
   }
 
   private RailList() {}

@@ -32,9 +32,9 @@ record ReasonCell(GuestView seen, String source, Field field, @Nullable FieldRea
     Html declared =
         commit != null
             ? Html.of(
-                "<span title=\"{}\">“{}” {}</span>",
+                "<span title=\"{}\">{}{}</span>",
                 why.place(),
-                commit.title(),
+                Html.ifAny("“{}” ", commit.title()),
                 CommitText.id(commit))
             : Html.of("{}", why.place());
     Html people = commit == null ? Html.NONE : Html.of(" by {}", CommitText.people(commit));

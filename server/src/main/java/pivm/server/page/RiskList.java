@@ -84,12 +84,16 @@ final class RiskList {
             "<p class=\"headed\"><a href=\"{}\">{}</a> <span>{}{}</span></p>",
             fact.path(),
             fact.subject(),
-            fact.sentence(),
+            MessageText.of(fact.sentence()),
             Html.onlyIf(
                 fact.path().startsWith(TaskLog.PATH) && !fact.remedies().isEmpty(),
                 " <a href=\"{}\">Log</a>",
                 fact.path()))
-        : Html.of("<p><a href=\"{}\">{}</a>: {}</p>", fact.path(), fact.subject(), fact.sentence());
+        : Html.of(
+            "<p><a href=\"{}\">{}</a>: {}</p>",
+            fact.path(),
+            fact.subject(),
+            MessageText.of(fact.sentence()));
   }
 
   static Html buttons(List<Remedy> remedies) {

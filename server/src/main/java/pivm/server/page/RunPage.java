@@ -131,17 +131,8 @@ public final class RunPage {
   }
 
   private static Html note(RunView.Note note) {
-    int command = note.text().indexOf("pivm ");
-    int end = command < 0 ? note.text().length() : command;
     return Html.of(
-        "<p class=\"after\"><strong>{}</strong> {}<code>{}</code>{}</p>",
-        note.name(),
-        note.text().substring(0, end),
-        note.text().substring(end),
-        Html.onlyIf(
-            note.text().contains("pivm guest restore " + note.vmid()),
-            " or <a href=\"/guests/{}\">restore it here</a>",
-            note.vmid()));
+        "<p class=\"after\"><strong>{}</strong> {}</p>", note.name(), MessageText.of(note.text()));
   }
 
   private static Html waiting(RunView run, PageFrame frame) {
@@ -175,7 +166,7 @@ public final class RunPage {
         step.action(),
         works ? "calm" : "loss",
         works ? step.detail() : word(new ObjectResult<>(List.of(step)).state()),
-        works ? Html.NONE : Html.of("<p>{}</p>", step.detail()),
+        works ? Html.NONE : Html.of("<p>{}</p>", MessageText.of(step.detail())),
         Html.onlyIf(!step.log().isEmpty(), "<pre>{}</pre>", String.join("\n", step.log())));
   }
 
@@ -191,7 +182,7 @@ public final class RunPage {
             Html why =
                 step.omission() == StepOmission.UNAPPROVED
                     ? new Html("it needs approval: <a href=\"/plan\">see the plan</a>")
-                    : Html.of("{}", step.detail());
+                    : MessageText.of(step.detail());
             names.computeIfAbsent(new Reason(state, why), _ -> new ArrayList<>()).add(step.name());
           });
     }

@@ -18,6 +18,7 @@ import pivm.server.service.Dashboard.NodeUse;
 import pivm.server.service.Dashboard.Sample;
 import pivm.server.service.Dashboard.StorageUse;
 import pivm.server.service.Dashboard.Use;
+import pivm.server.service.Overview.NodeView;
 
 /** The overview's tiles: CPU, memory and storage of each node, backups and updates. */
 final class VitalsPanel {
@@ -28,7 +29,10 @@ final class VitalsPanel {
 
   private static final Html UNKNOWN = new Html("<p class=\"amount\"><i>unknown</i></p>");
 
-  static Html of(Figures seen) {
+  /**
+   * @param allocations the nodes as the memory rail counts them
+   */
+  static Html of(Figures seen, List<NodeView> allocations) {
     if (seen.nodes().isEmpty()) {
       return Html.NONE;
     }
@@ -36,13 +40,13 @@ final class VitalsPanel {
     return Html.of(
         "<div class=\"vitals panel{}\">{}<div class=\"upkeep\">{}{}{}</div></div>",
         several ? " several" : "",
-        Html.each(seen.nodes(), node -> node(node, several)),
+        Html.each(seen.nodes(), node -> node(node, room(node, allocations), several)),
         backups(seen.backups()),
         updates(seen.updates()),
         Html.when(!seen.shared().isEmpty(), storages("Shared storage", seen.shared())));
   }
 
-  private static Html node(NodeUse node, boolean several) {
+  private static Html node(NodeUse node, Html room, boolean several) {
     Html link = Html.of("<a href=\"/nodes/{}\">{}</a>", node.name(), node.name());
     return Html.of(
         """
@@ -56,7 +60,7 @@ final class VitalsPanel {
         amount(
             node.cpu(), node.threads() == 0 ? "" : "of " + NumberText.of(node.threads(), "thread")),
         day(node.day()),
-        memory(node),
+        memory(node, room),
         storages("Storage", node.storages()));
   }
 
@@ -103,20 +107,35 @@ final class VitalsPanel {
         points);
   }
 
-  private static Html memory(NodeUse node) {
+  private static Html memory(NodeUse node, Html room) {
     Use use = node.memory();
     if (use == null) {
       return UNKNOWN;
     }
     return Html.of(
         """
-        {}<svg class="blocks on-track" aria-hidden="true">{}{}</svg><p class="ends"><span>{}</span> <span>{} free</span></p>
+        {}<svg class="blocks on-track" aria-hidden="true">{}{}</svg><p class="ends"><span>{}</span> <span>{} free</span>{}</p>
         """,
         amount(use, "of " + SpelledNumbers.roughly(use.total())),
         block("by-host", 0, use.share()),
         block("by-guests", 0, Math.min(use.share(), (double) node.guests() / use.total())),
         node.guests() == 0 ? "" : "guests use " + SpelledNumbers.roughly(node.guests()),
-        free(use));
+        free(use),
+        room);
+  }
+
+  /** What guests may still be given is usually less than what is free, and it is what decides. */
+  private static Html room(NodeUse node, List<NodeView> allocations) {
+    return Html.each(
+        allocations.stream()
+            .filter(one -> one.name().equals(node.name()) && one.total() > 0)
+            .toList(),
+        one ->
+            Html.of(
+                " <span title=\"{} is allocated, and {} % must stay free\">{} left to allocate</span>",
+                SpelledNumbers.roughly(one.allocated()),
+                one.reserve(),
+                one.room() <= 0 ? "nothing" : SpelledNumbers.roughly(one.room())));
   }
 
   private static String free(Use use) {

@@ -23,7 +23,9 @@ public record ActionForm(Action action, String object, List<Field> fields) {
     OBJECT,
     ONE_OF,
     ANY_OF,
-    TEXT
+    TEXT,
+    /** A text that may stay empty. */
+    OPTIONAL_TEXT
   }
 
   public record Field(String label, Kind kind, List<Choice> choices) {}
@@ -33,6 +35,8 @@ public record ActionForm(Action action, String object, List<Field> fields) {
 
   /** True if a field has nothing to choose from. */
   public boolean lacksChoice() {
-    return fields.stream().anyMatch(one -> one.kind() != Kind.TEXT && one.choices().isEmpty());
+    return fields.stream()
+        .anyMatch(one ->
+            one.kind() != Kind.TEXT && one.kind() != Kind.OPTIONAL_TEXT && one.choices().isEmpty());
   }
 }

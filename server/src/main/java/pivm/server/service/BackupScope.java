@@ -1,14 +1,14 @@
 package pivm.server.service;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * When a guest is backed up, and what its backups leave out.
  *
- * @param schedules those of its jobs; null if the user can't see the jobs, or they weren't read
+ * @param known false if the user can't see the jobs, or they weren't read
+ * @param schedules those of its jobs
  */
-public record BackupScope(@Nullable List<String> schedules, List<Omission> omissions) {
+public record BackupScope(boolean known, List<String> schedules, List<Omission> omissions) {
   /**
    * A disk or path that isn't backed up.
    *

@@ -21,6 +21,7 @@ public record FirewallView(
     List<PromiseResult> promises,
     List<ReasonTable> answers,
     List<Rules> rules,
+    boolean mayAdd,
     String problem,
     boolean partial,
     Instant seen) {

@@ -11,9 +11,14 @@ import pivm.engine.kinds.image.ImageState.State;
  * @param places the storages; a local storage is listed once per node
  * @param obsolete files that are no longer declared
  * @param asked seconds since the sources were last checked
+ * @param partial true if the user may not see all images
  */
 public record ImagesView(
-    List<ImagePlace> places, List<Image> images, List<Image> obsolete, long asked) {
+    List<ImagePlace> places,
+    List<Image> images,
+    List<Image> obsolete,
+    long asked,
+    boolean partial) {
 
   /**
    * An image file.

@@ -31,6 +31,11 @@ public record RunView(
   /** An approved action that waits for its turn. */
   public record Waiting(String id, String what, String by) {}
 
+  /** Says why no run is shown. */
+  public static RunView none(String title) {
+    return new RunView("", title, false, 0, List.of(), List.of(), null, List.of());
+  }
+
   public RunView with(List<Waiting> next) {
     return new RunView(id, title, running, millis, notes, steps, start, next);
   }

@@ -122,6 +122,13 @@ record FormActions(ClusterService service) {
         PageViews.PLANS + plan);
   }
 
+  /** True if one change was declined, while others had been chosen but not sent yet. */
+  static boolean leavesChoices(FormData form) {
+    String declined = form.text("question");
+    return !declined.isEmpty()
+        && answers(form).stream().anyMatch(one -> !one.question().equals(declined));
+  }
+
   private static List<Submission> answers(FormData form) {
     List<Submission> answers = new ArrayList<>();
     form.all("approve").forEach(question -> answers.add(now(question, "", form)));

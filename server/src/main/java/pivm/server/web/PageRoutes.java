@@ -234,7 +234,9 @@ final class PageRoutes extends Handler.Abstract {
             ? views.page(path, request, session)
             : views.plan(
                 unsent,
-                "Your session had expired. Check the form and submit it again.",
+                FormActions.leavesChoices(unsent)
+                    ? ""
+                    : "Your session had expired. Check the form and submit it again.",
                 request,
                 session));
   }
@@ -293,6 +295,9 @@ final class PageRoutes extends Handler.Abstract {
               ? views.plan(form, next.sentence(), request, session)
               : problem(next.sentence(), request));
     } else {
+      if (FormActions.leavesChoices(form)) {
+        loginHandler.unsent().keep(form, request, response);
+      }
       go(next.path(), response, callback);
     }
   }

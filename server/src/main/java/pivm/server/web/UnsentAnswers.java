@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.TimeSource;
 
 /**
- * Stores answers that were submitted with an expired session, so that they can be restored after
- * the next login. The answers are only returned to the browser that sent them, so that nobody can
+ * Stores answers that came with an expired session, or beside a decline, so that the plan can show
+ * them again. The answers are only returned to the browser that sent them, so that nobody can
  * prefill a form for someone else.
  */
 final class UnsentAnswers {

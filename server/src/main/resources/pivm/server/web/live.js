@@ -74,7 +74,7 @@ function mustStay(fresh) {
   if (all(content, `${PICK}:checked`).some((one) => !listed.includes(one.value))) return true;
   const [asked, still] = [questions(content), questions(fresh)];
   if (asked.length && !asked.some((one) => still.includes(one))) return false;
-  return hasInput() || (content.querySelector(".refusal") && planOf(content) === planOf(fresh));
+  return hasInput() || (content.querySelector(".refusal, [data-filled]") && planOf(content) === planOf(fresh));
 }
 
 const parts = (page) => all(page, "[data-live=always], #content");
@@ -145,7 +145,14 @@ async function refresh() {
 }
 
 // A preview is of the values that were sent, so it can't be applied once the form has others.
-document.querySelector("#entry")?.addEventListener("input", () => {
+document.querySelector("#entry")?.addEventListener("input", ({ target }) => {
+  if (target.name === "title") {
+    // The reason changes no plan, so it is only passed on.
+    for (const edit of all(document, ".preview [name=with]")) {
+      edit.value = JSON.stringify({ ...JSON.parse(edit.value), title: target.value });
+    }
+    return;
+  }
   all(document, ".preview form button").forEach((one) => (one.disabled = true));
   document.querySelector(".preview").classList.add("outdated");
 });

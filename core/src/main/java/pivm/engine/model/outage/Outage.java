@@ -30,6 +30,12 @@ public record Outage(
     List<GuestOutcome> guests,
     boolean partial) {
 
+  /** The worst comes last: a loss of quorum, then the most guests that don't come back. */
+  public static final Comparator<Outage> BY_HARM =
+      Comparator.comparing((Outage outage) -> Boolean.FALSE.equals(outage.quorate()))
+          .thenComparingInt(outage -> outage.guests().size() - outage.with(Result.STARTS).size())
+          .thenComparingInt(outage -> outage.letDown().size());
+
   Outage(
       @Nullable String node,
       @Nullable Boolean quorate,

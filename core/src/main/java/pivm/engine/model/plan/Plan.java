@@ -350,23 +350,29 @@ public record Plan(
   }
 
   /**
-   * The nodes' systems change in turn, but don't need each other: the next node takes the place of
-   * one that is left out.
+   * Nodes are changed and updated in turn, but don't need each other: the next node takes the place
+   * of one that is left out.
    */
   private List<Step> withTurnsPassedOn(Set<String> gone) {
-    Map<String, Set<String>> skipped = new HashMap<>();
+    Map<String, Step> skipped = new HashMap<>();
     List<Step> linked = new ArrayList<>();
     for (Step step : steps) {
-      if (step.operation() instanceof SystemChange) {
-        var after = new TreeSet<String>();
-        step.after().forEach(one -> after.addAll(skipped.getOrDefault(one, Set.of(one))));
-        if (gone.contains(step.id())) {
-          skipped.put(step.id(), after);
-        }
-        linked.add(step.withAfter(after));
-      } else {
-        linked.add(step);
+      boolean isGone = gone.contains(step.id());
+      // A node's update is a chain of steps, some of which move its guests.
+      boolean isLink = isGone && !(step.operation() instanceof SystemChange);
+      var after = new TreeSet<String>();
+      for (String id : step.after()) {
+        Step earlier = skipped.get(id);
+        after.addAll(
+            earlier != null && (isLink || step.followsInTurn(earlier))
+                ? earlier.after()
+                : Set.of(id));
       }
+      Step relinked = after.equals(step.after()) ? step : step.withAfter(after);
+      if (isGone) {
+        skipped.put(step.id(), relinked);
+      }
+      linked.add(isGone ? step : relinked);
     }
     return linked;
   }

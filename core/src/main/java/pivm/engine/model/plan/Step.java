@@ -9,7 +9,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.CommandRun;
+import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.SystemChange;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.operation.WorkDescription;
 
@@ -218,6 +220,13 @@ public record Step(
   public Step withLanes(Collection<String> others) {
     var sorted = new TreeSet<>(others);
     return new Step(id, after, operation, node, effect, memory, sorted, stage, despite, reliance);
+  }
+
+  /** True if it only waits for an earlier step because nodes change one at a time. */
+  public boolean followsInTurn(Step earlier) {
+    return operation instanceof HostOperation
+        ? !earlier.onGuest() && !earlier.node.equals(node)
+        : operation instanceof SystemChange && earlier.operation instanceof SystemChange;
   }
 
   /**

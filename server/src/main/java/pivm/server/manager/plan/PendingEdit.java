@@ -53,7 +53,9 @@ public record PendingEdit(
    */
   String obstacle(UserPlan plan, AccessRights rights) {
     if (asked == null) {
-      return "";
+      return view.report().summary().blocked() == 0
+          ? ""
+          : "It can't be merged here while it is blocked: it would hold up later changes to the same objects. Remove the cause, or discard it.";
     }
     if (lines.isEmpty() && view.report().isEmpty()) {
       return "The manifest already says so.";

@@ -72,6 +72,10 @@ public final class PlanFilter {
               + MaintainedSet.PREFIX
               + ".* # (?:guest (?<vmid>\\d{3,9})|node (?<node>[\\w.-]+)).*");
 
+  private static final Pattern POSITION = Pattern.compile("^\\s*[^:]+\\.jsonc?(?::\\d+:\\d+)?: ");
+  private static final Pattern UNSAVED =
+      Pattern.compile(" ?Nothing was (?:proposed|changed)\\.(?: Check again with: pivm validate)?");
+
   private final Visibility visibility;
   private final Set<Integer> hidden = new HashSet<>();
   private final Set<String> names = new HashSet<>();
@@ -284,6 +288,23 @@ public final class PlanFilter {
       lines.add(HIDDEN_ERROR);
     }
     return lines;
+  }
+
+  /**
+   * Like {@link #errors}, for a form's edit. Its positions would be those of a copy that nobody
+   * sees, and nobody expects a preview to have saved anything.
+   */
+  public static List<String> editErrors(
+      PivmException error, PlanningResult known, AccessRights rights) {
+    return errors(error, known, rights).stream()
+        .map(line ->
+            UNSAVED
+                .matcher(Place.removeFrom(POSITION.matcher(line).replaceFirst("")))
+                .replaceAll(""))
+        .filter(line -> !line.isBlank())
+        .map(String::strip)
+        .distinct()
+        .toList();
   }
 
   public List<String> texts(List<String> sentences) {

@@ -4,10 +4,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Fingerprint;
 import pivm.engine.model.plan.Plan;
@@ -99,13 +102,18 @@ public record PlanSelection(
     forWindow(planned).forEach(one -> later.addAll(one.question().steps()));
     var left = new TreeSet<String>();
     var needed = new HashSet<String>();
-    for (Step step : planned.request().plan().steps().reversed()) {
+    List<Step> all = planned.request().plan().steps();
+    Map<String, Step> byId = all.stream().collect(Collectors.toMap(Step::id, one -> one));
+    for (Step step : all.reversed()) {
       boolean chosen =
           step.onGuest()
               ? done.containsKey(step.vmid())
               : steps.containsKey(step.id()) || needed.contains(step.id());
       if (chosen && !later.contains(step.id())) {
-        needed.addAll(step.after());
+        step.after().stream()
+            .flatMap(id -> Stream.ofNullable(byId.get(id)))
+            .filter(earlier -> earlier.node().equals(step.node()) || !step.followsInTurn(earlier))
+            .forEach(earlier -> needed.add(earlier.id()));
       } else {
         left.add(step.id());
       }

@@ -18,6 +18,7 @@ import pivm.engine.answers.timeline.TimelineRow;
 import pivm.engine.answers.timeline.TimelineUndos;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.plan.RunState;
 import pivm.engine.report.DateText;
 import pivm.engine.run.activity.ActivityEntry;
 import pivm.gitops.proposal.Proposals;
@@ -255,7 +256,10 @@ public record HistoryApi(ClusterCache cache, ClusterIndex index, TimeSource time
             line.vmid() == 0 ? "" : Integer.toString(line.vmid()),
             line.sentence(),
             line.run(),
-            line.failed() ? "failed" : "",
+            line.what(),
+            line.source() == Source.COMMIT ? "git" : line.source().name(),
+            line.result() == RunState.DONE ? "" : line.result().text(),
+            line.revert().note(),
             commit == null ? "" : commit.title() + " " + commit.by(),
             line.at().atZone(dates.zone()).toLocalDate().toString(),
             dates.day(line.at()))

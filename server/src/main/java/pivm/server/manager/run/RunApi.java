@@ -86,6 +86,9 @@ public record RunApi(
     if (last != null) {
       return run(visitor, last.id(), rights);
     }
+    if (id.isEmpty() && tracker.untouched() && !new Visibility(rights).seesEverything()) {
+      return RunView.none("There is no run that you can see");
+    }
     RunView now = tracker.view(index::name);
     // If the git agent started the run, the plan is only available from the run's record.
     boolean announced = now.running() || now.id().isEmpty() || tracker.announced();
@@ -110,6 +113,9 @@ public record RunApi(
     if (current
         ? theirs.steps().isEmpty() && !view.steps().isEmpty()
         : !objects.stream().allMatch(new Visibility(rights)::sees)) {
+      if (id.isEmpty()) {
+        return RunView.none("You don't have permission to see the latest run");
+      }
       throw new AccessRefused(
           false, "There is no run " + id + ", or you don't have permission to see it.");
     }

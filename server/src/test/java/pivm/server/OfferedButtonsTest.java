@@ -1,0 +1,162 @@
+package pivm.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.simulator.Simulation;
+import pivm.simulator.state.Pool;
+
+/** What a page offers works, and what it can't offer or show, it says in its own words. */
+class OfferedButtonsTest {
+  private static final Simulation.Options FAST = Simulation.Options.standard().withSpeed(1000);
+  private static final String ENTRY =
+      "{\"type\": \"lxc\", \"vmid\": %d, \"template\": \"EXISTING\", %s}";
+
+  @TempDir Path folder;
+
+  private static void run(Site site, Visitor user, String form) throws Exception {
+    var begun = user.post("/apply", form);
+    assertThat(begun.statusCode()).as(begun.body()).isEqualTo(303);
+    site.awaitIdle();
+  }
+
+  private static List<String> questions(String page) {
+    return Pattern.compile("name=\"approve\" value=\"([^\"]+)\"")
+        .matcher(page)
+        .results()
+        .map(found -> found.group(1))
+        .toList();
+  }
+
+  @Test
+  void theLastNodeIsUpdatedWithoutTheOthers() throws Exception {
+    try (var site = new Site(folder, "", FAST, true)) {
+      site.write("compute/host/proxmox_autoupdate.json", "{}");
+      Visitor root = site.root();
+      String plan = root.get("/plan?do=update-nodes").body();
+      assertThat(questions(plan)).as(plan).hasSizeGreaterThan(1);
+
+      var begun =
+          PageForm.of(plan, "/apply").choose("approve", questions(plan).getLast()).send(root);
+      assertThat(begun.statusCode()).as(begun.body()).isEqualTo(303);
+      site.awaitIdle();
+
+      assertThat(root.get("/updates").body())
+          .containsPattern("pve-3</h2>((?!</li>).)*Never updated")
+          .containsPattern("pve-1</h2>((?!</li>).)*Last update");
+    }
+  }
+
+  @Test
+  void aLimitedUserIsToldWhatTheyCannotSee() throws Exception {
+    try (var site = new Site(folder, "", FAST, false)) {
+      Visitor mara = site.user("mara", "/vms/100", "PVEVMUser");
+      assertThat(mara.get("/run").body()).contains("no run that you can see");
+      Visitor root = site.root();
+      run(site, root, root.answers("/plan?do=snapshot&of=102&with=first"));
+
+      assertThat(mara.get("/run").body())
+          .contains("permission to see the latest run")
+          .doesNotContain("ct102");
+      assertThat(mara.get("/guests/100").body())
+          .contains("you can’t see the jobs")
+          .doesNotContain("in no job");
+      assertThat(mara.get("/nodes/pve-1").body()).doesNotContain("What if");
+      assertThat(mara.get("/images").body()).contains("no images that you can see");
+      assertThat(mara.get("/firewall").body()).doesNotContain("Add a rule");
+      assertThat(root.get("/firewall").body()).contains("Add a rule");
+      assertThat(mara.get("/backups").body()).doesNotContain("in no job");
+
+      assertThat(root.get("/run").body()).doesNotContain(">Undo<");
+      assertThat(root.get("/guests/selected?of=100,102").body())
+          .contains("a snapshot of the same name, and ct100 has none", "placeholder=\"optional\"")
+          .doesNotContain("value=\"unlock\"");
+    }
+  }
+
+  @Test
+  void aFormsErrorHasNoFilePositionAndLinksInsteadOfACommand() throws Exception {
+    try (var site = new Site(folder, ENTRY.formatted(100, "\"memory\": 512"), FAST, false)) {
+      Visitor root = site.root();
+      String form = root.form("/guests/100/edit");
+      assertThat(
+              root.post("/guests/100/edit", form + "&what=set&of=100&was.cores=1&f.cores=many")
+                  .body())
+          .contains("role=\"alert\"")
+          .doesNotContain(".json:", "Nothing was", "pivm validate");
+      site.simulation.cluster().change(all -> all.pools().put("shop", new Pool()));
+      assertThat(
+              root.post("/datacenter/edit", form + "&what=object&verb=add&kind=pools&id=shop")
+                  .body())
+          .contains("<a href=\"/datacenter/edit?kind=pools&amp;id=shop\">")
+          .doesNotContain("pivm pool");
+    }
+  }
+
+  @Test
+  void theSearchFindsNetworksDestroyedGuestsAndWhatTheTimelineShows() throws Exception {
+    try (var site = new Site(folder, ENTRY.formatted(102, "\"state\": \"absent\""), FAST, false)) {
+      site.simulation
+          .cluster()
+          .change(all ->
+              Objects.requireNonNull(all.findGuest(100))
+                  .config()
+                  .put("net0", "name=eth0,bridge=vmbr0,ip=192.0.2.53/24"));
+      Visitor root = site.root();
+      run(site, root, root.answers());
+
+      assertThat(root.get("/guests?q=192.0.2.53/24").body()).contains("1 guest matches", ">ct100<");
+      assertThat(root.get("/guests?q=192.0.2.54/24").body()).contains("No guest matches");
+      assertThat(root.get("/guests?q=192.0.2.0/24").body()).contains(">ct100<");
+      site.await(() -> root.get("/guests?q=ct102").body().contains("Destroyed, with a backup"));
+      assertThat(site.user("mara", "/vms/100", "PVEVMUser").get("/guests?q=102").body())
+          .doesNotContain("Destroyed");
+      assertThat(root.get("/history?q=pivm+backup").body()).contains("class=\"entry-row");
+      assertThat(root.get("/").body()).contains("left to allocate");
+      assertThat(root.get("/outages").body())
+          .containsPattern("<h1>After a power cut: \\d guests stay down");
+    }
+  }
+
+  @Test
+  void decliningOneChangeKeepsTheChoicesForTheOthers() throws Exception {
+    Assumptions.assumeTrue(Files.isExecutable(Browser.PROGRAM), "Chromium isn't installed");
+    String absent = "\"state\": \"absent\"";
+    try (var site =
+            new Site(
+                folder,
+                ENTRY.formatted(100, absent)
+                    + ","
+                    + ENTRY.formatted(102, absent)
+                    + ","
+                    + ENTRY.formatted(104, absent),
+                FAST,
+                false);
+        var browser = new Browser(folder.resolve("browser"))) {
+      browser.go(site.address() + "/plan");
+      browser.logIn(site);
+      browser.tabTo("pattern=\"ct100\"");
+      browser.type("ct100");
+      browser.tabTo("pattern=\"ct102\"");
+      browser.tabTo("formaction=\"/decline\"");
+      browser.enter();
+      site.await(() -> browser.page().contains("Declined by root@pam"));
+      assertThat(browser.page()).contains("value=\"ct100\"").doesNotContain("expired");
+
+      browser.tabTo("pattern=\"ct100\"");
+      browser.enter();
+
+      site.await(() -> site.value(100, "memory").equals("gone"));
+      site.awaitIdle();
+      assertThat(List.of(site.value(102, "memory"), site.value(104, "memory")))
+          .doesNotContain("gone");
+    }
+  }
+}
