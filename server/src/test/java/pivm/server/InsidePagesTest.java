@@ -114,6 +114,10 @@ class InsidePagesTest {
         .contains("payroll.service has failed", "Read the log")
         .doesNotContain("restart-unit", "hunter2");
 
+    // The simulator's clock is fast, so an older uptime would pass for a restart.
+    site.lookAnew();
+    assertThat(root.get("/").body()).contains("payroll.service has failed", "/guests/100/inside");
+
     try (var browser = new Browser(folder.resolve("browser"))) {
       browser.go(site.address() + "/guests/100");
       browser.logIn(site);
@@ -162,6 +166,13 @@ class InsidePagesTest {
         .doesNotContain("<ins>");
     assertThat(backer.get(plan).statusCode()).isEqualTo(403);
 
+    files().put(CONF, GuestFile.of("newer\n"));
+    approve(root, plan);
+    assertThat(files()).containsEntry(CONF, GuestFile.of("newer\n"));
+    assertThat(root.get("/run").body()).contains("has changed since they were compared");
+
+    site.later(Duration.ofMinutes(1));
+    assertThat(root.get(comparison).body()).contains("newer</del>");
     approve(root, plan);
 
     assertThat(files()).containsEntry(CONF, GuestFile.of("good\npassword=hunter2\n"));

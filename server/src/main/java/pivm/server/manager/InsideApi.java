@@ -63,25 +63,30 @@ record InsideApi(ManagerFactory managers, ClusterCache cache, ClusterIndex index
     var viewer = new Visibility(rights);
     List<Integer> vmids = List.of(asked.vmid());
     GuestLook look =
-        new AskedReadings(cache, managers, rights, asked.vmid())
+        new AskedReadings(cache, managers, time)
             .get(
+                rights,
+                asked.vmid(),
                 List.of("look"),
-                asked.byItself() ? null : ClusterCache.AT_ONCE,
+                asked.byItself(),
                 manager ->
                     manager
                         .ask(
                             new LookQuery(manager.ask(InventoryQuery.of(vmids)), vmids, List.of()),
                             viewer)
-                        .getFirst());
+                        .getFirst())
+            .value();
     return new InsideViews(look, offer, cache.view(), rights).view();
   }
 
   LogView log(AccessRights rights, LogView.Asked asked) {
     int vmid = offer(rights, asked.vmid()).vmid();
-    return new AskedReadings(cache, managers, rights, vmid)
+    return new AskedReadings(cache, managers, time)
         .get(
+            rights,
+            vmid,
             List.of("log", asked.unit(), asked.hours(), asked.find()),
-            asked.byItself() ? null : ClusterCache.AT_ONCE,
+            asked.byItself(),
             manager -> {
               var query =
                   new GuestLog.Of(
@@ -93,6 +98,7 @@ record InsideApi(ManagerFactory managers, ClusterCache cache, ClusterIndex index
                       MOST_LINES);
               GuestLog log = manager.ask(query, new Visibility(rights));
               return new LogView(time.now(), InsideViews.masked(log.lines()), log.notes());
-            });
+            })
+        .value();
   }
 }

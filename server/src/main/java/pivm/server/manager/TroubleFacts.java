@@ -2,6 +2,7 @@ package pivm.server.manager;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -21,6 +22,7 @@ import pivm.engine.model.inventory.ClusterHealth.Cause;
 import pivm.engine.model.inventory.ClusterHealth.Risk;
 import pivm.engine.model.inventory.ClusterHealth.Severity;
 import pivm.engine.model.inventory.NodeTask;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.load.Shortage;
 import pivm.engine.model.manifest.PromiseResult;
@@ -35,6 +37,7 @@ import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.plan.GuestOffers;
 import pivm.server.manager.plan.PageRequests;
 import pivm.server.service.ChangeLine;
+import pivm.server.service.InsideOffer;
 import pivm.server.service.LoadView;
 import pivm.server.service.Overview.Fact;
 import pivm.server.service.Overview.GuestMark;
@@ -151,7 +154,8 @@ record TroubleFacts(
           new GuestOffers(view, rights).remedy("Unlock", Action.UNLOCK, risk.guests());
       default ->
           risk.guests().stream()
-              .flatMap(vmid -> Stream.concat(growth(risk, vmid), restart(risk, vmid)))
+              .flatMap(vmid -> Stream.of(growth(risk, vmid), restart(risk, vmid), look(risk, vmid)))
+              .flatMap(Function.identity())
               .toList();
     };
   }
@@ -165,6 +169,15 @@ record TroubleFacts(
             && rights.has("/vms/" + vmid, "VM.Config.Disk")
         ? Stream.of(new Remedy("Grow its disk", "/guests/" + vmid))
         : Stream.empty();
+  }
+
+  private Stream<Remedy> look(Risk risk, int vmid) {
+    ObservedGuest guest = troubles.seen().guest(vmid);
+    return risk.inside().isEmpty()
+            || guest == null
+            || new Visibility(rights).lacksToEnter(guest) != null
+        ? Stream.empty()
+        : Stream.of(new Remedy("Look inside", InsideOffer.lookAddress(vmid)));
   }
 
   /** Offers to restart the first service that has failed. */

@@ -87,7 +87,7 @@ public final class InsidePage {
                     list(Html.each(usual, InsidePage::unit))))),
         section("Disks", list(Html.each(seen.disks(), InsidePage::disk))),
         section(
-            "System",
+            "Details",
             list(
                 Html.each(
                     seen.details(),
@@ -117,7 +117,7 @@ public final class InsidePage {
           case NOTE -> new Html("<strong class=\"soft\">Note</strong>");
         },
         PrintableText.ended(one.text()),
-        RiskList.buttons(one.remedies()),
+        Html.ifAny("<div class=\"row\">{}</div>", RiskList.buttons(one.remedies())),
         LogPage.lines(one.lastLines()));
   }
 

@@ -61,7 +61,7 @@ public final class LeftoversPage {
         one.kind() == Leftover.Kind.SNAPSHOT
             ? "of unknown size"
             : one.kind().noun() + ", up to " + SpelledNumbers.roughly(one.size()),
-        note);
+        MomentText.within(note));
   }
 
   private static Html section(String title, List<Html> rows) {

@@ -29,6 +29,11 @@ final class MomentText {
     return new DateText(ZoneId.systemDefault(), TimeSource.system().now(), false);
   }
 
+  /** Formats the timestamps in one of the engine's texts. */
+  static String within(String text) {
+    return now().moments(text);
+  }
+
   /** As in the commands' tables. */
   static String of(Instant at) {
     return now().moment(at);

@@ -40,8 +40,8 @@ public final class VersionsPage {
 
   private static Html version(InsideOffer guest, VersionsView seen, VersionsView.Version one) {
     return Html.of(
-        "<li><p><strong>{}</strong> {}{}<small class=\"soft\">{} {}{}</small></p>{}</li>",
-        MomentText.exact(one.taken()),
+        "<li><p><strong>{}</strong>: {}{}<small class=\"soft\">{} {}{}</small></p>{}</li>",
+        MomentText.past(one.taken()),
         one.content(),
         Html.ifAny(", {}", one.againstNow()),
         one.snapshot() ? "snapshot" : "backup",

@@ -17,7 +17,11 @@ public record InsideOffer(
   }
 
   public String lookAddress() {
-    return path() + "/inside";
+    return lookAddress(vmid);
+  }
+
+  public static String lookAddress(int vmid) {
+    return "/guests/" + vmid + "/inside";
   }
 
   /**

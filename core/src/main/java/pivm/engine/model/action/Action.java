@@ -189,7 +189,7 @@ public enum Action {
   RESTORE_PATH(
       on(Target.GUEST, Parameter.PATH, Parameter.SOURCE)
           .task("restore_path")
-          .page("Restore a file", "Restore files in NAME", "")
+          .page("Restore in place", "Restore files in NAME", "")
           .needs("VM.Backup")
           .wayBack("To lose all changes since its snapshot: plan_task roll_back NAME")),
   REHEARSE(

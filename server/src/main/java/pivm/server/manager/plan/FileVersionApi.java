@@ -1,11 +1,8 @@
 package pivm.server.manager.plan;
 
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
@@ -31,21 +28,20 @@ import pivm.server.service.VersionsView;
 
 /** Finds the versions of a path in a guest, and compares one for a restore in place. */
 public record FileVersionApi(ManagerFactory managers, ClusterCache cache, TimeSource time) {
-  private static final Duration COMPARED = Duration.ofMinutes(1);
   private static final int MOST_OMISSIONS = 5;
-
-  private record Read(Instant at, PathVersions found) {}
 
   public VersionsView versions(AccessRights rights, VersionsView.Asked asked) {
     check(asked.vmid(), rights);
     var query = new PathVersions.Of(asked.vmid(), asked.path(), null, null, _ -> {});
-    Read read =
-        new AskedReadings(cache, managers, rights, asked.vmid())
+    AskedReadings.Timed<PathVersions> read =
+        new AskedReadings(cache, managers, time)
             .get(
+                rights,
+                asked.vmid(),
                 List.of("versions", asked.path()),
-                asked.byItself() ? null : ClusterCache.SLOWLY,
-                manager -> new Read(time.now(), manager.ask(query, new Visibility(rights))));
-    PathVersions found = read.found();
+                asked.byItself(),
+                manager -> manager.ask(query, new Visibility(rights)));
+    PathVersions found = read.value();
     ObservedGuest guest = cache.view().planned().inventory().guest(asked.vmid());
     return new VersionsView(
         read.at(),
@@ -111,7 +107,7 @@ public record FileVersionApi(ManagerFactory managers, ClusterCache cache, TimeSo
 
   public VersionsView.Comparison comparison(AccessRights rights, VersionsView.Asked asked) {
     PageRequest restore = PageRequest.restoring(asked.vmid(), asked.path(), asked.source());
-    PathReturn.Prepared found = compared(restore, rights, asked.byItself() ? null : COMPARED);
+    PathReturn.Prepared found = compared(restore, rights, asked.byItself());
     List<String> remarks = new ArrayList<>(found.remarks());
     if (!found.omissions().isEmpty()) {
       remarks.add("Left out: " + NameList.some(found.omissions(), MOST_OMISSIONS) + ".");
@@ -138,22 +134,23 @@ public record FileVersionApi(ManagerFactory managers, ClusterCache cache, TimeSo
     if (request.action() != Action.RESTORE_PATH) {
       return PageRequests.request(request);
     }
-    Request writing = compared(request, rights, ClusterCache.SLOWLY).request();
+    Request writing = compared(request, rights, true).request();
     if (writing == null) {
       throw new AccessRefused(false, "The guest has this version already. Nothing was done.");
     }
     return writing;
   }
 
-  private PathReturn.Prepared compared(
-      PageRequest request, AccessRights rights, @Nullable Duration fresh) {
+  private PathReturn.Prepared compared(PageRequest request, AccessRights rights, boolean anyAge) {
     PageRequests.check(request, rights);
     int vmid = PageRequests.vmid(request);
     Map<Parameter, String> values = request.values();
-    return new AskedReadings(cache, managers, rights, vmid)
+    return new AskedReadings(cache, managers, time)
         .get(
+            rights,
+            vmid,
             List.of("comparison", request.detail()),
-            fresh,
+            anyAge,
             manager -> {
               var search =
                   new PathSearch(
@@ -163,6 +160,7 @@ public record FileVersionApi(ManagerFactory managers, ClusterCache cache, TimeSo
                       null,
                       _ -> {});
               return manager.ask(new PathReturn(search, true), new Visibility(rights));
-            });
+            })
+        .value();
   }
 }
