@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -216,6 +217,28 @@ class FinishedFormsTest {
     assertThat(root.get(page).body())
         .contains("merged here while it is blocked", "/discard")
         .doesNotContain("action=\"/apply\"");
+  }
+
+  @Test
+  void aReasonThatIsTypedAfterThePreviewTitlesTheCommit() throws Exception {
+    Assumptions.assumeTrue(Files.isExecutable(Browser.PROGRAM), "Chromium isn't installed");
+    follow(MERGES);
+    try (var browser = new Browser(folder.resolve("browser"))) {
+      browser.use(browser.open(site.address() + GUEST));
+      browser.logIn(site);
+      browser.tabTo("name=\"f.memory\"");
+      browser.type("768");
+      browser.enter();
+      site.await(() -> browser.page().contains("name=\"answer\""));
+      browser.tabTo("name=\"title\"");
+      browser.type("More for the cache");
+      browser.tabTo("name=\"answer\"");
+      browser.enter();
+
+      site.await(() -> site.value(100, "memory").equals("768"));
+      site.awaitIdle();
+      assertThat(git("log")).contains("More for the cache");
+    }
   }
 
   @Test

@@ -58,8 +58,10 @@ record OutageApi(ClusterCache cache) {
     }
     var text = new OutageText(view.dates());
     var filter = new PlanFilter(view.planned(), rights);
+    String risk = OutageText.risk(forecast);
     return new OutagesView(
-        OutageText.headline(Collections.max(forecast.all(), Outage.BY_HARM)),
+        OutageText.headline(Collections.max(forecast.all(), Outage.BY_HARM))
+            + (risk == null ? "" : " " + risk),
         forecast.all().stream().map(outage -> prediction(outage, text, filter)).toList(),
         unread,
         view.dates().now(),

@@ -34,7 +34,9 @@ final class ActionControls {
       case ONE_OF -> select("with", field);
       case TEXT -> Html.of("<label>{}<input name=\"with\" required></label>", field.label());
       case OPTIONAL_TEXT ->
-          Html.of("<label>{}<input name=\"with\" placeholder=\"optional\"></label>", field.label());
+          Html.of(
+              "<label>{}<input name=\"with\" placeholder=\"optional\" size=\"10\"></label>",
+              field.label());
       case ANY_OF ->
           Html.of(
               "<fieldset><legend>{}</legend>{}</fieldset>",
