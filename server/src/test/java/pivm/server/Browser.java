@@ -174,12 +174,16 @@ final class Browser implements AutoCloseable {
         .toList();
   }
 
+  void back() throws Exception {
+    ask("Runtime.evaluate", Json.object().put("expression", "history.back()"));
+  }
+
   void go(String address) throws Exception {
     ask("Page.navigate", Json.object().put("url", address));
   }
 
   /** The markup of what fits a selector; empty where nothing does, or a page is just changing. */
-  private String markup(String selector) throws Exception {
+  String markup(String selector) throws Exception {
     try {
       Json.Obj root = ask("DOM.getDocument", Json.object().put("depth", 0)).get("root").asObject();
       Json.Obj found =

@@ -115,6 +115,20 @@ public final class AddressUse {
     return steps.keySet().stream().filter(vmid -> vmid != 0).sorted().toList();
   }
 
+  /** Returns the cards whose addresses or gateways the plan sets. */
+  public List<NetworkCard> readdressed(int vmid) {
+    ObservedGuest guest = inventory.guest(vmid);
+    GuestConfig config = guest == null ? null : guest.config();
+    List<NetworkCard> known = config == null ? List.of() : cards(next(config));
+    return cards(vmid).stream()
+        .filter(card ->
+            known.stream()
+                .noneMatch(old ->
+                    old.networks().equals(card.networks())
+                        && old.gateways().equals(card.gateways())))
+        .toList();
+  }
+
   /** Returns a guest's cards after the plan. */
   public List<NetworkCard> cards(int vmid) {
     return cards(planned(vmid));

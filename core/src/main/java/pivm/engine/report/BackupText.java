@@ -8,12 +8,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.backup.GuestBackup.State;
 import pivm.engine.model.backup.JobContent;
+import pivm.engine.model.backup.Retention;
 import pivm.engine.model.inventory.BackupJob;
+import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.plan.CountedNouns;
 
 /** Describes the backups of guests. */
@@ -208,6 +211,25 @@ public record BackupText(DateText dates) {
         + ": "
         + CountedNouns.of(content.guests().size(), "guest")
         + (job.enabled() ? "" : ", disabled");
+  }
+
+  /**
+   * Says which backups a job keeps. Its own retention comes first, then its storage's.
+   *
+   * @param storage null if it isn't known
+   */
+  public static String retention(BackupJob job, @Nullable Storage storage) {
+    Retention own = Retention.read(job.fields().get(Retention.FIELD));
+    Retention inherited =
+        storage == null ? null : Retention.read(storage.fields().get(Retention.FIELD));
+    if (!job.prunes()) {
+      return "deletes no backups";
+    }
+    return own != null
+        ? "keeps " + own.words()
+        : inherited != null
+            ? "keeps " + inherited.words() + ", as set on " + job.storage()
+            : "has no retention of its own";
   }
 
   /**

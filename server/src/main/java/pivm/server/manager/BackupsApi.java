@@ -143,7 +143,13 @@ public record BackupsApi(ClusterCache cache) {
             .map(job ->
                 new BackupsView.Job(
                     job.job().id(),
-                    BackupText.job(job),
+                    BackupText.job(job)
+                        + "; "
+                        + BackupText.retention(
+                            job.job(),
+                            rights.has("/storage/" + job.job().storage(), "Datastore.Audit")
+                                ? view.planned().inventory().storage(job.job().storage())
+                                : null),
                     runs.getOrDefault(job.job().id(), List.of())))
             .toList(),
         jobs.stream()

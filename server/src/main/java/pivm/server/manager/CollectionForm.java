@@ -14,10 +14,12 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.IdPart;
 import pivm.engine.kinds.collection.ObjectType;
+import pivm.engine.kinds.datacenter.backup.BackupJobMembers;
 import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.reference.Link;
+import pivm.engine.orders.edit.OpenSecret;
 import pivm.engine.report.ObjectState;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.ValueKind;
@@ -26,6 +28,7 @@ import pivm.server.service.ActionForm.Choice;
 import pivm.server.service.DatacenterView.ObjectLine;
 import pivm.server.service.EditView;
 import pivm.server.service.FormField;
+import pivm.server.service.FormField.Format;
 import pivm.server.service.FormField.Layout;
 
 /**
@@ -65,13 +68,23 @@ record CollectionForm(ClusterCollection row, FormChoices choices) {
     Map<String, String> observed = object == null ? Map.of() : object.observed();
     var values = new HashMap<>(observed);
     values.putAll(object == null ? Map.of() : object.declared());
+    if (object != null && row.equals(BackupRows.BACKUP_JOBS)) {
+      values.putAll(
+          BackupJobMembers.listed(id, values, choices.cache().view().planned().desired()));
+    }
     ObjectType type = row.type(object == null ? Map.of(TYPE, newType) : values);
     List<FormField> common = new ArrayList<>(object == null ? List.of(id()) : List.of());
     List<FormField> rare = new ArrayList<>();
     for (CollectionField field : row.fields().values()) {
       String name = field.name();
-      if (row.isEditable(field)
-          && (type == null || (type.fields().contains(name) && !name.equals(TYPE)))) {
+      if (type != null && (!type.fields().contains(name) || name.equals(TYPE))) {
+        continue;
+      }
+      if (OpenSecret.canBeTyped(row, name, object != null)) {
+        common.add(
+            FormField.secret(name, FieldLabels.of(name))
+                .hint(field.description() + (object == null ? "" : "; empty leaves it as it is")));
+      } else if (row.isEditable(field)) {
         String value = values.getOrDefault(name, "");
         String now = observed.getOrDefault(name, value);
         FormField input = input(field, value);
@@ -156,7 +169,9 @@ record CollectionForm(ClusterCollection row, FormChoices choices) {
       case SET -> offered == null ? text : text.choosing(Layout.SET, offered);
       case LINES -> offered == null ? text : text.choosing(Layout.LINES, offered);
       case TEXT, WHOLE, PROSE, SECRET ->
-          offered == null ? text : text.oneOf(FormChoices.optional(offered));
+          offered == null
+              ? text.in(field.form() == CollectionField.Form.WHOLE ? Format.WHOLE : Format.ANY)
+              : text.oneOf(FormChoices.optional(offered));
     };
   }
 
@@ -201,7 +216,9 @@ record CollectionForm(ClusterCollection row, FormChoices choices) {
     List<FormField> parts = new ArrayList<>();
     for (String name :
         field.name().equals("prune-backups") ? RETENTION : field.knownParts().keySet()) {
-      FormField part = FormField.text(name, FieldLabels.of(name), values.getOrDefault(name, ""));
+      FormField part =
+          FormField.text(name, FieldLabels.of(name), values.getOrDefault(name, ""))
+              .in(RETENTION.contains(name) ? Format.WHOLE : Format.ANY);
       var known = field.knownParts().get(name);
       List<Choice> offered =
           known == null || known.constraint().words().isEmpty()

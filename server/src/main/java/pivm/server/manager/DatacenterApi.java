@@ -25,6 +25,7 @@ import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.kinds.collection.SecretField;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.backup.BackupJobMembers;
 import pivm.engine.kinds.datacenter.backup.BackupRows;
@@ -39,6 +40,8 @@ import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.orders.Manager;
 import pivm.engine.orders.NewestManifests;
+import pivm.engine.orders.edit.OpenSecret;
+import pivm.engine.orders.edit.SecretEdits;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.stored.Edit;
 import pivm.engine.report.ObjectState;
@@ -257,13 +260,11 @@ record DatacenterApi(ClusterCache cache) {
   }
 
   /**
-   * Translates the page's request into an edit of the object's manifest entry.
+   * Returns the collection of an object, given as {@code KIND} and {@code ID}.
    *
    * @throws AccessRefused unless the user could change the object in Proxmox
    */
-  static Edit edit(AccessRights rights, EntryEditRequest request, NewestManifests manifests)
-      throws InterruptedException {
-    String[] names = request.object().split("/", 2);
+  static ClusterCollection toChange(AccessRights rights, String... names) {
     ClusterCollection row = names.length < 2 ? null : ClusterCollections.find(names[0]);
     if (row == null || names[1].isEmpty()) {
       throw new AccessRefused(false, "The id is missing. Nothing was changed.");
@@ -278,15 +279,44 @@ record DatacenterApi(ClusterCache cache) {
               + needed.paths().getFirst()
               + ".");
     }
+    return row;
+  }
+
+  /** Translates the page's request into changes of the object's manifest entry. */
+  static List<ManifestChange> changes(
+      AccessRights rights, EntryEditRequest request, NewestManifests manifests)
+      throws InterruptedException {
+    Edit edit = edit(rights, request, manifests);
+    List<ManifestChange> changes = new ArrayList<>();
+    for (ManifestChange change : manifests.changes(List.of(SecretEdits.without(edit)))) {
+      changes.addAll(
+          change instanceof ManifestChange.SetObject set
+                  && request.kind() == EntryEditRequest.Kind.SET_OBJECT
+              ? manifests.read(
+                  manager -> BackupJobMembers.relisting(set, manager.declared().guests()))
+              : List.of(change));
+    }
+    changes.addAll(SecretEdits.of(edit));
+    return changes;
+  }
+
+  private static Edit edit(AccessRights rights, EntryEditRequest request, NewestManifests manifests)
+      throws InterruptedException {
+    String[] names = request.object().split("/", 2);
+    ClusterCollection row = toChange(rights, names);
+    boolean adds = request.kind() == EntryEditRequest.Kind.ADD_OBJECT;
     for (String typed : request.fields()) {
-      CollectionField field = row.fields().get(typed.replaceFirst("(?s)=.*", ""));
-      if (field != null && !row.isEditable(field)) {
+      CollectionField field = row.fields().get(SecretField.of(Edit.field(typed)));
+      // Any other reference would let a user send the manager's files or variables to a server.
+      boolean isSealed =
+          typed.matches("[\\w-]+=age:[A-Za-z0-9+/=]+")
+              && OpenSecret.canBeTyped(row, Edit.field(typed), !adds);
+      if (field != null && !row.isEditable(field) && !isSealed) {
         throw new AccessRefused(
             false,
             field.name() + " can't be changed here. Edit the manifest. Nothing was changed.");
       }
     }
-    boolean adds = request.kind() == EntryEditRequest.Kind.ADD_OBJECT;
     var asked =
         new Edit(
             adds ? Edit.Verb.CREATE : Edit.Verb.CHANGE,

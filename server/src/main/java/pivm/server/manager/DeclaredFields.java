@@ -26,7 +26,13 @@ final class DeclaredFields {
   private static final List<String> USUAL =
       List.of("hostname", "state", "memory", "swap", "cores", "sockets", "storage", "net0");
 
-  static final List<String> USUAL_OPTIONS = List.of("options.onboot", "options.tags");
+  static final List<String> USUAL_OPTIONS =
+      List.of("options.onboot", "options.protection", "options.tags");
+
+  /** The cards, disks, mounts and devices, which go if their field is null. */
+  private static final Pattern HARDWARE =
+      Pattern.compile(
+          "(options\\.)?(net|scsi|sata|virtio|ide|mp|unused|virtiofs|dev|usb|hostpci)\\d+");
 
   /** The additional fields that a new guest needs. */
   private static final Pattern NEW =
@@ -95,6 +101,10 @@ final class DeclaredFields {
     }
     return isKey(name)
         || name.matches("hostname|state|storage|backup_job|pool|firewall\\.(add|remove)");
+  }
+
+  static boolean isHardware(String name) {
+    return HARDWARE.matcher(name).matches();
   }
 
   static boolean mayNew(String name) {

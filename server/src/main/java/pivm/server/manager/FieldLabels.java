@@ -10,6 +10,20 @@ final class FieldLabels {
           Map.entry("memory", "Memory, MiB"),
           Map.entry("swap", "Swap, MiB"),
           Map.entry("onboot", "Start at boot"),
+          Map.entry("protection", "Protected from destruction"),
+          Map.entry("balloon", "Minimum memory, MiB"),
+          Map.entry("cpulimit", "CPU limit, cores"),
+          Map.entry("net", "Network card"),
+          Map.entry("mp", "Mount"),
+          Map.entry("virtiofs", "Mapped folder"),
+          Map.entry("dev", "Device"),
+          Map.entry("usb", "USB device"),
+          Map.entry("hostpci", "PCI device"),
+          Map.entry("unused", "Unused disk"),
+          Map.entry("scsi", "Disk"),
+          Map.entry("sata", "Disk"),
+          Map.entry("virtio", "Disk"),
+          Map.entry("ide", "Disk"),
           Map.entry("cpu", "CPU type"),
           Map.entry("vmid", "Guests"),
           Map.entry("resources", "Guests"),
@@ -28,7 +42,7 @@ final class FieldLabels {
           Map.entry("expire", "Expires"),
           Map.entry("mailto", "Mail addresses"),
           Map.entry("mailto-user", "Mail to users"),
-          Map.entry("bwlimit", "Bandwidth limits"),
+          Map.entry("bwlimit", "Bandwidth limits, KiB/s"),
           Map.entry("tfa", "Second factor"),
           Map.entry("crs", "Resource scheduling"),
           Map.entry("ha", "High availability"),
@@ -45,7 +59,10 @@ final class FieldLabels {
 
   static String of(String key) {
     String name = key.replaceFirst("^options\\.", "");
-    String words = UNUSUAL.getOrDefault(name, name.replaceAll("[-_.]", " "));
+    String words =
+        UNUSUAL.getOrDefault(
+            DeclaredFields.isHardware(key) ? name.replaceAll("\\d", "") : name,
+            name.replaceAll("[-_.]", " "));
     return Character.toUpperCase(words.charAt(0)) + words.substring(1);
   }
 }

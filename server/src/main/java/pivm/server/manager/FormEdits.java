@@ -113,8 +113,7 @@ record FormEdits(ClusterCache cache, NewestManifests manifests) {
       case PLACE ->
           List.of(new ManifestChange.SetFields(one, OtherNodes.placed(overview, request)));
       case ADD -> List.of(added(overview.view().planned(), rights, request));
-      case OBJECT, ADD_OBJECT, SET_OBJECT ->
-          manifests.changes(List.of(DatacenterApi.edit(rights, request, manifests)));
+      case OBJECT, ADD_OBJECT, SET_OBJECT -> DatacenterApi.changes(rights, request, manifests);
       case KEEP_OBJECT, IGNORE_OBJECT ->
           manifests.changes(
               List.of(
@@ -229,8 +228,14 @@ record FormEdits(ClusterCache cache, NewestManifests manifests) {
     if (fields.isEmpty()) {
       throw new AccessRefused(false, "You didn't change any values, so there is nothing to do.");
     }
-    // Emptying the field would only stop comparing it.
-    return fields.stream().map(one -> one.equals("options.tags=") ? one + "null" : one).toList();
+    return fields.stream().map(one -> removes(one) ? one + "null" : one).toList();
+  }
+
+  /** True for an emptied field that would otherwise only stop being compared. */
+  private static boolean removes(String field) {
+    String name = Edit.field(field);
+    return field.equals(name + "=")
+        && (name.equals("options.tags") || DeclaredFields.isHardware(name));
   }
 
   private static List<String> differing(GuestOverview overview, int vmid) {
@@ -282,7 +287,9 @@ record FormEdits(ClusterCache cache, NewestManifests manifests) {
     if (owner == null
         || !VisibleRules.mayChange(rights, owner)
         || !request.fields().stream()
-            .allMatch(one -> one.matches("(add|remove(\\.\\d+)?|enable)=.+"))) {
+            .allMatch(one ->
+                one.matches("(add|remove(\\.\\d+)?|enable)=.+")
+                    || (request.vmid() != 0 && one.matches("policy_in=(ACCEPT|DROP)")))) {
       throw new AccessRefused(
           false, "There is no such firewall, or you don't have permission to change it.");
     }

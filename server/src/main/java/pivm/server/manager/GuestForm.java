@@ -13,10 +13,12 @@ import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DiskSetting;
 import pivm.proxmox.GuestType;
 import pivm.server.service.ActionForm.Choice;
 import pivm.server.service.EditView;
 import pivm.server.service.FormField;
+import pivm.server.service.FormField.Format;
 import pivm.server.service.FormField.Layout;
 import pivm.server.service.NewGuestView;
 
@@ -29,6 +31,7 @@ import pivm.server.service.NewGuestView;
 record GuestForm(
     DesiredGuest entry, @Nullable ObservedGuest guest, FormChoices choices, NewGuestView offers) {
   private static final Pattern DISK = Pattern.compile("([\\w.-]+):(\\d+(?:\\.\\d+)?)(,.*|)");
+  private static final String DATA_DISK = "(scsi|sata|virtio|ide|mp)\\d+";
   private static final String CD = "options.ide2";
 
   EditView view(String name) {
@@ -36,12 +39,20 @@ record GuestForm(
     if (entry.type() == GuestType.QEMU && (observed(CD).isEmpty() || isCd(observed(CD)))) {
       values.putIfAbsent(CD, "");
     }
+    if (guest != null && guest.config() != null) {
+      guest.config().values().keySet().stream()
+          .filter(key -> !entry.ignored().contains(key))
+          .map(key -> DeclaredFields.name(key, entry.type() == GuestType.LXC))
+          .filter(key -> isRemovable(key, observed(key)))
+          .forEach(key -> values.putIfAbsent(key, ""));
+    }
     List<FormField> common = new ArrayList<>();
     List<FormField> rare = new ArrayList<>();
     values.forEach((key, declared) -> {
       FormField field = field(key, declared);
       (key.startsWith("options.")
                   && field.layout() == Layout.TEXT
+                  && !field.removable()
                   && !DeclaredFields.USUAL_OPTIONS.contains(key)
               ? rare
               : common)
@@ -53,11 +64,21 @@ record GuestForm(
   private FormField field(String key, String declared) {
     String actual = observed(key);
     FormField field = input(key, declared.isEmpty() ? actual : declared);
+    if (isRemovable(key, field.value())) {
+      return field.orRemoved();
+    }
     boolean differs =
         key.matches("hostname|memory|swap|cores")
             && !actual.isEmpty()
             && !actual.equals(field.value());
     return differs ? field.hint("Proxmox has " + actual + " now.") : field;
+  }
+
+  /** A CD drive is emptied instead, and cloud-init's drive belongs to its settings. */
+  private static boolean isRemovable(String key, String value) {
+    return DeclaredFields.isHardware(key)
+        && !value.isEmpty()
+        && !value.matches(".*(media=cdrom|cloudinit).*");
   }
 
   private String observed(String key) {
@@ -74,9 +95,17 @@ record GuestForm(
           ? disk.storage() + ":" + (size >> 30)
           : "";
     }
-    return key.equals("hostname")
-        ? guest.name()
-        : guest.config().values().getOrDefault(key.replaceFirst("^options\\.", ""), "");
+    String own = key.replaceFirst("^options\\.", "");
+    String value = guest.config().values().getOrDefault(own, "");
+    if (own.matches(DATA_DISK)
+        && !value.isEmpty()
+        && DiskSetting.read(entry.type(), own, value) instanceof DiskSetting.Attach disk
+        && disk.bytes() != null
+        && disk.storage() != null) {
+      String bySize = new DiskSetting.Allocate(disk.storage(), disk.bytes(), disk.options()).text();
+      return DISK.matcher(bySize).matches() ? bySize : value;
+    }
+    return key.equals("hostname") ? guest.name() : value;
   }
 
   private static boolean isCd(String value) {
@@ -89,14 +118,14 @@ record GuestForm(
     if (key.matches("net\\d+") && !value.isEmpty()) {
       return card(key, value);
     }
-    if (disk.matches() && key.matches("storage|options\\.(scsi|sata|virtio|ide|mp)\\d+")) {
+    if (disk.matches() && key.matches("storage|options\\." + DATA_DISK)) {
       String path = CollectionField.parts(value).get("mp");
       return FormField.text(key, path == null ? "Disk" : "Disk at " + path, value)
           .inParts(
               Layout.JOINED,
               List.of(
                   FormField.fixed(disk.group(1) + ":"),
-                  FormField.text("", "GiB on " + disk.group(1), disk.group(2)),
+                  FormField.text("", "GiB on " + disk.group(1), disk.group(2)).in(Format.GIB),
                   FormField.fixed(disk.group(3))));
     }
     if (isCd(value) || (key.equals(CD) && value.isEmpty())) {
@@ -116,6 +145,8 @@ record GuestForm(
                               || ProposalApi.mayCreate(choices.rights(), entry.vmid()))
                       .toList());
       case "options.onboot", "options.protection" -> text.oneOf(FormChoices.yesOrNo("1", "0"));
+      case "memory", "swap", "balloon", "options.balloon" -> text.in(Format.MIB);
+      case "cores", "sockets" -> text.in(Format.WHOLE);
       case "pool" -> text.oneOf(FormChoices.optional(choices.orNone("pools")));
       case "backup_job" ->
           text.oneOf(
@@ -145,11 +176,11 @@ record GuestForm(
         new ArrayList<>(
             List.of(
                 part.apply("bridge", "Bridge").oneOf(FormField.words(offers.bridges())),
-                part.apply("tag", "VLAN")));
+                part.apply("tag", "VLAN").in(Format.VLAN)));
     if (entry.type() == GuestType.LXC) {
-      parts.add(part.apply("ip", "Address/length, or dhcp"));
-      parts.add(part.apply("gw", "Gateway"));
+      parts.add(part.apply("ip", "Address/length, or dhcp").in(Format.ADDRESS));
+      parts.add(part.apply("gw", "Gateway").in(Format.GATEWAY));
     }
-    return FormField.text(key, "Network card", value).inParts(Layout.NAMED_PARTS, parts);
+    return FormField.text(key, FieldLabels.of(key), value).inParts(Layout.NAMED_PARTS, parts);
   }
 }

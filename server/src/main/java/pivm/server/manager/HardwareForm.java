@@ -11,6 +11,7 @@ import pivm.engine.text.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.server.service.ActionForm.Choice;
 import pivm.server.service.FormField;
+import pivm.server.service.FormField.Format;
 import pivm.server.service.Hardware;
 
 /** Builds the forms that add hardware to a guest. {@link NewHardware} reads their answers. */
@@ -41,7 +42,9 @@ record HardwareForm(ObservedGuest guest, FormChoices choices) {
     return List.of(
         select(
             "storage", "Storage", storages, system == null ? "" : String.valueOf(system.storage())),
-        FormField.text("size", "Size, GiB", "8").hint("it can grow later, but never shrink"),
+        FormField.text("size", "Size, GiB", "8")
+            .in(Format.GIB)
+            .hint("it can grow later, but never shrink"),
         isContainer()
             ? path()
             : select(
@@ -83,7 +86,8 @@ record HardwareForm(ObservedGuest guest, FormChoices choices) {
               "device",
               "Device on " + guest.node(),
               "such as /dev/ttyUSB0 or /dev/dri/renderD128; needs root's approval"),
-          text("group", "Group id in the container", "empty if only root uses it"));
+          text("group", "Group id in the container", "empty if only root uses it")
+              .in(Format.WHOLE));
     }
     List<Choice> mapped = Stream.concat(mappings("usb", "USB"), mappings("pci", "PCI")).toList();
     return List.of(
@@ -106,10 +110,11 @@ record HardwareForm(ObservedGuest guest, FormChoices choices) {
             .bridges(guest.node()).stream().filter(this::seesBridge).toList();
     List<FormField> fields = new ArrayList<>();
     fields.add(select("bridge", "Network", FormField.words(bridges), "vmbr0"));
-    fields.add(text("vlan", "VLAN", "empty for none"));
+    fields.add(text("vlan", "VLAN", "empty for none").in(Format.VLAN));
     if (isContainer()) {
-      fields.add(text("address", "IP address", "such as 10.0.0.53/24; empty for DHCP"));
-      fields.add(text("gateway", "Gateway", "only if no other card has one"));
+      fields.add(
+          text("address", "IP address", "such as 10.0.0.53/24; empty for DHCP").in(Format.ADDRESS));
+      fields.add(text("gateway", "Gateway", "only if no other card has one").in(Format.GATEWAY));
     } else {
       fields.add(
           select(

@@ -13,6 +13,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.orders.SecretKeys;
+import pivm.engine.orders.edit.OpenSecret;
 import pivm.engine.rails.Actor;
 import pivm.engine.store.secret.SealedSecret;
 import pivm.gitops.agent.AgentState;
@@ -133,19 +134,38 @@ public final class ProposalApi implements ProposalService {
   public String encryptPassword(
       LoggedInUser visitor, int vmid, boolean container, String password) {
     requireMayCreate(visitors.rights(visitor), vmid);
+    return sealed(
+        new SealedSecret(
+            new TreeSet<>(List.of(vmid)), container ? "password" : "cipassword", password));
+  }
+
+  @Override
+  public String encryptSecret(
+      LoggedInUser visitor, String kind, String id, String field, String secret) {
+    ClusterCollection row = DatacenterApi.toChange(visitors.rights(visitor), kind, id);
+    String problem =
+        OpenSecret.canBeTyped(row, field, false)
+            ? row.secret(field).form().problem(secret)
+            : "can't be set here";
+    if (problem != null) {
+      throw new AccessRefused(false, "The " + field + " " + problem + ".");
+    }
+    return sealed(new SealedSecret(row.secretOf(id, field), secret));
+  }
+
+  private String sealed(SealedSecret secret) {
     try {
       return cache.read(manager -> {
         List<String> recipients = manager.ask(SecretKeys.RECIPIENTS);
         if (recipients.isEmpty()) {
           throw new AccessRefused(
               false,
-              "PIVM has no key to encrypt the password with. Run pivm secret init once on the machine that serves this page, and type the password again. An SSH key works without that.");
+              "PIVM has no key to encrypt secrets with. Run pivm secret init once on the machine that serves this page, and type the secret again.");
         }
-        return new SealedSecret(
-                new TreeSet<>(List.of(vmid)), container ? "password" : "cipassword", password)
-            .seal(recipients)
-            .toString();
+        return secret.seal(recipients).toString();
       });
+    } catch (IllegalArgumentException unfit) {
+      throw new AccessRefused(false, "The secret can't be encrypted: " + unfit.getMessage() + ".");
     } catch (InterruptedException interrupted) {
       throw interrupted(interrupted);
     }

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.model.backup.Retention;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.ObjectState;
 import pivm.engine.text.SpelledNumbers;
@@ -27,6 +28,10 @@ public final class DatacenterPage {
   public static final String PATH = "/datacenter";
   public static final String EDIT = PATH + "/edit";
   private static final int MOST_FIELDS = 5;
+
+  /** These are never cut off. */
+  private static final List<String> WANTED =
+      List.of("type", "content", "schedule", "storage", Retention.FIELD);
 
   private static final int MOST_NODES = 4;
 
@@ -190,6 +195,7 @@ public final class DatacenterPage {
         list.fields().stream()
             .filter(values::containsKey)
             .filter(field -> object.members() == null || !field.equals("vmid"))
+            .sorted(Comparator.comparing(field -> !WANTED.contains(field)))
             .limit(MOST_FIELDS)
             .map(field -> field + " " + values.getOrDefault(field, "").replace(",", ", "))
             .collect(Collectors.joining("; ")),

@@ -23,6 +23,14 @@ public record DraftPreview(
     @Nullable PlanView plan,
     PageFrame frame) {
 
+  /** The input that names a form's own path, to which a refused proposal returns. */
+  public static final String PATH = "form";
+
+  /** Tells the page's script the address under which the browser can return to a sent form. */
+  public static Html keptAt(String address) {
+    return Html.of("<a id=\"kept-at\" href=\"{}\" hidden></a>", address);
+  }
+
   /** Returns a form with this preview beside it. */
   Html beside(String address, Html fields) {
     return Html.of(
@@ -31,7 +39,7 @@ public record DraftPreview(
 <p class="row wide-field"><button{}>Preview</button></p></form><div class="preview">{}</div></div>
 """,
         address,
-        frame.field(),
+        Html.all(frame.field(), FieldInputs.hidden(PATH, address)),
         fields,
         Html.onlyIf(
             ending != EditEnding.APPLY,

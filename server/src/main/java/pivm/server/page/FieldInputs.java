@@ -17,6 +17,7 @@ import pivm.engine.text.calendar.ProxmoxSchedule;
 import pivm.proxmox.TimeSource;
 import pivm.server.service.EditView;
 import pivm.server.service.FormField;
+import pivm.server.service.FormField.Format;
 import pivm.server.service.FormField.Layout;
 
 /**
@@ -30,6 +31,14 @@ public record FieldInputs(FormValues sent) {
    * parts.
    */
   static final String NEW = "f.";
+
+  /** The prefixes of the input in which a secret is typed, and of the checkbox that keeps it. */
+  public static final String TYPED = "secret.";
+
+  public static final String SEALED = "sealed.";
+
+  /** The name of the checkboxes whose values are the fields to remove. */
+  private static final String REMOVE = "remove";
 
   private static final String OLD = "was.";
   private static final String LAYOUT = "as.";
@@ -49,6 +58,9 @@ public record FieldInputs(FormValues sent) {
 
   /** Returns a field's submitted value. If it was edited as text, its parts don't count. */
   public String value(String name) {
+    if (sent.has(REMOVE, name)) {
+      return "null";
+    }
     String was = sent.text(OLD + name);
     String text = sent.text(NEW + name).strip();
     Layout layout =
@@ -58,7 +70,7 @@ public record FieldInputs(FormValues sent) {
             .orElse(Layout.TEXT);
     List<String> parts = sent.all(PART + name);
     return switch (layout) {
-      case TEXT, FIXED, ONE_OF -> text;
+      case TEXT, SECRET, FIXED, ONE_OF -> text;
       case JOINED -> String.join("", parts).strip();
       case SET, LINES ->
           Set.copyOf(parts).equals(Set.copyOf(FormField.items(layout, was)))
@@ -104,7 +116,22 @@ public record FieldInputs(FormValues sent) {
     // A value that somebody else has changed since then must not count as this user's edit.
     String was = sent.all(OLD + name).isEmpty() ? field.value() : sent.text(OLD + name);
     Html label = Html.of("{} <code>{}</code>", field.label(), name);
-    Html rest = Html.all(hidden(OLD + name, was), Html.ifAny("<small>{}</small>", field.hint()));
+    Html hint = Html.ifAny("<small>{}</small>", field.hint());
+    if (field.layout() == Layout.SECRET) {
+      String sealed = sent.text(SEALED + name);
+      return Html.of(
+          "<p><label>{}<input type=\"password\" name=\"{}\" autocomplete=\"new-password\"></label>{}{}</p>",
+          label,
+          TYPED + name,
+          hint,
+          Html.when(!sealed.isEmpty(), tick(SEALED + name, sealed, "Use what you have typed")));
+    }
+    Html rest =
+        Html.all(
+            hidden(OLD + name, was),
+            hint,
+            Html.when(
+                field.removable(), tick(REMOVE, name, "Remove " + name.replace("options.", ""))));
     if (field.layout() == Layout.TEXT || field.layout() == Layout.ONE_OF) {
       return Html.of(
           "<p{}><label>{}{}</label>{}</p>",
@@ -127,6 +154,15 @@ public record FieldInputs(FormValues sent) {
         NEW + name,
         text,
         field.label());
+  }
+
+  private Html tick(String name, String value, String text) {
+    return Html.of(
+        "<span class=\"boxes\"><label><input type=\"checkbox\" name=\"{}\" value=\"{}\"{}>{}</label></span>",
+        name,
+        value,
+        Html.onlyIf(sent.has(name, value), " checked"),
+        text);
   }
 
   private Html boxes(FormField field, boolean submitted) {
@@ -177,7 +213,12 @@ public record FieldInputs(FormValues sent) {
 
   private static Html input(String name, FormField field, String value) {
     if (field.layout() != Layout.ONE_OF) {
-      return Html.of("<input name=\"{}\" value=\"{}\">", name, value);
+      return Html.of(
+          "<input name=\"{}\" value=\"{}\"{}>{}",
+          name,
+          value,
+          pattern(field.format()),
+          advice(field.format()));
     }
     return Html.of(
         "<select name=\"{}\">{}</select>",
@@ -185,6 +226,16 @@ public record FieldInputs(FormValues sent) {
         Html.each(
             FormField.text("", "", value).oneOf(field.choices()).choices(),
             one -> Controls.option(one.value(), one.text(), value)));
+  }
+
+  static Html pattern(Format format) {
+    return Html.onlyIf(
+        format != Format.ANY, " pattern=\"{}\" title=\"{}\"", format.pattern(), format.advice());
+  }
+
+  /** Follows an input, and only shows while that is wrong. */
+  static Html advice(Format format) {
+    return Html.onlyIf(format != Format.ANY, "<small class=\"wrong\">{}</small>", format.advice());
   }
 
   static Html hidden(String name, String value) {

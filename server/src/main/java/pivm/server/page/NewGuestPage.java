@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import pivm.engine.text.SpelledNumbers;
+import pivm.server.service.FormField.Format;
 import pivm.server.service.NewGuestView;
 import pivm.server.service.NewGuestView.Place;
 
@@ -52,11 +53,12 @@ public final class NewGuestPage {
         <p class="wide-field"><label for="key">SSH public key for the first login</label><input id="key" name="key" value="{}" placeholder="ssh-ed25519 …"></p>
         {}
         """,
-        text("hostname", "Name", "", new Html(" required")),
+        text("hostname", "Name", "", Format.ANY, new Html(" required")),
         text(
             "of",
             "VMID",
             Integer.toString(seen.vmid()),
+            Format.WHOLE,
             new Html(" inputmode=\"numeric\" required")),
         group("Containers", seen.templates()),
         group("VMs", seen.images()),
@@ -65,19 +67,35 @@ public final class NewGuestPage {
         seen.declared().isEmpty() && seen.templates().isEmpty() && seen.images().isEmpty()
             ? new Html("<small>No images yet: <a href=\"/images\">declare images</a></small>")
             : Html.NONE,
-        text("memory", "Memory, MiB", "1024", new Html(" inputmode=\"numeric\" required")),
-        text("cores", "Cores", "1", new Html(" inputmode=\"numeric\"")),
+        text(
+            "memory",
+            "Memory, MiB",
+            "1024",
+            Format.MIB,
+            new Html(" inputmode=\"numeric\" required")),
+        text("cores", "Cores", "1", Format.WHOLE, new Html(" inputmode=\"numeric\"")),
         places("storage", seen.storages()),
-        text("disk", "Disk, GiB", "8", new Html(" inputmode=\"numeric\"")),
+        text("disk", "Disk, GiB", "8", Format.GIB, new Html(" inputmode=\"numeric\"")),
         places("node", seen.nodes()),
         Html.each(seen.bridges(), one -> option("bridge", one, one)),
-        text("vlan", "VLAN", "", new Html(" inputmode=\"numeric\" placeholder=\"none\"")),
         text(
-            "address", "IP address", "", new Html(" placeholder=\"DHCP\""), "such as 10.0.0.53/24"),
+            "vlan",
+            "VLAN",
+            "",
+            Format.VLAN,
+            new Html(" inputmode=\"numeric\" placeholder=\"none\"")),
+        text(
+            "address",
+            "IP address",
+            "",
+            Format.ADDRESS,
+            new Html(" placeholder=\"DHCP\""),
+            "such as 10.0.0.53/24"),
         text(
             "gateway",
             "Gateway",
             "",
+            Format.GATEWAY,
             new Html(" placeholder=\"automatic\""),
             "for a static address"),
         option("onboot", "1", "yes"),
@@ -103,11 +121,12 @@ public final class NewGuestPage {
             encrypted));
   }
 
-  private Html text(String name, String title, String usual, Html more) {
-    return text(name, title, usual, more, "");
+  private Html text(String name, String title, String usual, Format format, Html more) {
+    return text(name, title, usual, format, more, "");
   }
 
-  private Html text(String name, String title, String usual, Html more, String hint) {
+  private Html text(
+      String name, String title, String usual, Format format, Html more, String hint) {
     return Html.of(
         "<p><label for=\"{}\">{}</label><input id=\"{}\" name=\"{}\" value=\"{}\"{}>{}</p>",
         name,
@@ -115,8 +134,8 @@ public final class NewGuestPage {
         name,
         name,
         sent.getOrDefault(name, usual),
-        more,
-        Html.ifAny("<small>{}</small>", hint));
+        Html.all(more, FieldInputs.pattern(format)),
+        Html.all(FieldInputs.advice(format), Html.ifAny("<small>{}</small>", hint)));
   }
 
   private Html group(String title, List<String> volumes) {

@@ -20,6 +20,7 @@ public final class RuleForm {
   /** The name of a button whose value is a whole edit. */
   static final String EDIT = "edit";
 
+  private static final String OTHERS = "others";
   private static final List<String> USUAL = List.of("SSH", "HTTP", "HTTPS", "Web", "DNS", "Ping");
 
   private RuleForm() {}
@@ -40,9 +41,7 @@ public final class RuleForm {
                     List.of(
                         new Choice(FirewallRule.ACCEPT, "allowed"),
                         new Choice(FirewallRule.DROP, "dropped"),
-                        new Choice(FirewallRule.REJECT, "rejected")))
-                .hint(
-                    "A guest's first rule turns its firewall on. If that rule blocks, the other ports stay as they are; if it allows, they close, and the plan asks first."),
+                        new Choice(FirewallRule.REJECT, "rejected"))),
             FormField.text("service", "Which service", "")
                 .oneOf(
                     first(
@@ -54,7 +53,15 @@ public final class RuleForm {
             FormField.text("ports", "Or ports", "").hint("such as 8080, or 5000-5010"),
             FormField.text("comment", "Comment", ""),
             FormField.text("protocol", "Protocol of those ports", "tcp")
-                .oneOf(FormField.words(List.of("tcp", "udp"))));
+                .oneOf(FormField.words(List.of("tcp", "udp"))),
+            FormField.text(OTHERS, "The guest’s other ports", "")
+                .oneOf(
+                    List.of(
+                        new Choice("", "automatic"),
+                        new Choice(FirewallRule.ACCEPT, "open"),
+                        new Choice(FirewallRule.DROP, "closed")))
+                .hint(
+                    "Those that no rule names. Automatic closes them if the guest’s first rule allows, and otherwise leaves them as they are."));
     return Html.of(
         "<header class=\"lead\"><h1>Add a firewall rule</h1><p><a href=\"/firewall#rules\">Back to the rules</a></p></header>{}{}",
         choices.off() == null ? Html.NONE : RuleLists.turnOn(choices.off(), preview.frame()),
@@ -72,10 +79,14 @@ public final class RuleForm {
   public static EntryEditRequest request(FormValues form) {
     String owner = form.text(OWNER);
     require(!owner.isEmpty(), "Choose to whom the rule applies.");
+    int vmid = owner.matches("\\d{1,9}") ? Integer.parseInt(owner) : 0;
+    String edit = form.text(EDIT).isEmpty() ? "add=" + rule(form) : form.text(EDIT);
+    String others = form.text(OTHERS);
+    require(vmid != 0 || others.isEmpty(), "The other ports can only be chosen for a guest.");
     return new EntryEditRequest(
         EntryEditRequest.Kind.FIREWALL,
-        owner.matches("\\d{1,9}") ? Integer.parseInt(owner) : 0,
-        List.of(form.text(EDIT).isEmpty() ? "add=" + rule(form) : form.text(EDIT)),
+        vmid,
+        others.isEmpty() ? List.of(edit) : List.of(edit, "policy_in=" + others),
         form.text("title"),
         owner);
   }

@@ -20,6 +20,9 @@ public interface ProposalService {
   /** Encrypts a new guest's password, and returns the reference for its entry. Stores nothing. */
   String encryptPassword(LoggedInUser visitor, int vmid, boolean container, String password);
 
+  /** The same for a secret of a storage, user or other object. */
+  String encryptSecret(LoggedInUser visitor, String kind, String id, String field, String secret);
+
   /** Previews a proposal without publishing it. */
   DraftView draft(LoggedInUser visitor, EntryEditRequest request);
 

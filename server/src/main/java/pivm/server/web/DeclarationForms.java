@@ -1,7 +1,12 @@
 package pivm.server.web;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.server.page.DatacenterPage;
 import pivm.server.page.DraftPreview;
@@ -9,6 +14,7 @@ import pivm.server.page.EditPage;
 import pivm.server.page.FieldInputs;
 import pivm.server.page.FirewallPage;
 import pivm.server.page.FormValues;
+import pivm.server.page.Html;
 import pivm.server.page.NewGuestPage;
 import pivm.server.page.ObjectForm;
 import pivm.server.page.PageFrame;
@@ -32,6 +38,9 @@ import pivm.server.socket.Asker;
 
 /** The forms that edit the manifests. */
 record DeclarationForms(ClusterService service, LoggedInUser visitor, PageFrame frame) {
+  /** The parameter with the id of one of the {@link SentForms}. */
+  static final String SENT = "sent";
+
   static final String ADD = "/new";
   private static final String GUESTS = "/guests";
   private static final String EDIT = "/guests/\\d{1,9}/edit";
@@ -44,14 +53,53 @@ record DeclarationForms(ClusterService service, LoggedInUser visitor, PageFrame 
         || path.matches(EDIT);
   }
 
+  /** Returns a form as it is first shown. */
+  String blank(String path, FormData query) {
+    var preset = new FormValues(Map.of(RuleForm.OWNER, List.of(query.text(RuleForm.OWNER))), "");
+    return path.equals(SelectionPage.PATH)
+        ? page(path, query, preview(query, ""), "")
+        : page(
+            path,
+            query,
+            new DraftPreview(service.proposals().ending(visitor), preset, null, null, null, frame),
+            "");
+  }
+
   /**
-   * @param given the submitted form, or else the query
+   * Returns a submitted form with its preview, and keeps it.
+   *
+   * @param refusal why it couldn't be finished; may be empty
    */
-  String page(String path, FormData given, boolean submitted) {
+  String sent(String path, FormData form, String refusal, SentForms kept) {
+    DraftPreview preview = preview(form, refusal);
+    return page(path, form, preview, kept.keep(visitor, new FormData(preview.sent().fields())));
+  }
+
+  /** Returns a form that was kept under this id. */
+  String again(String path, FormData form, String id) {
+    return page(path, form, preview(form, ""), id);
+  }
+
+  /** Returns the address of a kept form. Without the id, it leads to the blank one. */
+  private static Html address(String path, FormData form, String id) {
+    String which =
+        Stream.of("kind", "id", "f.type", "of", EditPage.ADD)
+            .filter(name -> !form.text(name).isEmpty())
+            .map(name ->
+                name.replace("f.", "")
+                    + "="
+                    + URLEncoder.encode(form.text(name), StandardCharsets.UTF_8)
+                    + "&")
+            .collect(Collectors.joining());
+    return id.isEmpty() ? Html.NONE : DraftPreview.keptAt(path + "?" + which + SENT + "=" + id);
+  }
+
+  private String page(String path, FormData given, DraftPreview preview, String id) {
+    Html address = address(path, given, id);
     var asker = new Asker(service, visitor);
     return switch (path) {
       case DatacenterPage.EDIT -> {
-        String type = given.text(submitted ? "f.type" : "type");
+        String type = given.text(given.all("f.type").isEmpty() ? "type" : "f.type");
         EditView seen =
             service
                 .proposals()
@@ -63,26 +111,28 @@ record DeclarationForms(ClusterService service, LoggedInUser visitor, PageFrame 
         yield frame.page(
             DatacenterPage.address(ClusterCollections.get(given.text("kind")).family().word()),
             "Datacenter",
-            ObjectForm.of(given.text("kind"), type, seen, preview(given, submitted)));
+            Html.all(address, ObjectForm.of(given.text("kind"), type, seen, preview)));
       }
       case RuleForm.PATH ->
           frame.page(
               FirewallPage.PATH,
               "Add a rule",
-              RuleForm.of(asker.ask(FirewallView.RuleChoices.class), preview(given, submitted)));
+              Html.all(address, RuleForm.of(asker.ask(FirewallView.RuleChoices.class), preview)));
       case SelectionPage.PATH ->
           frame.page(
               GUESTS,
               "Change a guest",
-              SelectionPage.preview(
-                  asker.ask(SelectionView.class, GuestSelection.parse(given.text("of"))),
-                  given.text("job"),
-                  preview(given, true)));
+              Html.all(
+                  address,
+                  SelectionPage.preview(
+                      asker.ask(SelectionView.class, GuestSelection.parse(given.text("of"))),
+                      given.text("job"),
+                      preview)));
       case ADD ->
           frame.page(
               GUESTS,
               "New guest",
-              NewGuestPage.of(asker.ask(NewGuestView.class), preview(given, submitted)));
+              Html.all(address, NewGuestPage.of(asker.ask(NewGuestView.class), preview)));
       default -> {
         int vmid = PageViews.number(path.replaceAll("\\D", ""), 0);
         if (!given.text(EditPage.ADD).isEmpty()) {
@@ -90,36 +140,32 @@ record DeclarationForms(ClusterService service, LoggedInUser visitor, PageFrame 
           yield frame.page(
               GUESTS,
               "Add a " + hardware.noun(),
-              EditPage.adding(
-                  vmid,
-                  hardware,
-                  service.proposals().newHardware(visitor, vmid, hardware),
-                  preview(given, submitted)));
+              Html.all(
+                  address,
+                  EditPage.adding(
+                      vmid,
+                      hardware,
+                      service.proposals().newHardware(visitor, vmid, hardware),
+                      preview)));
         }
         yield frame.page(
             GUESTS,
             "Change a guest",
-            EditPage.of(vmid, service.proposals().edit(visitor, vmid), preview(given, submitted)));
+            Html.all(address, EditPage.of(vmid, service.proposals().edit(visitor, vmid), preview)));
       }
     };
   }
 
-  private DraftPreview preview(FormData given, boolean submitted) {
+  private DraftPreview preview(FormData given, String refusal) {
     EditEnding ending = service.proposals().ending(visitor);
-    if (!submitted) {
-      return new DraftPreview(
-          ending,
-          new FormValues(Map.of(RuleForm.OWNER, List.of(given.text(RuleForm.OWNER))), ""),
-          null,
-          null,
-          null,
-          frame);
-    }
     EntryEditRequest request = null;
     FormData form = given;
     try {
-      form = NewGuestForm.encrypted(given, service.proposals(), visitor);
+      form = encrypted(given, service, visitor);
       request = request(form);
+      if (!refusal.isEmpty()) {
+        throw new AccessRefused(false, refusal);
+      }
       return ending == EditEnding.PROPOSE
           ? new DraftPreview(
               ending,
@@ -149,13 +195,25 @@ record DeclarationForms(ClusterService service, LoggedInUser visitor, PageFrame 
     }
   }
 
+  /** Leaves out the typed secrets, also if they couldn't be encrypted. */
   private static FormValues values(FormData form) {
-    return new FormValues(form.fields(), "");
+    var fields = new HashMap<>(form.fields());
+    fields
+        .keySet()
+        .removeIf(
+            name -> name.startsWith(FieldInputs.TYPED) || name.startsWith(NewGuestPage.PASSWORD));
+    return new FormValues(fields, "");
   }
 
   /** Returns the change that a form requests. */
   static EntryEditRequest request(FormData form, ClusterService service, LoggedInUser visitor) {
-    return request(NewGuestForm.encrypted(form, service.proposals(), visitor));
+    return request(encrypted(form, service, visitor));
+  }
+
+  private static FormData encrypted(FormData form, ClusterService service, LoggedInUser visitor) {
+    return form.text("what").equals("object")
+        ? new ObjectInputs(form).encrypted(service.proposals(), visitor)
+        : NewGuestForm.encrypted(form, service.proposals(), visitor);
   }
 
   private static EntryEditRequest request(FormData form) {
@@ -164,19 +222,7 @@ record DeclarationForms(ClusterService service, LoggedInUser visitor, PageFrame 
     var inputs = new FieldInputs(values(form));
     return switch (form.text("what")) {
       case "set" -> new EntryEditRequest(Kind.SET, vmid, inputs.changed(), title);
-      case "object" ->
-          new EntryEditRequest(
-              switch (form.text("verb")) {
-                case "add" -> Kind.ADD_OBJECT;
-                case "set" -> Kind.SET_OBJECT;
-                default -> Kind.OBJECT;
-              },
-              0,
-              inputs.changed(),
-              title,
-              form.text("kind")
-                  + "/"
-                  + (form.text("id").isBlank() ? inputs.value("id") : form.text("id").strip()));
+      case "object" -> new ObjectInputs(form).request();
       case "hardware" -> EditPage.addition(vmid, values(form));
       case "rule" -> RuleForm.request(values(form));
       case "job" ->

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import pivm.engine.model.action.Action;
 import pivm.engine.rails.Answer;
+import pivm.server.page.DraftPreview;
 import pivm.server.page.PageRequestForm;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
@@ -50,7 +51,7 @@ record FormActions(ClusterService service) {
     String guest = "/guests/" + vmid;
     return switch (path) {
       case "/do" -> begin(form, visitor);
-      case "/propose" -> propose(DeclarationForms.request(form, service, visitor), visitor);
+      case "/propose" -> propose(form, visitor);
       case "/discard" ->
           Next.of(
               service.proposals().discard(visitor, form.text("of"), form.text("with")),
@@ -163,6 +164,18 @@ record FormActions(ClusterService service) {
     return service.proposals().ending(visitor) == EditEnding.PROPOSE
         ? propose(request, visitor)
         : new Next(PageRequest.of(request).address(), "");
+  }
+
+  /** A refusal leads back to the form, if there is one. */
+  private Next propose(FormData form, LoggedInUser visitor) {
+    try {
+      return propose(DeclarationForms.request(form, service, visitor), visitor);
+    } catch (AccessRefused refused) {
+      if (refused.unknown() || form.text(DraftPreview.PATH).isEmpty()) {
+        throw refused;
+      }
+      return new Next("", refused.sentence());
+    }
   }
 
   private Next propose(EntryEditRequest request, LoggedInUser visitor) {

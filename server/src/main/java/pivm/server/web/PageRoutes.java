@@ -21,6 +21,7 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.lockout.Approver;
 import pivm.proxmox.TimeSource;
+import pivm.server.page.DraftPreview;
 import pivm.server.page.PageFrame;
 import pivm.server.page.Pages;
 import pivm.server.service.AccessRefused;
@@ -70,6 +71,7 @@ final class PageRoutes extends Handler.Abstract {
   private final PageViews views;
   private final FormActions orders;
   private final AssistantRoute assistants;
+  private final SentForms sentForms = new SentForms();
   private final String base;
 
   /**
@@ -225,6 +227,16 @@ final class PageRoutes extends Handler.Abstract {
       callback.succeeded();
       return;
     }
+    String id = FormData.of(request.getHttpURI().getQuery()).text(DeclarationForms.SENT);
+    FormData sent = DeclarationForms.isForm(path) ? sentForms.find(session.visitor(), id) : null;
+    if (sent != null) {
+      show(
+          response,
+          callback,
+          HttpStatus.OK_200,
+          views.forms(request, session).again(path, sent, id));
+      return;
+    }
     FormData unsent = path.equals("/plan") ? loginHandler.unsent().take(request, response) : null;
     show(
         response,
@@ -282,11 +294,19 @@ final class PageRoutes extends Handler.Abstract {
       return;
     }
     if (DeclarationForms.isForm(path)) {
-      show(response, callback, HttpStatus.OK_200, views.preview(path, form, request, session));
+      show(
+          response,
+          callback,
+          HttpStatus.OK_200,
+          views.forms(request, session).sent(path, form, "", sentForms));
       return;
     }
     FormActions.Next next = orders.take(path, form, session.visitor().through(browser(request)));
-    if (next.path().isEmpty()) {
+    String editor = form.text(DraftPreview.PATH);
+    if (next.path().isEmpty() && DeclarationForms.isForm(editor)) {
+      String page = views.forms(request, session).sent(editor, form, next.sentence(), sentForms);
+      show(response, callback, HttpStatus.CONFLICT_409, page);
+    } else if (next.path().isEmpty()) {
       show(
           response,
           callback,

@@ -375,7 +375,7 @@ record PageViews(ClusterService service) {
   }
 
   private static String declaration(Visit on) {
-    return new DeclarationForms(on.service, on.visitor, on.frame).page(on.path, on.query, false);
+    return new DeclarationForms(on.service, on.visitor, on.frame).blank(on.path, on.query);
   }
 
   private static String maintenance(Visit on) {
@@ -388,10 +388,8 @@ record PageViews(ClusterService service) {
     return new PageFrame(banner, visitor, host(request), session.token(), NAVIGATION);
   }
 
-  /** Returns a submitted form with its preview. */
-  String preview(String path, FormData form, Request request, Session session) {
-    return new DeclarationForms(service, session.visitor(), frame(request, session))
-        .page(path, form, true);
+  DeclarationForms forms(Request request, Session session) {
+    return new DeclarationForms(service, session.visitor(), frame(request, session));
   }
 
   /** Returns the plan's page, prefilled with the answers from a rejected form. */

@@ -24,7 +24,12 @@ const kind = kindOf(document);
 // The answer to a form can't be fetched again, unless it names an address of its own.
 const ownAddress = content.querySelector("#own-address")?.href;
 const isAnswer = "answer" in document.body.dataset && !ownAddress;
+// Back and a reload fetch a previewed form, instead of asking to send it again.
+const keptAt = content.querySelector("#kept-at")?.href;
+if (keptAt) history.replaceState(null, "", keptAt);
 const address = ownAddress ?? location.href.split("#")[0];
+// A form's content is never replaced, so its updates don't need another preview.
+const source = keptAt?.replace(/[?&]sent=.*/, "") ?? address;
 
 // ---- The notice
 
@@ -124,7 +129,7 @@ function show(page) {
 
 // Returns true if the page is up to date.
 async function refresh() {
-  const answer = await fetch(address, { headers, signal: AbortSignal.timeout(SILENCE) });
+  const answer = await fetch(source, { headers, signal: AbortSignal.timeout(SILENCE) });
   const page = new DOMParser().parseFromString(await answer.text(), "text/html");
   if (!page.querySelector("#connection")) {
     // A proxy has answered in PIVM's place.

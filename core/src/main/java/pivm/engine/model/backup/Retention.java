@@ -95,6 +95,16 @@ public record Retention(int last, int hourly, int daily, int weekly, int monthly
             && yearly >= other.yearly);
   }
 
+  /** {@code the last 3, 7 daily}, or {@code all backups}. */
+  public String words() {
+    return keepsAll()
+        ? "all backups"
+        : toString()
+            .replaceAll("keep-(\\w+)=(\\d+)", "$2 $1")
+            .replace(",", ", ")
+            .replaceFirst("(\\d+) last", "the last $1");
+  }
+
   /** Returns the value in Proxmox's form, without the rules that aren't used. */
   @Override
   public String toString() {

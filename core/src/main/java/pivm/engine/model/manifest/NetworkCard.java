@@ -1,5 +1,6 @@
 package pivm.engine.model.manifest;
 
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -115,26 +116,56 @@ public record NetworkCard(
    * key in a sentence.
    */
   public List<String> warnings() {
-    List<String> warnings = new ArrayList<>();
+    List<String> warnings = new ArrayList<>(faults());
+    strayGateways()
+        .forEach(one ->
+            warnings.add(
+                "has "
+                    + one
+                    + "; correct the address or the gateway, unless there is a route to the gateway"));
+    return warnings;
+  }
+
+  /** Returns those of the {@link #warnings} with which the card can't work in any network. */
+  public List<String> faults() {
+    List<String> faults = new ArrayList<>();
     for (Subnet network : networks) {
-      for (String gateway : gateways) {
-        boolean same = network.isV6() == gateway.indexOf(':') >= 0;
-        if (same && network.address().equals(Subnet.address(gateway))) {
-          warnings.add(
-              "uses its own address "
-                  + gateway
-                  + " as its gateway; correct the address or the gateway");
-        } else if (same && !network.holds(gateway) && !reachedOtherwise(network, gateway)) {
-          warnings.add(
-              "has the gateway "
-                  + gateway
-                  + " outside its network "
-                  + network
-                  + "; correct the address or the gateway, unless there is a route to the gateway");
+      gateways.stream()
+          .filter(gateway -> network.address().equals(Subnet.address(gateway)))
+          .forEach(gateway ->
+              faults.add(
+                  "uses its own address "
+                      + gateway
+                      + " as its gateway; correct the address or the gateway"));
+      if (!network.isV6() && network.prefix() < 31) {
+        AddressRange hosts = AddressRange.hosts(network);
+        BigInteger own = AddressRange.number(network.address());
+        boolean isFirst = own.compareTo(hosts.first()) < 0;
+        if (isFirst || own.compareTo(hosts.last()) > 0) {
+          faults.add(
+              "has %s, which is the %s address; choose one from %s to %s"
+                  .formatted(
+                      network,
+                      isFirst ? "network's own" : "broadcast",
+                      AddressRange.text(hosts.first(), false),
+                      AddressRange.text(hosts.last(), false)));
         }
       }
     }
-    return warnings;
+    return faults;
+  }
+
+  /** Returns each as {@code the gateway 10.1.0.1 outside its network 10.0.0.5/24}. */
+  public List<String> strayGateways() {
+    List<String> stray = new ArrayList<>();
+    for (Subnet network : networks) {
+      gateways.stream()
+          .filter(gateway -> network.isV6() == gateway.contains(":"))
+          .filter(gateway -> !network.holds(gateway) && !reachedOtherwise(network, gateway))
+          .forEach(
+              gateway -> stray.add("the gateway " + gateway + " outside its network " + network));
+    }
+    return stray;
   }
 
   /**

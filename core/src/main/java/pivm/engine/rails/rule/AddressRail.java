@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.AddressUse;
 import pivm.engine.rails.ProjectedCluster;
@@ -14,8 +15,9 @@ import pivm.engine.rails.Verdict;
 
 /**
  * Blocks changes to a guest that would get the MAC or IP address of another guest, because neither
- * guest would be reliably reachable. None of the guest's steps are run, because an earlier step may
- * do harm: a guest that is being re-created, for example, is destroyed first.
+ * guest would be reliably reachable, or an address that can't work. None of the guest's steps are
+ * run, because an earlier step may do harm: a guest that is being re-created, for example, is
+ * destroyed first.
  */
 public final class AddressRail implements RailRule {
 
@@ -37,6 +39,12 @@ public final class AddressRail implements RailRule {
             }
           }
         });
+    for (NetworkCard card : addresses.readdressed(step.vmid())) {
+      for (String fault : card.faults()) {
+        clashes.add(
+            Rail.ADDRESSES.blocks(step, card.key() + " of " + before.subject(step) + " " + fault));
+      }
+    }
     return List.copyOf(clashes);
   }
 

@@ -75,6 +75,9 @@ public final class AddressRisks {
             .forEach(one -> claimed.add(new AddressUse.Address("IP", one.address(), segment)));
       }
     }
+    use.readdressed(vmid).stream()
+        .flatMap(card -> card.strayGateways().stream())
+        .forEach(stray -> risks.add(risk("use " + stray, stray)));
     for (AddressUse.Address address : claimed) {
       List<Integer> others = new ArrayList<>();
       use.others(vmid, address).stream()

@@ -36,7 +36,7 @@ record NewGuestText(String storage, List<Card> cards) {
   /**
    * The network card that each of the guests has.
    *
-   * @param network {@code on vmbr0 in VLAN 30}; may be empty
+   * @param network {@code on vmbr0 in VLAN 30 via 10.0.0.1}; may be empty
    */
   record Card(List<String> addresses, List<String> addresses6, String network) {
     String text() {
@@ -127,10 +127,18 @@ record NewGuestText(String storage, List<Card> cards) {
   private static Card card(Map<String, String> parts) {
     String bridge = parts.get("bridge");
     String tag = parts.get("tag");
+    String gateways =
+        Stream.of("gw", "gw6")
+            .filter(parts::containsKey)
+            .map(parts::get)
+            .collect(Collectors.joining(" and "));
     return new Card(
         address(parts.get("ip"), "DHCP"),
         address(parts.get("ip6"), "DHCPv6"),
-        ((bridge == null ? "" : "on " + bridge) + (tag == null ? "" : " in VLAN " + tag)).strip());
+        ((bridge == null ? "" : "on " + bridge)
+                + (tag == null ? "" : " in VLAN " + tag)
+                + (gateways.isEmpty() ? "" : " via " + gateways))
+            .strip());
   }
 
   private static List<String> address(@Nullable String value, String dhcp) {

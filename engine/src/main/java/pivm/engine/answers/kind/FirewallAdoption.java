@@ -180,6 +180,8 @@ public record FirewallAdoption(ClusterSession manager) {
       requireNode(owner.id());
     }
     Set<String> known = new HashSet<>(declared.parts());
+    // A policy neither shifts lines, nor says whether the firewall is on.
+    List<String> others = fields.stream().filter(one -> !one.startsWith("policy_in=")).toList();
     for (String field : fields) {
       FirewallAssignment edit = parsed(field, owner);
       if (edit.verb().isEmpty() || edit.part().equals(Promises.LIST)) {
@@ -200,16 +202,16 @@ public record FirewallAdoption(ClusterSession manager) {
       }
       FirewallConfig config = present == null ? declared.config() : present.config();
       if (edit.verb().equals("add")) {
-        all.addAll(fields.size() == 1 ? placed(field, edit, config) : List.of(field));
+        all.addAll(others.size() == 1 ? placed(field, edit, config) : List.of(field));
       } else {
         all.add(removal(edit, config, fields.size() == 1));
       }
     }
     if (owner.vmid() != 0
-        && !fields.isEmpty()
-        && fields.stream().allMatch(field -> blocks(parsed(field, owner)))
+        && !others.isEmpty()
+        && others.stream().allMatch(field -> blocks(parsed(field, owner)))
         && !hasRules(declared.config())) {
-      all.addAll(switches(owner, declared));
+      all.addAll(0, switches(owner, declared));
     }
     return all;
   }

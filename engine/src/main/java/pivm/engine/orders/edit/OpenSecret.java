@@ -14,6 +14,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.access.AccessRows;
 import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.manifests.Workspace;
 import pivm.engine.model.manifest.ObjectSecret;
@@ -105,6 +106,14 @@ public record OpenSecret(Edit edit, String field) {
         && (edit.verb() == Edit.Verb.CREATE || edit.verb() == Edit.Verb.CHANGE)
         && !edit.removes()
         && !FILES.contains(Edit.field(word));
+  }
+
+  /** True if a form can ask for a secret of a new or an existing object. */
+  public static boolean canBeTyped(ClusterCollection row, String field, boolean exists) {
+    return row.secrets().containsKey(field)
+        && !row.secret(field).isNamed()
+        && !FILES.contains(field)
+        && !(exists && row.equals(AccessRows.USERS));
   }
 
   /** Lets a draft's workspace read the stand-in, since some steps can't be planned without it. */

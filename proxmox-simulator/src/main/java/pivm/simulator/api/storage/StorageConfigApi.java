@@ -108,6 +108,11 @@ final class StorageConfigApi {
           CREATE + "'master-pubkey' can only be used together with 'encryption-key'");
     } else if (type.equals("esxi") && !secrets.containsKey("password")) {
       throw ApiError.die(CREATE + "missing password");
+    } else if (type.equals("pbs")
+        && !secrets.containsKey("password")
+        && !options.containsKey("disable")) {
+      // Proxmox activates a new storage, for which it logs in to the server.
+      throw ApiError.die(CREATE + id + ": error fetching datastores - 401 Unauthorized");
     }
     added(call.cluster(), type, options);
     checkMounted(call, id, options);

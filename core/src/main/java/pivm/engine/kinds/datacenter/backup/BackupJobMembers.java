@@ -27,6 +27,7 @@ import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.FieldSelection;
+import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.json.Json;
 
 /**
@@ -127,6 +128,44 @@ public final class BackupJobMembers extends Membership {
               List.of("all=true", "exclude=" + String.join(",", excluded))));
     }
     return changes;
+  }
+
+  /**
+   * Returns a job's {@code vmid} with the guests whose entries name the job; nothing if it selects
+   * its guests in another way.
+   */
+  public static Map<String, String> listed(
+      String id, Map<String, String> job, DesiredState guests) {
+    SortedSet<String> vmids = CollectionField.words(job.get("vmid"));
+    byJob(guests).getOrDefault(id, List.of()).forEach(one -> vmids.add(String.valueOf(one.vmid())));
+    return BooleanText.isOn(job.get("all")) || job.containsKey("pool") || job.containsKey("exclude")
+        ? Map.of()
+        : Map.of("vmid", CollectionField.set(vmids));
+  }
+
+  /**
+   * Splits an edit whose {@code vmid} is a job's whole {@linkplain #listed list} between the job's
+   * entry and those of its guests.
+   */
+  public static List<ManifestChange> relisting(ManifestChange.SetObject edit, DesiredState guests) {
+    String list =
+        edit.fields().stream().filter(one -> one.startsWith("vmid=")).findAny().orElse(null);
+    if (list == null || !edit.collection().equals(BackupRows.BACKUP_JOBS.word())) {
+      return List.of(edit);
+    }
+    SortedSet<String> vmids = CollectionField.words(list.substring("vmid=".length()));
+    var leaving = new TreeSet<Integer>();
+    for (DesiredGuest guest : byJob(guests).getOrDefault(edit.id(), List.of())) {
+      if (!vmids.remove(Integer.toString(guest.vmid()))) {
+        leaving.add(guest.vmid());
+      }
+    }
+    List<String> fields = new ArrayList<>(edit.fields());
+    fields.set(fields.indexOf(list), "vmid=" + CollectionField.set(vmids));
+    var job = new ManifestChange.SetObject(edit.collection(), edit.id(), fields);
+    return leaving.isEmpty()
+        ? List.of(job)
+        : List.of(job, new ManifestChange.SetFields(leaving, List.of("backup_job=")));
   }
 
   private static ManifestChange listing(DesiredObject job, List<Integer> more) {

@@ -129,6 +129,7 @@ final class RefusedCalls {
       }
       if (disk != null && disk.makesVolume()) {
         takes(disk.storage(), key + " can't be created on", node);
+        unsized(key, disk);
         if (type == GuestType.QEMU) {
           allowed(
               key,
@@ -146,6 +147,20 @@ final class RefusedCalls {
                 + " is an ISO image, which Proxmox only accepts in a CD-ROM drive; add media=cdrom");
       }
     });
+  }
+
+  /**
+   * Only a folder or a dataset can have no size (pve-container, {@code alloc_disk} in
+   * src/PVE/LXC.pm).
+   */
+  private void unsized(String key, DiskSetting disk) {
+    Storage storage = inventory.storage(disk.storage());
+    if (disk instanceof DiskSetting.Allocate
+        && Long.valueOf(0).equals(disk.bytes())
+        && storage != null
+        && Set.of("lvm", "lvmthin", "rbd").contains(storage.type())) {
+      problems.add(key + " can't have size 0 on " + storage.id() + "; give it a size in GiB");
+    }
   }
 
   /** Proxmox still counts a drive that the same call removes (src/PVE/API2/Qemu.pm). */

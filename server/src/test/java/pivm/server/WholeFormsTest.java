@@ -1,0 +1,271 @@
+package pivm.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimRequest;
+import pivm.simulator.config.Kind;
+import pivm.simulator.state.FirewallFiles;
+
+/** Forms remove what they add, take secrets, refuse what can't work, and keep what was typed. */
+class WholeFormsTest {
+  private static final String MANIFEST = "compute/guest/proxmox_dsc_state.json";
+  private static final String ENTRIES =
+      """
+      {"type": "lxc", "vmid": 201, "template": "EXISTING"},
+      {"type": "lxc", "vmid": 202, "template": "EXISTING"}
+      """;
+  private static final String GUEST = "/guests/201/edit";
+  private static final String OBJECT = "/datacenter/edit?kind=";
+  private static final String APPLY = "action=\"/apply\"";
+  private static final String PASSWORD = "correct-horse-7";
+
+  @TempDir Path folder;
+  private Site site;
+  private Visitor root;
+
+  @BeforeEach
+  void start() throws Exception {
+    site =
+        new Site(
+            folder, ENTRIES, Simulation.Options.standard().withGuests(0).withSpeed(500), false);
+    for (int vmid = 201; vmid <= 202; vmid++) {
+      site.simulation
+          .cluster()
+          .addGuest(
+              Kind.LXC,
+              vmid,
+              "pve-1",
+              """
+              hostname: ct%1$d
+              memory: 512
+              unprivileged: 1
+              rootfs: local-lvm:vm-%1$d-disk-0,size=1G
+              mp0: local-lvm:vm-%1$d-disk-1,mp=/data,size=2G
+              net0: name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:00:%1$02X,ip=10.0.0.%1$d/24,type=veth
+              """
+                  .formatted(vmid),
+              false);
+    }
+    root = site.root();
+  }
+
+  @AfterEach
+  void end() {
+    site.close();
+  }
+
+  private PageForm form(String address) throws Exception {
+    return PageForm.of(root.get(address).body(), address.replaceFirst("\\?.*", ""));
+  }
+
+  private void apply(PageForm form) throws Exception {
+    PageForm plan = PageForm.of(form.send(root).body(), "/apply");
+    plan.values().replaceAll((name, old) -> name.startsWith("type-") ? List.of("ct201") : old);
+    plan.values().keySet().removeIf(name -> name.startsWith("backup-"));
+    HttpResponse<String> answer = plan.send(root);
+    assertThat(answer.headers().firstValue("Location"))
+        .as(answer.body().replaceAll("<[^>]*>", " "))
+        .hasValue("/run");
+    site.awaitIdle();
+  }
+
+  private String inProxmox(String path) {
+    return String.valueOf(site.simulation.cluster().handle(SimRequest.of("GET", path).root()));
+  }
+
+  @Test
+  void hardwareIsRemovedWhetherOrNotItIsDeclared() throws Exception {
+    apply(form(GUEST + "?add=card"));
+    apply(form(GUEST).type("f.net1", ""));
+    assertThat(site.value(201, "net1")).isEmpty();
+
+    apply(form(GUEST).choose("f.options.protection", "1"));
+    assertThat(form(GUEST).choose("remove", "options.mp0").send(root).body())
+        .contains("is protected")
+        .doesNotContain(APPLY);
+    apply(form(GUEST).choose("f.options.protection", "0"));
+    Visitor limited = site.user("mara", "/vms/201", "PVEVMUser");
+    assertThat(
+            PageForm.of(limited.get(GUEST).body(), GUEST)
+                .choose("remove", "options.mp0")
+                .send(limited)
+                .body())
+        .contains("may not do this")
+        .doesNotContain(APPLY);
+    apply(form(GUEST).choose("remove", "options.mp0"));
+    assertThat(site.value(201, "mp0")).isEmpty();
+    assertThat(site.value(201, "net0")).contains("10.0.0.201");
+  }
+
+  @Test
+  void aTypedSecretOnlyReachesProxmox() throws Exception {
+    PageForm storage =
+        form(OBJECT + "storages&type=pbs")
+            .type("f.id", "vault")
+            .type("f.server", "pbs.example")
+            .type("f.datastore", "main")
+            .type("f.username", "pivm@pbs")
+            .type("secret.password", PASSWORD);
+    assertThat(storage.send(root).body()).contains("has no key", "vault").doesNotContain(PASSWORD);
+    site.makeSecretKey();
+    String page = storage.send(root).body();
+    assertThat(page).doesNotContain(PASSWORD);
+    assertThat(PageForm.of(page, storage.action()).type("f.id", "other").send(root).body())
+        .contains("for another name");
+    assertThat(
+            PageForm.of(page, storage.action())
+                .type("sealed.password", "vault env:OTHER")
+                .send(root)
+                .body())
+        .contains("be changed here");
+
+    apply(PageForm.of(page, storage.action()));
+    assertThat(inProxmox("/storage/vault")).contains("pbs.example");
+    apply(form(OBJECT + "storages&id=vault").type("secret.password", PASSWORD + "8"));
+    apply(
+        form(OBJECT + "users")
+            .type("p.id", "", "bob@pve", "@", "pve")
+            .type("secret.password", PASSWORD));
+    assertThat(inProxmox("/access/users")).contains("bob@pve").doesNotContain("@pve@pve");
+    assertThat(form(OBJECT + "users&id=bob@pve").html()).doesNotContain("secret.password");
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        assertThat(Files.readString(file, StandardCharsets.ISO_8859_1)).doesNotContain(PASSWORD);
+      }
+    }
+  }
+
+  private PageForm newGuest() throws Exception {
+    return form("/new")
+        .type("of", "210")
+        .type("hostname", "fresh")
+        .choose("template", "local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst")
+        .choose("storage", "local-lvm")
+        .type("address", "10.7.0.5/24")
+        .type("gateway", "10.7.0.1");
+  }
+
+  @Test
+  void aNewGuestNeedsAnAddressAndADiskThatCanWork() throws Exception {
+    assertThat(newGuest().send(root).body()).contains("on vmbr0 via 10.7.0.1", APPLY);
+    for (var wrong :
+        Map.of(
+                "10.7.0.1/24",
+                "as its gateway",
+                "10.7.0.0/24",
+                "own address; choose",
+                "10.7.0.255/24",
+                "broadcast")
+            .entrySet()) {
+      assertThat(newGuest().type("address", wrong.getKey()).send(root).body())
+          .contains(wrong.getValue())
+          .doesNotContain(APPLY);
+    }
+    assertThat(newGuest().type("disk", "0").send(root).body())
+        .contains("size 0")
+        .doesNotContain(APPLY);
+    assertThat(newGuest().type("gateway", "10.8.0.1").send(root).body())
+        .contains("Needs your approval", "outside its network");
+  }
+
+  @Test
+  void aJobsFormHasTheGuestsThatJoinedIt() throws Exception {
+    apply(
+        form(OBJECT + "backup-jobs")
+            .type("f.id", "weekly")
+            .choose("p.schedule", "sat ", "03:00")
+            .choose("f.storage", "local")
+            .choose("p.vmid", "202")
+            .type("p.prune-backups.keep-last", "2")
+            .type("p.prune-backups.keep-weekly", "4"));
+    site.await(() -> root.get("/backups").body().contains("keeps the last 2, 4 weekly"));
+    apply(form(GUEST).choose("f.backup_job", "weekly"));
+    String job = OBJECT + "backup-jobs&id=weekly";
+    assertThat(form(job).values().get("p.vmid")).containsExactly("201", "202");
+
+    apply(form(job).choose("p.vmid", "201"));
+    assertThat(inProxmox("/cluster/backup/weekly")).contains("201").doesNotContain("202");
+    apply(form(job).choose("p.vmid", "202"));
+    assertThat(inProxmox("/cluster/backup/weekly")).contains("202").doesNotContain("201");
+    assertThat(Files.readString(folder.resolve(MANIFEST))).doesNotContain("backup_job");
+  }
+
+  @Test
+  void aFirstAllowingRuleCanLeaveTheOtherPortsOpen() throws Exception {
+    site.simulation.cluster().loadFirewall(FirewallFiles.CLUSTER, "[OPTIONS]\nenable: 1\n");
+    site.lookAnew();
+    apply(form("/firewall/rule?owner=201").choose("service", "SSH").choose("others", "ACCEPT"));
+    apply(form("/firewall/rule?owner=202").choose("service", "SSH"));
+    site.lookAnew();
+    String question = "/firewall?from=192.0.2.7&port=443&to=";
+    assertThat(root.get(question + 201).body()).contains("The connection is open");
+    assertThat(root.get(question + 202).body()).contains("The connection is closed");
+  }
+
+  private Path follow() throws Exception {
+    Path work = folder.resolve("work");
+    site.write("work/" + MANIFEST, "[" + ENTRIES + "]\n");
+    Site.git(work, "init", "-q", "-b", "main");
+    Site.git(work, "add", "-A");
+    Site.git(work, "commit", "-q", "-m", "First");
+    site.followWithAgent(work, Map.of("PIVM_GITOPS_MERGE", "true"));
+    return work;
+  }
+
+  @Test
+  void aRefusedProposalKeepsItsFormForItsUser() throws Exception {
+    follow();
+    String page = newGuest().type("of", "201").sendTo("/propose", root).body();
+    assertThat(page).contains("201 is taken", "value=\"fresh\"");
+    String kept =
+        page.replaceFirst("(?s).*id=\"kept-at\" href=\"([^\"]+).*", "$1").replace("&amp;", "&");
+    assertThat(root.get(kept).body()).contains("value=\"fresh\"");
+    assertThat(site.user("olga", "/", "Administrator").get(kept).body())
+        .contains("New guest")
+        .doesNotContain("value=\"fresh\"");
+  }
+
+  @Test
+  void theBrowserChecksFieldsAndComesBackToThem() throws Exception {
+    Assumptions.assumeTrue(Files.isExecutable(Browser.PROGRAM), "Chromium isn't installed");
+    Path work = follow();
+    try (var browser = new Browser(folder.resolve("browser"))) {
+      browser.go(site.address() + "/");
+      browser.logIn(site);
+      browser.use(browser.open(site.address() + GUEST));
+      site.await(() -> browser.page().contains("Change ct201"));
+      browser.tabTo("name=\"f.memory\"");
+      browser.type("lots");
+      browser.enter();
+      site.await(() -> browser.markup("input:user-invalid").contains("f.memory"));
+      browser.tabTo("name=\"f.swap\"");
+      browser.tabTo("name=\"f.memory\"");
+      browser.type("768");
+      browser.enter();
+      site.await(() -> browser.page().contains(APPLY));
+      browser.tabTo("name=\"title\"");
+      browser.type("More room");
+      browser.tabTo("name=\"answer\"");
+      browser.enter();
+      site.await(() -> site.value(201, "memory").equals("768"));
+      assertThat(Site.git(work, "log")).contains("More room");
+
+      site.await(() -> !browser.page().contains("id=\"entry\""));
+      browser.back();
+      site.await(() -> browser.markup("[name='f.memory']").contains("768"));
+    }
+  }
+}
