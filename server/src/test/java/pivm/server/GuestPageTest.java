@@ -93,7 +93,7 @@ class GuestPageTest {
     site.lookAnew();
     site.await(() -> root.get("/").body().contains("jonas@pve"));
     assertThat(root.get("/guests/100").body())
-        .contains("Changed manually by jonas@pve")
+        .contains("Changed by jonas@pve")
         .doesNotContain("may name the user");
   }
 

@@ -97,7 +97,7 @@ class PagesTest {
         .once(call -> call.path().endsWith("/vzdump"), new Fault.FailTask("disk full"));
     Visitor root = site.root();
     assertThat(root.post("/apply", root.answers()).statusCode()).isEqualTo(303);
-    site.await(() -> root.get("/run").body().contains("<h2>Failed or not done</h2>"));
+    site.await(() -> root.get("/run").body().contains("<h2>Failed</h2>"));
     assertThat(root.get("/run").body())
         .contains("disk full", "it was not destroyed, because the required backup failed")
         .doesNotContain("it depends on");

@@ -98,7 +98,7 @@ class RecoveryPageTest {
       String restore =
           root.get("/guests/100")
               .body()
-              .replaceFirst("(?s).*href=\"(/plan\\?do=restore[^\"]*)\".*", "$1");
+              .replaceFirst("(?s).*?href=\"(/plan\\?do=restore[^\"]*)\".*", "$1");
       root.post("/apply", root.answers(restore.replace("&amp;", "&")));
       site.awaitIdle();
       assertThat(site.value(100, "hostname")).isEqualTo("ct100");

@@ -107,6 +107,7 @@ class RefusalsPageTest {
         root.order(104, "apply", "");
         String page = root.get("/run").body();
         assertThat(page).containsPattern("(?s)Waiting for the run.*ct102.*ct104");
+        assertThat(root.get("/").body()).contains("Next: <a href=\"/run\">ct102");
 
         root.post("/stop", root.form("/run") + "&waiting=" + values(page, "waiting").getFirst());
         assertThat(values(root.get("/run").body(), "waiting")).hasSize(1);

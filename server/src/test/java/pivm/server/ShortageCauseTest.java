@@ -49,6 +49,18 @@ class ShortageCauseTest {
   }
 
   @Test
+  void aChangeThatGaveMoreSinceIsNamedWithoutARevert() {
+    var shortage = new LoadView.Scarcity(LoadFigure.MEMORY_WAIT, START);
+    assertThat(ShortageCause.of(100, shortage, List.of(change(100, "memory 1 → 4 GiB", -1))))
+        .isNotNull()
+        .satisfies(cause -> {
+          assertThat(cause.sentence())
+              .startsWith("Since then, its memory went from 1 GiB to 4 GiB");
+          assertThat(cause.remedies()).isEmpty();
+        });
+  }
+
+  @Test
   void otherChangesAreNotBlamed() {
     ChangeLine lowered = change(100, "memory 4 → 1 GiB", 5);
     assertThat(offer(LoadFigure.MEMORY_WAIT, change(100, "memory 1 → 4 GiB", 1), lowered))

@@ -121,7 +121,10 @@ public sealed interface JournalRecord {
    *
    * @param step null if it is about the whole run
    */
-  record Remark(Instant at, @Nullable String step, String text) implements JournalRecord {}
+  record Remark(Instant at, @Nullable String step, String text) implements JournalRecord {
+    /** The text for a step whose guest only gets some of its new values at its next restart. */
+    public static final String PENDING = "some new values wait for the guest's next restart";
+  }
 
   /**
    * An incomplete guest that this run created is about to be removed. Its lock is removed first, so

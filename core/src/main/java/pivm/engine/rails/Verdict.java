@@ -27,6 +27,9 @@ public record Verdict(
     @Nullable VerdictDetail detail,
     @Nullable String approver) {
 
+  /** The finding about a restart that a person has put off. Journals only keep its words. */
+  public static final String RESTART_LATER = "needs a restart later";
+
   public Verdict(Rail rail, @Nullable String step, Result result, String message) {
     this(rail, step, result, "", message, Advice.NONE, null, null);
   }
@@ -111,7 +114,10 @@ public record Verdict(
     return switch (result) {
       case ALLOWED -> StepOmission.NONE;
       case CONFIRM -> isDeclined() ? StepOmission.DECLINED : StepOmission.UNAPPROVED;
-      case BLOCKED -> StepOmission.BLOCKED;
+      case BLOCKED ->
+          rail == Rail.WINDOW && finding.contains(RESTART_LATER)
+              ? StepOmission.POSTPONED
+              : StepOmission.BLOCKED;
     };
   }
 

@@ -158,11 +158,16 @@ public final class Executor {
       }
     }
 
-    /** Records the plan's notes about nodes before any step changes those nodes. */
+    /** Records the plan's notes about nodes and pending values, before any step is sent. */
     private void recordPreflights() {
       for (Change change : plan.plan().changes()) {
         if (change.vmid() == null && !change.notes().isEmpty()) {
           recorder.remark(null, change.subject() + ": " + String.join("; ", change.notes()));
+        } else if (change.vmid() != null && change.waits()) {
+          plan.runnable().stream()
+              .filter(change::includes)
+              .limit(1)
+              .forEach(step -> recorder.remark(step.id(), JournalRecord.Remark.PENDING));
         }
       }
     }

@@ -27,7 +27,7 @@ record DestroyedGuests(ClusterCache cache, AccessRights rights) {
     Inventory seen = view.planned().inventory();
     var visibility = new Visibility(rights);
     if (seen.guest(vmid) != null || !seen.wouldShow(vmid) || !visibility.seesGuest(vmid)) {
-      return new DestroyedGuest(vmid, "", List.of(), true, false, "");
+      return new DestroyedGuest(vmid, "", List.of(), true, false, false, "");
     }
     BackupList backups =
         cache
@@ -76,6 +76,7 @@ record DestroyedGuests(ClusterCache cache, AccessRights rights) {
         backups,
         complete,
         entry != null && entry.power() == DesiredGuest.Power.ABSENT,
+        offers.permits(Action.START, vmid),
         offers.permits(Action.RESTORE, vmid) && ProposalApi.mayCreate(rights, vmid)
             ? offers.obstacle(Action.RESTORE)
             : "To restore it, you need VM.Allocate and VM.Backup on /vms/" + vmid + ".");

@@ -22,6 +22,7 @@ import pivm.engine.observe.SlowGuestReader;
 import pivm.proxmox.ProxmoxException;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.ClusterIndex;
+import pivm.server.service.RunLine;
 
 /**
  * The readings from which a status is made. They are made in the background, once for all users.
@@ -130,8 +131,7 @@ public record TroubleReadings(ClusterCache cache, ClusterIndex index, ClusterCac
   /** Returns all guests' backups, whoever may see them; null before the first reading. */
   @Nullable BackupStatus backups(Duration timeout) {
     // Backups are read again after each run, which may have made one or changed a job.
-    List<?> basis =
-        Arrays.asList(index.runs(view).last(AccessRights.all()), seen().guests().size());
+    List<?> basis = Arrays.asList(lastRun(), seen().guests().size());
     return index.side().value(view, BackupCoverage.class, basis, timeout, BackupsApi.reading(view));
   }
 
@@ -155,9 +155,13 @@ public record TroubleReadings(ClusterCache cache, ClusterIndex index, ClusterCac
         .value(
             view,
             SlowGuestReader.class,
-            period,
+            Arrays.asList(period, lastRun()),
             timeout,
             manager -> manager.ask(new GuestSearch.Slow(seen())));
+  }
+
+  private @Nullable RunLine lastRun() {
+    return index.runs(view).last(AccessRights.all());
   }
 
   boolean areRecent() {

@@ -11,14 +11,14 @@ public final class DestroyedGuestPage {
   public static Html of(DestroyedGuest guest) {
     return Html.of(
         """
-        <header class="lead"><h1>{} no longer exists, but has {}</h1><p>A restore brings it back as guest {}, stopped.{} You see the plan first.</p></header>
+        <header class="lead"><h1>{} no longer exists, but has {}</h1><p>A restore brings it back as guest {}.{} You see the plan first.</p></header>
         <section class="panel padded narrow"><h2>Backups</h2><ul class="list">{}</ul>{}</section>
         """,
         guest.name(),
         CountedNouns.of(guest.backups().size(), "backup"),
         guest.vmid(),
         guest.absent()
-            ? " Its entry then changes from absent to stopped, so that it isn’t destroyed again."
+            ? " Its entry then no longer says absent, so that it isn’t destroyed again."
             : "",
         Html.each(guest.backups(), one -> row(guest, one, Html.NONE)),
         ActionControls.obstacle(guest.obstacle()));
@@ -43,9 +43,14 @@ public final class DestroyedGuestPage {
             "<p class=\"small\">A storage can’t be read, and may have newer backups.</p>"),
         Html.onlyIf(
             guest.obstacle().isEmpty(),
-            "<a class=\"button\" href=\"{}\" aria-label=\"Restore {}\">Restore</a>",
+            "<p class=\"with-note stacked\"><a class=\"button\" href=\"{}\" aria-label=\"Restore {}\">Restore</a>{}</p>",
             restore.address(),
-            backup.name()));
+            backup.name(),
+            Html.onlyIf(
+                guest.mayStart(),
+                "<a class=\"button\" href=\"{}\" aria-label=\"Restore and start {}\">Restore and start</a>",
+                restore.andStart().address(),
+                backup.name())));
   }
 
   private DestroyedGuestPage() {}

@@ -47,7 +47,7 @@ final class GuestNotices {
         && seen.differences().stream()
             .map(Field::name)
             .toList()
-            .equals(List.of(cause.lowered().field()));
+            .equals(List.of(cause.value().field()));
   }
 
   Html render() {
@@ -239,7 +239,7 @@ final class GuestNotices {
             MomentText.past(seen.since()),
             guest.node())
         : Html.of(
-            "<p class=\"small soft\">Changed manually by {}, first seen {}.</p>",
+            "<p class=\"small soft\">Changed by {}, first seen {}.</p>",
             seen.by(),
             MomentText.past(seen.since()));
   }

@@ -108,7 +108,10 @@ final class GuestsPanel {
       return Html.of(
           "<b class=\"{}\">{}</b>", trouble.serious() ? "loss" : "stir", trouble.words());
     } else if (state != GuestState.SYNC && state != GuestState.FOREIGN) {
-      return Html.of("<span class=\"stir\">{}</span>", source.text(state, 1));
+      return Html.of(
+          "<span class=\"stir\">{}{}</span>",
+          one.guest().running() || state == GuestState.UNKNOWN ? "" : one.guest().power() + ", ",
+          source.text(state, 1));
     } else if (!one.guest().running()) {
       return Html.of("{}", one.guest().power());
     }

@@ -80,7 +80,7 @@ record ReasonCell(GuestView seen, String source, Field field, @Nullable FieldRea
 
   /**
    * If the commit was fully applied and the value still differs, someone must have changed it
-   * manually, even if there is no record of that.
+   * manually, even if there is no record of that, unless it is known to come from their run.
    */
   private @Nullable ManualChange editor() {
     if (why != null && why.manual() != null) {
@@ -91,6 +91,7 @@ record ReasonCell(GuestView seen, String source, Field field, @Nullable FieldRea
             && why.commit() != null
             && seen.proposes()
             && seen.since() != null
+            && (why.run() == null || !why.run().by().equals(seen.by()))
             && seen.guest().state() == GuestState.DIFFERS;
     return applied && field.differs() ? new ManualChange(null, List.of()) : null;
   }

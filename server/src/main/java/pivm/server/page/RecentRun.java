@@ -34,11 +34,13 @@ final class RecentRun {
     CommitLine commit =
         run.start() == null || !run.start().by().isEmpty() ? null : run.start().commit();
     return Html.of(
-        "<section class=\"recent panel\"><h2>{}{}</h2><p>{}</p>{}</section>",
+        "<section class=\"recent panel\"><h2>{}{}</h2><p>{}</p>{}{}</section>",
         run.running() ? "In progress" : "Last run",
         commit == null || commit.title().isEmpty() ? "" : ": “" + commit.title() + "”",
         run.running() ? Html.of("<a href=\"/run\">{}</a>", run.title()) : last(seen.last()),
-        StepTimeline.narrow(run));
+        StepTimeline.narrow(run),
+        Html.each(
+            run.waiting(), one -> Html.of("<p>Next: <a href=\"/run\">{}</a></p>", one.what())));
   }
 
   private static Html last(@Nullable RunLine last) {

@@ -6,12 +6,12 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.plan.ObjectResult;
 import pivm.engine.model.plan.ObjectResult.State;
 import pivm.engine.model.plan.StepOmission;
-import pivm.engine.model.plan.StepStatus;
 import pivm.server.service.PageRequest;
 import pivm.server.service.RunView;
 import pivm.server.service.RunView.StepView;
@@ -30,11 +30,13 @@ public final class RunPage {
           run.title(),
           waiting(run, frame));
     }
-    var objects = ObjectResult.of(run.steps(), StepView::name).values();
+    var objects = ObjectResult.of(run.steps(), step -> List.of(step.vmid(), step.name())).values();
     List<Html> open = new ArrayList<>();
-    run.steps().stream()
-        .filter(step -> !step.done() && !step.isLeftOut())
-        .forEach(step -> open.add(step(step)));
+    for (var object : objects) {
+      object.steps().stream()
+          .filter(step -> !step.done() && !step.isLeftOut())
+          .forEach(step -> open.add(step(step, object)));
+    }
     if (!run.running()) {
       open.addAll(left(objects));
     }
@@ -52,7 +54,7 @@ public final class RunPage {
         waiting(run, frame),
         run.steps().isEmpty() ? Html.NONE : StepTimeline.of(run),
         Html.each(run.notes(), RunPage::note),
-        run.running() ? "In progress" : open.isEmpty() ? "Done" : heading(run),
+        run.running() ? "In progress" : open.isEmpty() ? "Done" : heading(objects),
         open.isEmpty()
             ? new Html(
                 run.running()
@@ -67,10 +69,19 @@ public final class RunPage {
   }
 
   /** A step that has failed, such as a command, may have run to its end. */
-  private static String heading(RunView run) {
-    List<StepView> open = run.steps().stream().filter(step -> !step.done()).toList();
-    long failed = open.stream().filter(step -> step.is(StepStatus.FAILED)).count();
-    return failed == 0 ? "Not done" : failed == open.size() ? "Failed" : "Failed or not done";
+  private static String heading(Collection<ObjectResult<StepView>> objects) {
+    List<State> open =
+        objects.stream()
+            .map(ObjectResult::state)
+            .filter(one -> one != State.DONE)
+            .distinct()
+            .toList();
+    if (open.equals(List.of(State.WAITS_FOR_RESTART))) {
+      return "Done, except for a restart";
+    }
+    return !open.contains(State.FAILED)
+        ? "Not done"
+        : open.size() == 1 ? "Failed" : "Failed or not done";
   }
 
   /** Says what the run is for and how it ended. A list of changes is too long for a title. */
@@ -157,24 +168,42 @@ public final class RunPage {
         run.waiting().isEmpty() ? "" : " What is waiting is cancelled.");
   }
 
-  private static Html step(StepView step) {
+  private static Html step(StepView step, ObjectResult<StepView> object) {
     boolean works = step.status() == null;
     return Html.of(
         "<details class=\"task\" open><summary><strong>{}</strong> {} <span"
-            + " class=\"{}\">{}</span></summary>{}{}</details>",
+            + " class=\"{}\">{}</span></summary>{}{}{}</details>",
         step.name(),
         step.action(),
         works ? "calm" : "loss",
         works ? step.detail() : word(new ObjectResult<>(List.of(step)).state()),
         works ? Html.NONE : Html.of("<p>{}</p>", MessageText.of(step.detail())),
+        works ? Html.NONE : doneSteps(object),
         Html.onlyIf(!step.log().isEmpty(), "<pre>{}</pre>", String.join("\n", step.log())));
+  }
+
+  private static Html doneSteps(ObjectResult<StepView> object) {
+    return Html.ifAny(
+        "<p class=\"soft\">These steps are done: {}.</p>",
+        object.steps().stream()
+            .filter(StepView::done)
+            .map(StepView::action)
+            .distinct()
+            .collect(Collectors.joining(", ")));
   }
 
   /** Returns one line for the guests that were left out for each reason. */
   private static List<Html> left(Collection<ObjectResult<StepView>> objects) {
     record Reason(State state, Html why) {}
-    Map<Reason, List<String>> names = new LinkedHashMap<>();
+    Map<Reason, List<Html>> names = new LinkedHashMap<>();
     for (var object : objects) {
+      if (object.state() == State.WAITS_FOR_RESTART) {
+        Html why = new Html("Some of the new values only take effect at the next restart.");
+        names
+            .computeIfAbsent(new Reason(object.state(), why), _ -> new ArrayList<>())
+            .add(name(object.steps().getFirst()));
+        continue;
+      }
       State state = object.state() == State.UNFINISHED ? State.UNFINISHED : State.LEFT_OUT;
       object
           .leftOut()
@@ -183,15 +212,15 @@ public final class RunPage {
                 step.omission() == StepOmission.UNAPPROVED
                     ? new Html("it needs approval: <a href=\"/plan\">see the plan</a>")
                     : MessageText.of(step.detail());
-            names.computeIfAbsent(new Reason(state, why), _ -> new ArrayList<>()).add(step.name());
+            names.computeIfAbsent(new Reason(state, why), _ -> new ArrayList<>()).add(name(step));
           });
     }
     List<Html> left = new ArrayList<>();
     names.forEach((reason, all) ->
         left.add(
             Html.of(
-                "<div class=\"task\"><p><strong>{}</strong> <span class=\"stir\">{}</span></p><p>{}</p></div>",
-                String.join(", ", all),
+                "<div class=\"task\"><p>{} <span class=\"stir\">{}</span></p><p>{}</p></div>",
+                all.stream().reduce((one, next) -> Html.of("{}, {}", one, next)).orElseThrow(),
                 word(reason.state()),
                 reason.why())));
     return left;
@@ -206,7 +235,7 @@ public final class RunPage {
         guests.stream()
             .sorted(Comparator.comparing(ObjectResult::state))
             .limit(MOST_GUESTS)
-            .map(one -> guest(one.state(), one.steps().getLast()))
+            .map(one -> guest(one))
             .toList();
     return Html.of(
         "<h2>Changes</h2>{}{}",
@@ -217,26 +246,37 @@ public final class RunPage {
   }
 
   private static String word(State state) {
-    return state == State.UNFINISHED ? "not finished" : state.word().replace('_', ' ');
+    return switch (state) {
+      case UNFINISHED -> "not finished";
+      case WAITS_FOR_RESTART -> "waits for a restart";
+      case FAILED, UNCLEAR, IN_PROGRESS, LEFT_OUT, DONE -> state.word().replace('_', ' ');
+    };
   }
 
-  private static Html guest(State state, StepView last) {
+  private static Html name(StepView step) {
+    return step.vmid() == 0
+        ? Html.of("<strong>{}</strong>", step.name())
+        : Html.of("<a href=\"/guests/{}\"><strong>{}</strong></a>", step.vmid(), step.name());
+  }
+
+  private static Html guest(ObjectResult<StepView> result) {
+    State state = result.state();
+    StepView last = result.steps().getLast();
+    boolean halfWay = state == State.FAILED && result.steps().stream().anyMatch(StepView::done);
     return Html.of(
         "<li class=\"done\">{}<div>{} <span class=\"soft\">{}</span></div><span"
             + " class=\"soft\">{}</span></li>",
         switch (state) {
           case FAILED, UNCLEAR -> Icons.icon("no", "loss");
           case IN_PROGRESS -> Icons.icon("wait", "calm");
-          case UNFINISHED, LEFT_OUT -> Icons.icon("wait", "stir");
+          case UNFINISHED, LEFT_OUT, WAITS_FOR_RESTART -> Icons.icon("wait", "stir");
           case DONE -> Icons.icon("ok", "good");
         },
-        last.vmid() == 0
-            ? Html.of("<strong>{}</strong>", last.name())
-            : Html.of("<a href=\"/guests/{}\"><strong>{}</strong></a>", last.vmid(), last.name()),
+        name(last),
         last.change().isEmpty()
             ? last.action().replaceFirst(state == State.DONE ? "^being " : "^", "")
             : last.change(),
-        word(state));
+        halfWay ? "failed while " + result.cause().orElseThrow().action() : word(state));
   }
 
   private RunPage() {}

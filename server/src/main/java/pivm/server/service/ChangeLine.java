@@ -4,10 +4,12 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.RunState;
 
 /**
@@ -68,6 +70,15 @@ public record ChangeLine(
       boolean sharesUnit = parts.group(4) != null && parts.group(2).matches("[\\d.]+");
       return new Value(
           parts.group(1), parts.group(2) + (sharesUnit ? parts.group(4) : ""), parts.group(3));
+    }
+
+    /** Gives the bare name of a field its values, which a summary omits if they are long. */
+    public Value completed(List<FieldChange> fields, UnaryOperator<String> visible) {
+      return fields.stream()
+          .filter(one -> isPlain() && one.path().equals(field))
+          .findFirst()
+          .map(one -> of(visible.apply(field + " " + one.values())))
+          .orElse(this);
     }
 
     /** Reduces two lists such as {@code keep-daily=7,keep-weekly=4} to the parts that differ. */

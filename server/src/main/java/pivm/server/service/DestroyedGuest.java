@@ -10,6 +10,7 @@ import pivm.server.service.GuestView.RestorePoint;
  * @param backups newest first
  * @param complete false if a storage couldn't be listed
  * @param absent true if its entry declares it as absent
+ * @param mayStart true if the user may also start it
  * @param obstacle why the user can't restore it; empty if they can
  */
 public record DestroyedGuest(
@@ -18,4 +19,5 @@ public record DestroyedGuest(
     List<RestorePoint> backups,
     boolean complete,
     boolean absent,
+    boolean mayStart,
     String obstacle) {}

@@ -30,6 +30,7 @@ public record PageRequest(Action action, String object, String detail) {
   private static final String EDIT = "edit";
   private static final String PROPOSAL = "proposal";
   private static final String REVERT = "revert";
+  private static final String AND_START = " start";
 
   /** Saves an edit of the manifests, and applies it and nothing else. */
   public static PageRequest of(EntryEditRequest edit) {
@@ -58,6 +59,15 @@ public record PageRequest(Action action, String object, String detail) {
   /** Writes a file or a folder back from a snapshot or a backup. */
   public static PageRequest restoring(int vmid, String path, String source) {
     return new PageRequest(Action.RESTORE_PATH, Integer.toString(vmid), path + " " + source);
+  }
+
+  /** Returns a restore after which the guest is started. */
+  public PageRequest andStart() {
+    return new PageRequest(action, object, detail + AND_START);
+  }
+
+  public boolean startsRestored() {
+    return action == Action.RESTORE && detail.endsWith(AND_START);
   }
 
   /** Merges a proposal, and applies it. */
@@ -135,7 +145,8 @@ public record PageRequest(Action action, String object, String detail) {
     int required = (int) parameters.stream().filter(Parameter::isRequired).count();
     // A path may have spaces, and the name after it has none.
     String space = parameters.contains(Parameter.PATH) ? " (?=[^ ]*$)" : " ";
-    String[] words = detail.split(space, Math.max(1, required));
+    String given = startsRestored() ? detail.substring(0, detail.lastIndexOf(AND_START)) : detail;
+    String[] words = given.split(space, Math.max(1, required));
     var values = new EnumMap<Parameter, String>(Parameter.class);
     for (int i = 0; i < Math.min(words.length, parameters.size()); i++) {
       if (!words[i].isEmpty()) {

@@ -99,6 +99,7 @@ public record RunView(
    * @param node the node that runs the step; empty before its start
    * @param status null while it runs
    * @param omission why the step was skipped, if that was due to an approval or another step
+   * @param leavesPending true if the guest gets new values only at its next restart
    * @param detail the progress, the duration, or the reason for a failure
    * @param begin the step's start, in milliseconds after the start of the run
    * @param end the step's end, in milliseconds after the start of the run; the current time while
@@ -112,6 +113,7 @@ public record RunView(
       String node,
       @Nullable StepStatus status,
       StepOmission omission,
+      boolean leavesPending,
       String detail,
       long begin,
       long end,
@@ -126,6 +128,7 @@ public record RunView(
           node,
           status,
           omission,
+          leavesPending,
           otherDetail,
           begin,
           end,

@@ -7,14 +7,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.manifest.Size;
+import pivm.engine.model.plan.RunState;
 import pivm.server.service.ChangeLine.Value;
 import pivm.server.service.Overview.Remedy;
 
-/** A change that took memory or cores from a guest shortly before it ran short of them. */
-public record ShortageCause(ChangeLine change, Value lowered) {
+/**
+ * A change that took memory or cores from a guest shortly before it ran short of them, or that has
+ * given it more since.
+ */
+public record ShortageCause(ChangeLine change, Value value) {
 
   /**
-   * Returns null unless the last change to that resource has lowered it.
+   * Returns null unless the last change to that resource is of either kind.
    *
    * @param changes newest first
    */
@@ -29,39 +33,57 @@ public record ShortageCause(ChangeLine change, Value lowered) {
     for (ChangeLine change : changes) {
       for (Value value : change.vmid() == vmid ? change.values() : List.<Value>of()) {
         if (fields.contains(value.field())) {
-          return isLowered(value) && precedes(change, shortage.since())
-              ? new ShortageCause(change, value)
-              : null;
+          boolean fits =
+              growth(value) < 0
+                  ? precedes(change, shortage.since())
+                  : growth(value) > 0
+                      && change.result() == RunState.DONE
+                      && start(change).isAfter(shortage.since());
+          return fits ? new ShortageCause(change, value) : null;
         }
       }
     }
     return null;
   }
 
-  private static boolean isLowered(Value value) {
-    return Size.isSize(value.from())
-        && Size.isSize(value.to())
-        && Size.parseMemory(value.to()) < Size.parseMemory(value.from());
+  /** Returns 0 unless both values are numbers. */
+  private static long growth(Value value) {
+    return Size.isSize(value.from()) && Size.isSize(value.to())
+        ? Size.parseMemory(value.to()) - Size.parseMemory(value.from())
+        : 0;
+  }
+
+  private static Instant start(ChangeLine change) {
+    return Objects.requireNonNullElse(change.after(), change.at());
   }
 
   private static boolean precedes(ChangeLine change, Instant start) {
-    return !Objects.requireNonNullElse(change.after(), change.at()).isAfter(start)
+    return !start(change).isAfter(start)
         && change.at().isAfter(start.minus(ClusterHealth.Preceding.SHORTLY));
   }
 
   public String heading() {
-    return lowered.field().equals("memory")
+    if (growth(value) > 0) {
+      return "Its "
+          + value.field()
+          + " went up to "
+          + value.to()
+          + "; the load takes five minutes to follow";
+    }
+    return value.field().equals("memory")
         ? "Slow after its memory was lowered"
         : "Slow after it got fewer cores";
   }
 
   /** Follows a sentence about the shortage. */
   public String sentence() {
-    return "Before that, its %s went from %s to %s%s."
+    return (growth(value) > 0
+            ? "Since then, its %s went from %s to %s%s. The load takes five minutes to show if that helps."
+            : "Before that, its %s went from %s to %s%s.")
         .formatted(
-            lowered.field(),
-            lowered.from(),
-            lowered.to(),
+            value.field(),
+            value.from(),
+            value.to(),
             change.source() == ChangeLine.Source.PROXMOX ? " in Proxmox" : "");
   }
 
@@ -71,9 +93,9 @@ public record ShortageCause(ChangeLine change, Value lowered) {
         change.values().size() > 1
             ? "Revert the change"
             : "Revert to "
-                + lowered.from()
-                + (lowered.field().equals("memory") ? "" : " " + lowered.field());
-    return change.revert().isOpen()
+                + value.from()
+                + (value.field().equals("memory") ? "" : " " + value.field());
+    return change.revert().isOpen() && growth(value) < 0
         ? List.of(new Remedy(label, change.revert().path()))
         : List.of();
   }

@@ -16,7 +16,18 @@ import pivm.server.service.RunView.StepView;
 class RunPageTest {
   private static StepView leftOut(StepOmission omission, String reason) {
     return new StepView(
-        102, "ct102", "starting", "", "", StepStatus.SKIPPED, omission, reason, 0, 0, List.of());
+        102,
+        "ct102",
+        "starting",
+        "",
+        "",
+        StepStatus.SKIPPED,
+        omission,
+        false,
+        reason,
+        0,
+        0,
+        List.of());
   }
 
   private static String page(StepView... steps) {
@@ -53,6 +64,7 @@ class RunPageTest {
             "pve-1",
             StepStatus.DONE,
             StepOmission.NONE,
+            false,
             "",
             0,
             0,
@@ -74,6 +86,7 @@ class RunPageTest {
             "pve-1",
             StepStatus.UNSETTLED,
             StepOmission.NONE,
+            false,
             "",
             0,
             0,
@@ -93,6 +106,7 @@ class RunPageTest {
             "pve-1",
             StepStatus.FAILED,
             StepOmission.NONE,
+            false,
             "exit code 3",
             0,
             0,

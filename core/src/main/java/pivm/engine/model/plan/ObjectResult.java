@@ -20,6 +20,8 @@ public record ObjectResult<S extends StepEnding>(List<S> steps) {
     /** Some steps are done, and the others were left out. */
     UNFINISHED,
     LEFT_OUT,
+    /** All is done that can be done without a restart. */
+    WAITS_FOR_RESTART,
     DONE
   }
 
@@ -38,6 +40,10 @@ public record ObjectResult<S extends StepEnding>(List<S> steps) {
 
   public State state() {
     State worst = cause().map(ObjectResult::state).orElse(State.DONE);
+    if (omission() == StepOmission.POSTPONED
+        || (worst == State.DONE && steps.stream().anyMatch(StepEnding::leavesPending))) {
+      return State.WAITS_FOR_RESTART;
+    }
     return worst == State.LEFT_OUT && steps.stream().anyMatch(StepEnding::done)
         ? State.UNFINISHED
         : worst;

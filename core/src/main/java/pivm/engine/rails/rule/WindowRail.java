@@ -29,7 +29,7 @@ public final class WindowRail implements RailRule {
     if (step.effect() != ChangeEffect.PAUSE && putOff(step, request)) {
       return List.of(
           before
-              .blocked(Rail.WINDOW, step, "needs a restart later")
+              .blocked(Rail.WINDOW, step, Verdict.RESTART_LATER)
               .advising(Advice.guest(": ", "reboot", step.vmid())));
     }
     DesiredGuest entry = request.entry(step.vmid());

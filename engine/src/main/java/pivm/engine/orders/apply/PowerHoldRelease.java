@@ -8,6 +8,7 @@ import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredGuest.Power;
 import pivm.engine.model.manifest.HighAvailability;
+import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.plan.books.ClusterBooks;
 import pivm.engine.plan.result.PlanningResult;
@@ -48,6 +49,13 @@ record PowerHoldRelease(ClusterBooks books, PlanningResult planned, SortedSet<In
           reconcile.reset() && hold.isManualChange() && reconcile.guests().contains(vmid);
       case Request.Act(var vmids, GuestActionPlanner action, _) when entry != null ->
           hold.keepsPower() && vmids.contains(vmid) && isDeclared(action, entry);
+      // The hold keeps the state that the entry doesn't declare, so the other one is declared.
+      case Request.Undo _ ->
+          hold.keepsPower()
+              && planned.plan().changes().stream()
+                  .filter(change -> Objects.equals(change.vmid(), vmid))
+                  .flatMap(Change::planned)
+                  .anyMatch(field -> field.path().equals("power"));
       default -> false;
     };
   }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.rails.Actor;
 import pivm.engine.run.history.DriftLog;
 import pivm.engine.run.history.DriftLog.Field;
 import pivm.engine.run.history.History;
@@ -63,19 +65,32 @@ public final class ChangeAuthors {
       ObservedGuest guest = inventory.guest(field.vmid());
       List<ActivityEntry> logged = byGuest.getOrDefault(field.vmid(), List.of());
       List<ObservedChange> changes = observed.apply(field.vmid());
-      if (guest == null || (logged.isEmpty() && changes.isEmpty())) {
+      if (guest == null) {
         return;
       }
       String name = field.name(guest.type());
       List<OwnChange> runs = own.computeIfAbsent(field.vmid(), vmid -> OwnChange.of(history, vmid));
-      LastChange.Manual manual = LastChange.of(guest, name, true, runs, logged, changes).manual();
-      if (manual != null
-          && manual.by().size() == 1
+      LastChange last = LastChange.of(guest, name, true, runs, logged, changes);
+      LastChange.Manual manual = last.manual();
+      if (manual == null) {
+        actedBy(last.run(), name).ifPresent(user -> found.put(field, user));
+      } else if (manual.by().size() == 1
           && (name.equals(field.path()) || setPart(manual, guest, field, first))) {
         found.put(field, manual.by().getFirst());
       }
     });
     return found;
+  }
+
+  /** A person's rollback or switch of the power can leave a guest different from its entry. */
+  private static Optional<String> actedBy(@Nullable OwnChange change, String field) {
+    return Optional.ofNullable(change)
+        .filter(one ->
+            one.done()
+                && (one.action() == OwnChange.Action.ROLLED_BACK
+                    || (field.equals("power") && one.of(field) != null)))
+        .map(one -> one.run().started())
+        .map(start -> Actor.parse(start.actor()) instanceof Actor.Human(String user) ? user : null);
   }
 
   /** An edit sends all parts of a value, including those that somebody else has set. */

@@ -91,6 +91,16 @@ public record CompletedWork(
               : begun.contains(object);
       if (touched && !missing.contains(object)) {
         done.add(change);
+        if (result.state() == ObjectResult.State.WAITS_FOR_RESTART) {
+          left.merge(why(result.omission()), 1, Integer::sum);
+        }
+      } else if (isRolledBack(result)
+          && result.state() == ObjectResult.State.FAILED
+          && wentWrong(result, Operation.Start.class::isInstance)) {
+        done.add(change);
+        failed
+            .computeIfAbsent("the start failed", _ -> new ArrayList<>())
+            .add(change.about().name());
       } else if (wentWrong(result, CommandRun.class::isInstance)) {
         done.add(change);
         failed
@@ -101,6 +111,10 @@ public record CompletedWork(
         failed
             .computeIfAbsent("the update failed", _ -> new ArrayList<>())
             .add(change.about().name());
+      } else if (result.state() == ObjectResult.State.FAILED
+          && object.isGuest()
+          && planned.size() > 1) {
+        failed.computeIfAbsent("it failed", _ -> new ArrayList<>()).add(change.about().name());
       } else {
         left.merge(why(result.omission()), 1, Integer::sum);
       }
@@ -116,6 +130,11 @@ public record CompletedWork(
                 left.entrySet().stream().map(one -> one.getValue() + " " + one.getKey()))
             .collect(Collectors.joining("; "))
             .replace(LineWrapper.TIE, ' '));
+  }
+
+  private static boolean isRolledBack(ObjectResult<Run.StepRecord> result) {
+    return result.steps().stream()
+        .anyMatch(step -> step.done() && step.operation() instanceof Operation.Rollback);
   }
 
   /** True if such work was begun inside the guest, and hasn't ended well. */
@@ -149,6 +168,7 @@ public record CompletedWork(
     return switch (omission) {
       case DECLINED -> "declined";
       case UNAPPROVED -> "left for approval";
+      case POSTPONED -> "left for a restart";
       case NONE, BLOCKED, DEPENDENT -> "not done";
     };
   }
@@ -173,7 +193,7 @@ public record CompletedWork(
     RunState nothing = hasOthers ? RunState.LEFT_OUT : RunState.PARTLY;
     return switch (worst) {
       case FAILED, UNCLEAR, IN_PROGRESS -> RunState.FAILED;
-      case UNFINISHED -> RunState.PARTLY;
+      case UNFINISHED, WAITS_FOR_RESTART -> RunState.PARTLY;
       case LEFT_OUT -> nothing;
       case DONE -> !made ? nothing : hasOthers || !isBlocked(run) ? RunState.DONE : RunState.PARTLY;
     };

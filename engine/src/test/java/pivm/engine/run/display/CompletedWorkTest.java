@@ -71,6 +71,6 @@ class CompletedWorkTest {
     verdicts.add(new Verdict(Rail.LOCK, "guest 101", Verdict.Result.CONFIRM, "it restarts"));
 
     assertThat(CompletedWork.of(run(RunState.FAILED)).summary())
-        .isEqualTo("1 not done; 1 left for approval");
+        .isEqualTo("it failed in guest 100; 1 left for approval");
   }
 }

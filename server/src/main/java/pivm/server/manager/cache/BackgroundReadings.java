@@ -56,7 +56,7 @@ public final class BackgroundReadings {
     return value(view, key, key, ClusterCache.AT_ONCE, source);
   }
 
-  /** Like {@link #last}, with a time limit for the first reading. */
+  /** Like {@link #last}, with a time limit for the first reading on a new basis. */
   public <T> @Nullable T value(
       ClusterCache.View view,
       Object key,
@@ -78,14 +78,19 @@ public final class BackgroundReadings {
                   changes.note();
                 }
               });
-      if (known == null && !view.isLarge()) {
-        return first(reading, timeout);
+      // Otherwise the page after a button would show the trouble that the button has mended.
+      T read =
+          view.isLarge() || (known != null && known.basis().equals(basis))
+              ? null
+              : awaited(reading, timeout);
+      if (read != null) {
+        return read;
       }
     }
     return known == null ? null : known.value();
   }
 
-  private static <T> @Nullable T first(CachedReading<CachedValue<T>> reading, Duration timeout) {
+  private static <T> @Nullable T awaited(CachedReading<CachedValue<T>> reading, Duration timeout) {
     try {
       CachedValue<T> read = reading.awaited(timeout);
       return read == null ? null : read.value();

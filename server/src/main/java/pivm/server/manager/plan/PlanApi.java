@@ -108,6 +108,7 @@ public record PlanApi(
             choice,
             again -> against(visitor, again)),
         chosen,
+        leftOut,
         view.dates());
   }
 
@@ -155,7 +156,7 @@ public record PlanApi(
               edit.view().dates());
       case PendingEdit.InGit(var merge) -> {
         try {
-          yield starter.merge(merge, visitor.user(), () -> answerMerged(visitor, answers));
+          yield starter.merge(merge, visitor.user(), () -> answerMerged(visitor, answers, choice));
         } catch (AccessRefused refused) {
           yield new RequestResult(false, refused.sentence());
         }
@@ -167,13 +168,32 @@ public record PlanApi(
    * Gives the answers to the questions that the git agent has left. One that has changed stays
    * open.
    */
-  private RequestResult answerMerged(LoggedInUser visitor, List<Submission> given) {
+  private RequestResult answerMerged(
+      LoggedInUser visitor, List<Submission> given, PlanSelection shown) {
     ClusterCache.View view = cache.planToAnswer(ClusterCache.ALL);
     var userPlan = new UserPlan(visitor, PageRequest.ALL, view, visitors.rightsNow(visitor));
     List<Submission> answers =
         given.stream().filter(one -> userPlan.asked().containsKey(one.question())).toList();
     if (answers.isEmpty()) {
-      return new RequestResult(true, "");
+      // Beside other waiting changes, the agent leaves even a harmless one, as one of too many.
+      boolean isOneOfMany =
+          userPlan.planned().reviewed().openConfirmations().stream()
+                  .anyMatch(Question::isAboutWholePlan)
+              && view.scheduled().isEmpty()
+              && !shown.isEmpty()
+              && shown.fits(userPlan.planned())
+              && refusalReason(userPlan, shown).isEmpty();
+      return isOneOfMany
+          ? starter.start(
+              new RunStarter.RunOrder(
+                  visitor,
+                  request(PageRequest.ALL, ClusterCache.ALL, shown, view.next()),
+                  shown,
+                  again -> against(visitor, again)),
+              userPlan.planned().without(shown.leftOut(userPlan.planned())),
+              List.of(),
+              view.dates())
+          : new RequestResult(true, "");
     }
     if (!view.scheduled().isEmpty()
         || answers.stream().allMatch(one -> one.when() == Answer.When.WINDOW)) {

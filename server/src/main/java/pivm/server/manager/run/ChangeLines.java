@@ -26,6 +26,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.Difference;
+import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.RunState;
 import pivm.engine.model.plan.Side;
 import pivm.engine.plan.stored.Edit;
@@ -33,6 +34,7 @@ import pivm.engine.report.GuestState;
 import pivm.server.manager.GuestOverview;
 import pivm.server.manager.ProposalApi;
 import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.cache.RunIndex;
 import pivm.server.manager.plan.PlanFilter;
 import pivm.server.service.ChangeLine;
 import pivm.server.service.ChangeLine.Revert;
@@ -118,6 +120,7 @@ record ChangeLines(
       Revert revert = revert(row);
       boolean certain = change == null || change.isDated();
       boolean named = guest != null && row.subject().equals(guest.subject());
+      List<FieldChange> fields = change == null ? List.of() : fields(change);
       lines.add(
           new ChangeLine(
               change == null || change.isDated() ? row.at() : change.seen(),
@@ -129,7 +132,9 @@ record ChangeLines(
               guest != null && named && !guest.name().isEmpty()
                   ? guest.name()
                   : row.subject().isEmpty() ? "Datacenter" : filter.text(row.subject()),
-              filter.texts(row.parts()).stream().map(Value::of).toList(),
+              filter.texts(row.parts()).stream()
+                  .map(one -> Value.of(one).completed(fields, filter::text))
+                  .toList(),
               filter.text(row.sentence()),
               "",
               row.failed() ? RunState.FAILED : RunState.DONE,
@@ -147,7 +152,7 @@ record ChangeLines(
    *
    * @param only a VMID; 0 for all guests
    */
-  List<ChangeLine> unrecorded(List<TimelineRow> recorded, int only) {
+  List<ChangeLine> unrecorded(List<TimelineRow> recorded, RunIndex runs, int only) {
     if (view().next().manual().isEmpty()) {
       return List.of();
     }
@@ -167,6 +172,14 @@ record ChangeLines(
       }
       String by = overview.by().get(vmid);
       Instant known = latest.get(vmid);
+      if (by != null
+          && runs.digests(rights)
+              .anyMatch(one ->
+                  one.run().people().contains(by)
+                      && one.scope().seen().contains(Address.guest(vmid)))) {
+        // The author's own run has caused the difference, and has its line.
+        continue;
+      }
       if (known == null || (by == null && known.isBefore(since.minus(NOTICED_WITHIN)))) {
         lines.add(
             new ChangeLine(
@@ -217,9 +230,11 @@ record ChangeLines(
   private String cost(ObservedChange change) {
     return !change.object().isGuest()
         ? ""
-        : RevertCost.of(
-            guest(change.object().vmid()),
-            change.fields().stream().map(ObservedChange.Field::asChange).toList());
+        : RevertCost.of(guest(change.object().vmid()), fields(change));
+  }
+
+  private static List<FieldChange> fields(ObservedChange change) {
+    return change.fields().stream().map(ObservedChange.Field::asChange).toList();
   }
 
   private static Revert reverted(String run) {
@@ -232,7 +247,10 @@ record ChangeLines(
   private @Nullable Unkept unkept(ObservedChange change, Set<Difference> explained) {
     ObjectKey object = change.object();
     int vmid = object.vmid();
-    if (vmid != 0 && guest(vmid) == null) {
+    // A guest that exists after its removal has been brought back.
+    if (vmid != 0
+        && (guest(vmid) == null
+            || (object.isGuest() && change.action() == ObservedChange.Action.REMOVED))) {
       return null;
     }
     if (object.isGuest() && change.action() == ObservedChange.Action.ADDED) {

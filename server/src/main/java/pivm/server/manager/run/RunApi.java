@@ -56,17 +56,20 @@ public record RunApi(
   @Override
   public RunView run(LoggedInUser visitor, String id) {
     AccessRights rights = visitors.rights(visitor);
-    return run(visitor, id, rights)
-        .with(
-            waiting(visitor, rights).stream()
-                .map(one ->
-                    new RunView.Waiting(
-                        one.id(),
-                        one.user().equals(visitor.user()) || new Visibility(rights).seesEverything()
-                            ? one.what()
-                            : "Another user's changes",
-                        one.user()))
-                .toList());
+    return run(visitor, id, rights).with(shown(waiting(visitor, rights), visitor.user(), rights));
+  }
+
+  private static List<RunView.Waiting> shown(
+      List<WaitingRun> runs, String user, AccessRights rights) {
+    return runs.stream()
+        .map(one ->
+            new RunView.Waiting(
+                one.id(),
+                one.user().equals(user) || new Visibility(rights).seesEverything()
+                    ? one.what()
+                    : "Another user's changes",
+                one.user()))
+        .toList();
   }
 
   /** Returns the waiting runs that a user may cancel. */
@@ -142,7 +145,9 @@ public record RunApi(
       now = now.with(start(run, rights), List.of());
     }
     RunView theirs = visible(now, run, tracker.objects(), rights, false);
-    return theirs.steps().stream().allMatch(step -> step.node().isEmpty()) ? null : theirs;
+    return theirs.steps().stream().allMatch(step -> step.node().isEmpty())
+        ? null
+        : theirs.with(shown(stopsOthers(rights) ? starter.waiting() : List.of(), "", rights));
   }
 
   /**

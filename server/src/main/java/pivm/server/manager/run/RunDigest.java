@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import pivm.engine.answers.records.UndoScope;
 import pivm.engine.memory.Run;
 import pivm.engine.memory.RunChanges;
@@ -51,11 +52,18 @@ public record RunDigest(
     int vmid = objects.size() == 1 ? planned.getFirst().vmid() : 0;
     boolean hasOthers = planned.size() < run.changes().size();
     GuestRunChanges ofGuest = hasOthers ? null : changes.guests().get(vmid);
+    Map<String, List<FieldChange>> bySteps = run.fields();
+    List<FieldChange> fields =
+        objects.size() == 1
+            ? run.stepsOf(vmid)
+                .flatMap(step -> bySteps.getOrDefault(step.step(), List.of()).stream())
+                .toList()
+            : List.of();
     return new RunDigest(
         line,
         vmid,
         objects.isEmpty() ? "Run " + Run.shortId(run.id()) : names(objects),
-        values(work),
+        values(work).stream().map(one -> one.completed(fields, UnaryOperator.identity())).toList(),
         ofGuest == null ? List.of() : List.copyOf(ofGuest.fields().values()),
         revert(run, changes, hasOthers),
         UndoScope.of(run, changes));

@@ -24,6 +24,7 @@ import pivm.engine.plan.result.Finished;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.plan.stored.PlanRecord;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.Question;
 import pivm.engine.report.DateText;
 import pivm.engine.request.Request;
 import pivm.engine.run.follow.StopSignal;
@@ -37,6 +38,7 @@ import pivm.server.manager.plan.PlanSelection;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.RequestResult;
+import pivm.server.service.RunView;
 
 /** Carries out the runs that users request on the web page, one after the other. */
 public final class RunStarter {
@@ -97,13 +99,22 @@ public final class RunStarter {
 
   /**
    * @param chosen the selected part of the plan
+   * @param leftOut the questions that the user has left unticked
    */
-  public RequestResult start(RunOrder runOrder, PlanningResult chosen, DateText dates) {
+  public RequestResult start(
+      RunOrder runOrder, PlanningResult chosen, List<Question> leftOut, DateText dates) {
     var own = WaitingRun.of(runOrder.visitor().user(), chosen, true, dates);
     return offer(
         own,
         List.of(runOrder.request(), runOrder.choice()),
-        manager -> run(runOrder, null, own, manager));
+        manager -> {
+          run(runOrder, null, own, manager);
+          leftOut.stream()
+              .map(one ->
+                  new RunView.Note(one.vmid(), one.name(), "was left out by " + own.user() + "."))
+              .distinct()
+              .forEach(tracker::remark);
+        });
   }
 
   /**

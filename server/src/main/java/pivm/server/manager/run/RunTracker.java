@@ -22,6 +22,7 @@ import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RehearsalOperation;
+import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.StepIds;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
@@ -52,6 +53,7 @@ public final class RunTracker implements RunEventListener {
 
   private final Map<Integer, String> aims = new HashMap<>();
   private final List<RunView.Note> remarks = new ArrayList<>();
+  private Set<Integer> pending = Set.of();
   private StepIds ids = StepIds.NONE;
   private String run = "";
   private @Nullable String commit;
@@ -117,6 +119,12 @@ public final class RunTracker implements RunEventListener {
     PlanGroup.of(plan, dates).stream()
         .flatMap(group -> group.lines().stream())
         .forEach(line -> line.vmids().forEach(vmid -> aims.putIfAbsent(vmid, aim(line))));
+    pending =
+        planned.plan().changes().stream()
+            .filter(Change::waits)
+            .map(Change::vmid)
+            .filter(Objects::nonNull)
+            .collect(Collectors.toSet());
     announced = new RunProgress(plan, dates);
     progress = null;
     steps.clear();
@@ -189,8 +197,12 @@ public final class RunTracker implements RunEventListener {
 
   /** Adds a sentence about what was done after the run. */
   void remark(String sentence) {
+    remark(new RunView.Note(0, "", sentence));
+  }
+
+  void remark(RunView.Note note) {
     synchronized (this) {
-      remarks.add(new RunView.Note(0, "", sentence));
+      remarks.add(note);
     }
     changes.note();
   }
@@ -252,6 +264,7 @@ public final class RunTracker implements RunEventListener {
       // The plan of the agent's run is not available here.
       operations.clear();
       aims.clear();
+      pending = Set.of();
       announced = new RunProgress(null, new DateText(ZoneId.systemDefault(), start.at(), false));
     }
     progress = announced;
@@ -308,6 +321,7 @@ public final class RunTracker implements RunEventListener {
               step.node,
               step.status,
               step.omission,
+              pending.contains(vmid),
               step.detail,
               since(step.begin),
               since(step.end == null ? latest : step.end),

@@ -135,11 +135,14 @@ public final class PlacementPlanner {
    * Reports a guest that is not on its declared node. Without {@code node_policy: pin}, an entry's
    * node only determines where the guest is created. An administrator or a load balancer may have
    * migrated the guest since then, so PIVM leaves the guest where it is. HA guests are placed by
-   * HA.
+   * HA, and a node that is out of service takes its guests back itself.
    */
   private void reportOtherNode(ObservedGuest observed) {
     String declared = desired.node();
-    if (declared != null && !declared.equals(observed.node()) && observed.ha() == null) {
+    if (declared != null
+        && !declared.equals(observed.node())
+        && observed.ha() == null
+        && !inventory.cluster().isOutOfService(declared)) {
       fields.add(new FieldChange("node", observed.node(), declared, ChangeEffect.REPORTED, ""));
     }
   }

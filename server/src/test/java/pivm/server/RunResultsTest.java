@@ -1,0 +1,266 @@
+package pivm.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.simulator.Simulation;
+import pivm.simulator.fault.Fault;
+import pivm.simulator.fault.Faults;
+
+/** After a button, the page says what is true of each guest in the cluster. */
+class RunResultsTest {
+  private static final String MANIFEST = "compute/guest/proxmox_dsc_state.json";
+  private static final String CONTAINER =
+      """
+      {"type": "lxc", "vmid": 100, "template": "EXISTING", "state": "running", "memory": 512}
+      """;
+  private static final String VM =
+      """
+      {"type": "vm", "vmid": 101, "template": "EXISTING", "memory": 4096,
+       "net1": "virtio,bridge=vmbr0,firewall=1,tag=30,queues=4,rate=100,mtu=1400",
+       "options": {"scsi0": "local-lvm:64"}}
+      """;
+
+  @TempDir Path folder;
+
+  private Site site(String entries, int guests) throws Exception {
+    var options = Simulation.Options.standard().withGuests(guests).withSpeed(1000);
+    return new Site(folder, entries, options, false);
+  }
+
+  private static String words(String page) {
+    return page.replaceAll("(?s)<svg.*?</svg>|<[^>]*>", " ").replaceAll("\\s+", " ");
+  }
+
+  private static String words(Visitor user, String path) throws Exception {
+    return words(user.get(path).body());
+  }
+
+  private static void apply(Site site, Visitor user, String form) throws Exception {
+    HttpResponse<String> begun = user.post("/apply", form);
+    assertThat(begun.statusCode()).as(words(begun.body())).isEqualTo(303);
+    site.awaitIdle();
+  }
+
+  private static void run(Site site, Visitor user, String plan) throws Exception {
+    apply(site, user, user.answers(plan));
+  }
+
+  private static String link(Visitor user, String path, String pattern) throws Exception {
+    return user.get(path)
+        .body()
+        .replaceFirst("(?s).*?href=\"(" + pattern + ")\".*", "$1")
+        .replace("&amp;", "&");
+  }
+
+  private void commit(Site site, String entries) throws Exception {
+    Path work = folder.resolve("work");
+    boolean first = !Files.exists(work);
+    site.write("work/" + MANIFEST, "[" + entries + "]");
+    Site.git(work, "init", "-q", "-b", "main");
+    Site.git(work, "add", "-A");
+    Site.git(work, "commit", "-qm", "Edit");
+    if (first) {
+      site.followWithAgent(work, Map.of("PIVM_GITOPS_MERGE", "true"));
+    }
+    site.poll.run();
+    site.lookAnew();
+  }
+
+  @Test
+  void aGrownDiskIsDoneWhileTheMemoryWaitsForARestart() throws Exception {
+    Assumptions.assumeTrue(Files.isExecutable(Browser.PROGRAM), "Chromium isn't installed");
+    try (var site = site(VM, 6);
+        var browser = new Browser(folder.resolve("browser"))) {
+      Visitor root = site.root();
+      String plan = "/plan?do=apply&of=101";
+      apply(
+          site,
+          root,
+          root.answers(plan) + "&" + Visitor.restartField(root.get(plan).body()) + "=later");
+
+      assertThat(site.value(101, "scsi0")).contains("size=64G");
+      assertThat(site.value(101, "memory")).isEqualTo("2048");
+      browser.go(site.address() + "/run");
+      browser.logIn(site);
+      site.await(() -> browser.page().contains("Done, except for a restart"));
+      assertThat(words(browser.page()))
+          .contains("vm101 waits for a restart")
+          .doesNotContain("left out", "not finished", "pivm guest");
+      assertThat(words(root, "/history"))
+          .contains("net1 none → virtio,bridge=vmbr0", "1 left for a restart");
+    }
+  }
+
+  @Test
+  void aPendingValueWaitsForARestartInTheRunsRecordToo() throws Exception {
+    try (var site = site(VM, 6)) {
+      Visitor root = site.root();
+      apply(site, root, root.answers() + "&answer=rest");
+      assertThat(site.value(101, "memory")).isEqualTo("2048");
+      assertThat(words(root, "/run")).contains("vm101 waits for a restart");
+      site.restart();
+      assertThat(words(site.user("mara", "/vms/101", "PVEVMUser"), "/run"))
+          .contains("vm101 waits for a restart");
+    }
+  }
+
+  @Test
+  void oneFailedBackupIsNamedAndTheOthersAreDone() throws Exception {
+    try (var site = site("", 6)) {
+      Visitor root = site.root();
+      Faults.in(site.simulation.cluster())
+          .once(
+              call -> call.isWrite() && call.path().endsWith("/vzdump"),
+              new Fault.FailTask("job errors"));
+      run(site, root, "/plan?do=back-up&of=100,103");
+      assertThat(words(root, "/run"))
+          .containsOnlyOnce("backup to local failed")
+          .containsOnlyOnce("backup to local done");
+      assertThat(words(root, "/history"))
+          .containsPattern(
+              "ct100: backup to local it failed in vm103|vm103: backup to local it failed in ct100");
+    }
+  }
+
+  @Test
+  void aRollbackIsDoneAlthoughItsStartFails() throws Exception {
+    try (var site = site(CONTAINER, 6)) {
+      Visitor mara = site.user("mara", "/vms/100", "PVEVMAdmin");
+      run(site, mara, "/plan?do=snapshot&of=100&with=one");
+      site.simulation
+          .cluster()
+          .change(
+              cluster -> Objects.requireNonNull(cluster.findGuest(100)).config().put("cores", "3"));
+      Faults.in(site.simulation.cluster())
+          .once(
+              call -> call.path().endsWith("/status/start"), new Fault.FailTask("no such bridge"));
+      run(site, mara, "/plan?do=roll-back&of=100&with=one");
+
+      assertThat(site.value(100, "cores")).isEqualTo("1");
+      assertThat(site.runs(100)).isFalse();
+      assertThat(words(mara, "/run"))
+          .contains("failed while starting", "no such bridge")
+          .containsPattern("These steps are done: [^.]*rolling back");
+      assertThat(words(mara, "/history"))
+          .contains("rollback to one", "the start failed in ct100")
+          .doesNotContain("not done");
+    }
+  }
+
+  @Test
+  void whatARollbackHasChangedIsItsAuthorsAndNotAManualChange() throws Exception {
+    try (var site = site("", 6)) {
+      commit(site, CONTAINER);
+      Visitor root = site.root();
+      run(site, root, "/plan?do=snapshot&of=100&with=one");
+      commit(site, CONTAINER.replace("512", "768"));
+      run(site, root, "/plan?do=roll-back&of=100&with=one");
+      root.post("/release", root.form("/") + "&of=100");
+
+      assertThat(site.value(100, "memory")).isEqualTo("512");
+      assertThat(words(root, "/")).contains("differs from git");
+      for (String page : new String[] {"/", "/plan", "/history", "/guests/100"}) {
+        assertThat(words(root, page)).as(page).doesNotContain("user not recorded", "found changed");
+      }
+    }
+  }
+
+  @Test
+  void undoingAShutdownEndsItsHold() throws Exception {
+    try (var site = site(CONTAINER, 6)) {
+      Visitor root = site.root();
+      run(site, root, "/plan?do=shutdown&of=100&with=4h");
+      assertThat(words(root, "/")).contains("stopped, held");
+      run(site, root, link(root, "/run", "/plan\\?do=undo[^\"]*"));
+      assertThat(site.runs(100)).isTrue();
+      assertThat(words(root, "/guests/100")).contains("in sync").doesNotContain("Release");
+    }
+  }
+
+  @Test
+  void aDestroyedGuestIsRestoredAndStarted() throws Exception {
+    try (var site = site(CONTAINER.replace("running", "absent"), 6)) {
+      Visitor root = site.root();
+      apply(site, root, root.answers());
+      site.await(() -> root.get("/guests/100").body().contains("Restore and start"));
+      run(site, root, link(root, "/guests/100", "/plan\\?do=restore[^\"]*\\+start"));
+      assertThat(site.runs(100)).isTrue();
+      assertThat(words(root, "/guests/100")).contains("in sync");
+    }
+  }
+
+  @Test
+  void aRemovalInProxmoxCannotBeKeptOnceTheGuestIsRestored() throws Exception {
+    try (var site = site(CONTAINER, 6)) {
+      Visitor root = site.root();
+      run(site, root, "/plan?do=back-up&of=100");
+      site.readChanges();
+      site.simulation
+          .cluster()
+          .change(cluster -> cluster.removeGuest(Objects.requireNonNull(cluster.findGuest(100))));
+      site.readChanges();
+      site.lookAnew();
+      run(site, root, "/plan?do=restore&of=100");
+      site.await(() -> words(root, "/history").contains("destroyed"));
+      assertThat(words(root, "/history")).doesNotContain("Keep");
+    }
+  }
+
+  @Test
+  void guestsAreExpectedElsewhereWhileTheirNodeIsOutOfService() throws Exception {
+    try (var site = site("", 6)) {
+      commit(
+          site,
+          CONTAINER.replace("}", ", \"node\": \"pve-1\"},")
+              + """
+              {"type": "vm", "vmid": 103, "template": "EXISTING", "node": "pve-1", "node_policy": "pin"}
+              """);
+      Visitor root = site.root();
+      PageForm.of(root.get("/nodes/pve-1/empty").body(), "/nodes/pve-1/empty").send(root);
+      site.awaitIdle();
+      assertThat(words(root, "/run")).contains("taken out of service");
+      assertThat(words(root, "/plan")).doesNotContain("guest migrate", "Changed manually");
+    }
+  }
+
+  @Test
+  void aHarmlessEditIsAppliedAndUntickedGuestsAreNamedWhileManyChangesWait() throws Exception {
+    try (var site = site("", 30)) {
+      String many =
+          IntStream.range(0, 15)
+              .mapToObj(i ->
+                  "{\"type\": \"lxc\", \"vmid\": "
+                      + (100 + 2 * i)
+                      + ", \"template\": \"EXISTING\", \"memory\": 512}")
+              .collect(Collectors.joining(","));
+      String vm = ", {\"type\": \"vm\", \"vmid\": 101, \"template\": \"EXISTING\"}";
+      commit(site, many + vm);
+      commit(site, many.replace("512", "640") + vm);
+      Visitor root = site.root();
+
+      String edit = "/guests/101/edit";
+      String preview =
+          PageForm.of(root.get(edit).body(), edit).type("p.net0.tag", "30").send(root).body();
+      assertThat(preview).contains("No approval needed");
+      PageForm.of(preview, "/apply").send(root);
+      site.awaitIdle();
+      assertThat(site.value(101, "net0")).as(words(root, "/run")).contains("tag=30");
+      assertThat(site.value(100, "memory")).isEqualTo("512");
+
+      apply(site, root, root.answers().replaceFirst("&approve=[^&]*", ""));
+      assertThat(site.value(100, "memory")).isEqualTo("512");
+      assertThat(site.value(102, "memory")).isEqualTo("640");
+      assertThat(words(root, "/run")).contains("ct100 was left out by root@pam");
+    }
+  }
+}
