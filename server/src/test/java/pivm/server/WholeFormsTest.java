@@ -82,6 +82,10 @@ class WholeFormsTest {
     site.awaitIdle();
   }
 
+  private static String keptAt(String page) {
+    return page.replaceFirst("(?s).*id=\"kept-at\" href=\"([^\"]+).*", "$1").replace("&amp;", "&");
+  }
+
   private String inProxmox(String path) {
     return String.valueOf(site.simulation.cluster().handle(SimRequest.of("GET", path).root()));
   }
@@ -96,7 +100,7 @@ class WholeFormsTest {
     assertThat(form(GUEST).choose("remove", "options.mp0").send(root).body())
         .contains("is protected")
         .doesNotContain(APPLY);
-    apply(form(GUEST).choose("f.options.protection", "0"));
+    apply(form(GUEST).choose("f.options.protection", ""));
     Visitor limited = site.user("mara", "/vms/201", "PVEVMUser");
     assertThat(
             PageForm.of(limited.get(GUEST).body(), GUEST)
@@ -108,6 +112,15 @@ class WholeFormsTest {
     apply(form(GUEST).choose("remove", "options.mp0"));
     assertThat(site.value(201, "mp0")).isEmpty();
     assertThat(site.value(201, "net0")).contains("10.0.0.201");
+  }
+
+  @Test
+  void aGuestLeavesThePoolThatItJoined() throws Exception {
+    apply(form(OBJECT + "pools").type("f.id", "shop"));
+    apply(form(GUEST).choose("f.pool", "shop"));
+    assertThat(inProxmox("/pools/shop")).contains("lxc/201");
+    apply(form(GUEST).choose("f.pool", ""));
+    assertThat(inProxmox("/pools/shop")).doesNotContain("lxc/201");
   }
 
   @Test
@@ -123,6 +136,9 @@ class WholeFormsTest {
     site.makeSecretKey();
     String page = storage.send(root).body();
     assertThat(page).doesNotContain(PASSWORD);
+    assertThat(root.get(keptAt(page)).body()).contains("pbs.example").doesNotContain(PASSWORD);
+    // The script renews the page's frame from there.
+    assertThat(root.get(keptAt(page).replaceFirst("&sent=.*", "")).statusCode()).isEqualTo(200);
     assertThat(PageForm.of(page, storage.action()).type("f.id", "other").send(root).body())
         .contains("for another name");
     assertThat(
@@ -230,8 +246,7 @@ class WholeFormsTest {
     follow();
     String page = newGuest().type("of", "201").sendTo("/propose", root).body();
     assertThat(page).contains("201 is taken", "value=\"fresh\"");
-    String kept =
-        page.replaceFirst("(?s).*id=\"kept-at\" href=\"([^\"]+).*", "$1").replace("&amp;", "&");
+    String kept = keptAt(page);
     assertThat(root.get(kept).body()).contains("value=\"fresh\"");
     assertThat(site.user("olga", "/", "Administrator").get(kept).body())
         .contains("New guest")

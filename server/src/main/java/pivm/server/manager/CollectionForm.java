@@ -82,6 +82,7 @@ record CollectionForm(ClusterCollection row, FormChoices choices) {
       }
       if (OpenSecret.canBeTyped(row, name, object != null)) {
         common.add(
+            placeOfSecret(common),
             FormField.secret(name, FieldLabels.of(name))
                 .hint(field.description() + (object == null ? "" : "; empty leaves it as it is")));
       } else if (row.isEditable(field)) {
@@ -113,6 +114,12 @@ record CollectionForm(ClusterCollection row, FormChoices choices) {
         common,
         rare,
         object == null && type == null ? row.typeNames() : List.of());
+  }
+
+  /** A password follows its user's name. */
+  private static int placeOfSecret(List<FormField> before) {
+    int user = before.stream().map(FormField::name).toList().indexOf("username");
+    return user < 0 ? before.size() : user + 1;
   }
 
   /** Leaves out the syntax of what isn't typed. */

@@ -10,7 +10,7 @@ final class FieldLabels {
           Map.entry("memory", "Memory, MiB"),
           Map.entry("swap", "Swap, MiB"),
           Map.entry("onboot", "Start at boot"),
-          Map.entry("protection", "Protected from destruction"),
+          Map.entry("protection", "Protected"),
           Map.entry("balloon", "Minimum memory, MiB"),
           Map.entry("cpulimit", "CPU limit, cores"),
           Map.entry("net", "Network card"),

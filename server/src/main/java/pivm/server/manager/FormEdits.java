@@ -235,7 +235,8 @@ record FormEdits(ClusterCache cache, NewestManifests manifests) {
   private static boolean removes(String field) {
     String name = Edit.field(field);
     return field.equals(name + "=")
-        && (name.equals("options.tags") || DeclaredFields.isHardware(name));
+        && (name.matches("pool|options\\.(tags|onboot|protection)")
+            || DeclaredFields.isHardware(name));
   }
 
   private static List<String> differing(GuestOverview overview, int vmid) {

@@ -85,6 +85,13 @@ record GuestForm(
     if (guest == null || guest.config() == null) {
       return "";
     }
+    if (key.equals("pool")) {
+      return choices.orNone("pools").stream()
+          .map(Choice::value)
+          .filter(pool -> pool.equals(guest.pool()))
+          .findAny()
+          .orElse("");
+    }
     if (key.equals("storage")) {
       GuestDisk disk = GuestDisk.system(guest);
       Long size = disk == null ? null : disk.size();

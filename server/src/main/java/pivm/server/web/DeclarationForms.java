@@ -56,13 +56,11 @@ record DeclarationForms(ClusterService service, LoggedInUser visitor, PageFrame 
   /** Returns a form as it is first shown. */
   String blank(String path, FormData query) {
     var preset = new FormValues(Map.of(RuleForm.OWNER, List.of(query.text(RuleForm.OWNER))), "");
-    return path.equals(SelectionPage.PATH)
-        ? page(path, query, preview(query, ""), "")
-        : page(
-            path,
-            query,
-            new DraftPreview(service.proposals().ending(visitor), preset, null, null, null, frame),
-            "");
+    return page(
+        path,
+        query,
+        new DraftPreview(service.proposals().ending(visitor), preset, null, null, null, frame),
+        "");
   }
 
   /**
