@@ -132,7 +132,7 @@ final class VitalsPanel {
             .toList(),
         one ->
             Html.of(
-                " <span title=\"{} is allocated, and {} % must stay free\">{} left to allocate</span>",
+                " <span title=\"{} is allocated, and {} % is the reserve\">{} left to allocate</span>",
                 SpelledNumbers.roughly(one.allocated()),
                 one.reserve(),
                 one.room() <= 0 ? "nothing" : SpelledNumbers.roughly(one.room())));
