@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -78,6 +80,65 @@ class OfferedButtonsTest {
       assertThat(root.get("/guests/selected?of=100,102").body())
           .contains("a snapshot of the same name, and ct100 has none", "placeholder=\"optional\"")
           .doesNotContain("value=\"unlock\"");
+    }
+  }
+
+  @Test
+  void aVmSaysWhyItHasNoLogsOrVersionsAndListsItsAddressOnce() throws Exception {
+    try (var site = new Site(folder, "", FAST, true)) {
+      var cluster = site.simulation.cluster();
+      cluster.change(all -> {
+        var config = Objects.requireNonNull(all.findGuest(101)).config();
+        config.put("agent", "1");
+        config.put("net1", "virtio=BC:24:11:00:00:09,bridge=vmbr0");
+        Objects.requireNonNull(all.findGuest(103)).config().remove("agent");
+      });
+      cluster.advance(Duration.ofMinutes(2));
+      Visitor root = site.root();
+      run(site, root, root.answers("/plan?do=snapshot&of=103&with=first"));
+
+      assertThat(root.get("/guests/103").body())
+          .contains("without a guest agent", "only be read from a backup server")
+          .doesNotContain("/103/logs", "/103/versions");
+      assertThat(root.get("/guests/101").body())
+          .contains("/101/logs")
+          .containsOnlyOnce(", 10.213.0.103");
+    }
+  }
+
+  private static List<Integer> numbers(String pattern, String page) {
+    return Pattern.compile(pattern)
+        .matcher(page)
+        .results()
+        .map(one -> Integer.valueOf(one.group(1)))
+        .toList();
+  }
+
+  @Test
+  void memoryIsSortedByTheShareInUse() throws Exception {
+    try (var site = new Site(folder, "", FAST, false)) {
+      String page = site.root().get("/guests?sort=memory").body();
+      assertThat(numbers("<td class=\"c-memory\">.*?(\\d+) %</span>", page))
+          .hasSize(4)
+          .isSortedAccordingTo(Comparator.reverseOrder());
+      assertThat(page).containsSubsequence("of 512 MiB", "of 2 GiB", "of 512 MiB", ">stopped<");
+    }
+  }
+
+  @Test
+  void aRunLeavesAtLeastTheMemoryThatItsPreviewHasPromised() throws Exception {
+    try (var site = new Site(folder, ENTRY.formatted(100, "\"memory\": 512"), FAST, false)) {
+      Visitor root = site.root();
+      String edit = "/guests/100/edit";
+      PageForm form = PageForm.of(root.get(edit).body(), edit);
+      String first = form.type("f.memory", "4096").send(root).body();
+      PageForm.of(first, "/apply").send(root);
+      site.awaitIdle();
+      String second = form.type("f.memory", "8192").send(root).body();
+
+      assertThat(numbers("(\\d+) → at least <strong>", second).getFirst())
+          .isGreaterThanOrEqualTo(numbers("at least <strong>(\\d+)", first).getFirst())
+          .isLessThan(numbers("(\\d+) → at least <strong>", first).getFirst());
     }
   }
 

@@ -109,6 +109,10 @@ class OverviewPageTest {
       assertThat(root.post("/apply", root.answers(plan)).statusCode()).isEqualTo(303);
       site.await(() -> card.equals(site.value(100, "net0")));
       site.awaitIdle();
+      site.await(() -> root.get("/").body().contains("Resolved: ct100 has no network"));
+      site.later(Duration.ofMinutes(20));
+      site.lookAnew();
+      site.await(() -> !root.get("/").body().contains("Resolved"));
     }
   }
 

@@ -172,6 +172,56 @@ class RunResultsTest {
       for (String page : new String[] {"/", "/plan", "/history", "/guests/100"}) {
         assertThat(words(root, page)).as(page).doesNotContain("user not recorded", "found changed");
       }
+      site.await(() -> !root.get("/guests/100").body().contains("first seen"));
+      assertThat(words(root, "/guests/100").replaceFirst("step by step.*", ""))
+          .containsPattern("Set by run \\S+ \\(root@pam\\)")
+          .doesNotContainIgnoringCase("changed in Proxmox");
+
+      // This user may see the commits, but not their titles.
+      Visitor mara = site.user("mara", "/vms/100", "PVEVMUser");
+      site.await(() -> words(mara, "/guests/100").contains("by Anna"));
+      for (String page : new String[] {"/", "/run", "/history", "/guests/100"}) {
+        assertThat(words(mara, page)).as(page).doesNotContain("“”");
+      }
+    }
+  }
+
+  @Test
+  void aChangeThatCannotGoBackSaysWhyInsteadOfOfferingARevert() throws Exception {
+    try (var site = site(CONTAINER.replace("512", "640"), 2)) {
+      Visitor root = site.root();
+      run(site, root, "/plan");
+      String undo = link(root, "/run", "/plan\\?do=undo[^\"]*");
+      String first = "/run/" + undo.replaceFirst(".*of=([^&]*).*", "$1");
+      site.declare(CONTAINER.replace("512", "768"));
+      site.lookAnew();
+      run(site, root, "/plan");
+      assertThat(site.value(100, "memory")).isEqualTo("768");
+      assertThat(words(root, first)).contains("No undo: it has been changed since");
+      assertThat(root.get("/history").body())
+          .containsOnlyOnce(">Revert</a>")
+          .containsOnlyOnce("No revert: it has been changed since");
+
+      site.simulation
+          .cluster()
+          .change(cluster -> cluster.removeGuest(Objects.requireNonNull(cluster.findGuest(100))));
+      site.lookAnew();
+      assertThat(root.get("/history").body())
+          .contains("No revert: the guest is gone")
+          .doesNotContain(">Revert</a>");
+    }
+  }
+
+  @Test
+  void aRehearsalsResultIsStillOnItsRunAfterARestart() throws Exception {
+    var options = Simulation.Options.standard().withNodes(1).withGuests(1).withSpeed(200);
+    try (var site = new Site(folder, CONTAINER, options, true)) {
+      Visitor root = site.root();
+      run(site, root, "/plan?do=back-up&of=100");
+      run(site, root, "/plan?do=rehearse&of=100");
+      assertThat(words(root, "/run")).containsOnlyOnce("no health check is declared");
+      site.restart();
+      assertThat(words(site.root(), "/run")).containsOnlyOnce("no health check is declared");
     }
   }
 

@@ -57,6 +57,8 @@ class ShortageCauseTest {
           assertThat(cause.sentence())
               .startsWith("Since then, its memory went from 1 GiB to 4 GiB");
           assertThat(cause.remedies()).isEmpty();
+          assertThat(cause.isFreshRelief(START.plus(Duration.ofMinutes(65)))).isTrue();
+          assertThat(cause.isFreshRelief(START.plus(Duration.ofHours(2)))).isFalse();
         });
   }
 

@@ -254,6 +254,31 @@ class WholeFormsTest {
   }
 
   @Test
+  void aBlockedApplyLeadsBackToTheFormWithItsInput() throws Exception {
+    PageForm plan = PageForm.of(form(GUEST).type("f.memory", "4096").send(root).body(), "/apply");
+    site.simulation.cluster().change(all -> all.node("pve-1").memory(2L << 30));
+
+    var refused = plan.send(root);
+
+    assertThat(refused.statusCode()).isEqualTo(409);
+    assertThat(refused.body()).contains("role=\"alert\"");
+    assertThat(site.value(201, "memory")).isEqualTo("512");
+    PageForm again = PageForm.of(refused.body(), GUEST);
+    assertThat(again.values()).containsEntry("f.memory", List.of("4096"));
+    apply(again.type("f.memory", "768"));
+    assertThat(site.value(201, "memory")).isEqualTo("768");
+  }
+
+  @Test
+  void aLongCommitTitleIsNotCutInsideAField() throws Exception {
+    Path work = follow();
+    apply(form(GUEST).type("f.memory", "768").type("title", "Room ".repeat(19) + "memory=768"));
+    assertThat(Site.git(work, "log", "--format=%s"))
+        .contains("Room Room …")
+        .doesNotContain("memo…");
+  }
+
+  @Test
   void theBrowserChecksFieldsAndComesBackToThem() throws Exception {
     Assumptions.assumeTrue(Files.isExecutable(Browser.PROGRAM), "Chromium isn't installed");
     Path work = follow();

@@ -124,6 +124,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   private final HistoryApi history;
   private final AssistantPlans assistants;
   private final PageAnswers answers;
+  private final ResolvedTroubles resolved = new ResolvedTroubles();
   private volatile Runnable repositoryCheck = () -> {};
 
   /**
@@ -476,6 +477,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     var facts =
         new Overview.Facts(
             Stream.concat(troubles.all().stream(), ofNetworks.stream()).toList(),
+            resolved.update(status.troubles(), runIndex, rights, overview.view().dates().now()),
             status.troubles().broken().size(),
             troubles.isUrgent(),
             troubles.marks(),

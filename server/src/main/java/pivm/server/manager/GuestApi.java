@@ -175,7 +175,7 @@ final class GuestApi implements GuestService {
         ProposalApi.may(rights, vmid),
         proposals.followed(),
         details.wasAsked() ? charts(details, entry, rights, view) : null,
-        InsideApi.offer(line, view, rights),
+        InsideApi.offer(line, details.guest(), view, rights),
         new TroubleFacts(risks, overview.view(), rights, List::of)
             .of(risk ->
                 risk.guests().contains(vmid)

@@ -2,6 +2,7 @@ package pivm.server.manager;
 
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.GuestLog;
 import pivm.engine.answers.InventoryQuery;
 import pivm.engine.answers.LookQuery;
@@ -9,6 +10,9 @@ import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inside.GuestLook;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.GuestAgent;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.operation.CommandRun;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.TimeSource;
@@ -27,10 +31,19 @@ record InsideApi(ManagerFactory managers, ClusterCache cache, ClusterIndex index
 
   InsideOffer offer(AccessRights rights, int vmid) {
     GuestOverview overview = index.guests();
-    return offer(GuestApi.line(overview, rights, vmid), overview.view(), rights);
+    ClusterCache.View view = overview.view();
+    return offer(
+        GuestApi.line(overview, rights, vmid),
+        view.planned().inventory().guest(vmid),
+        view,
+        rights);
   }
 
-  static InsideOffer offer(GuestLine guest, ClusterCache.View view, AccessRights rights) {
+  static InsideOffer offer(
+      GuestLine guest,
+      @Nullable ObservedGuest observed,
+      ClusterCache.View view,
+      AccessRights rights) {
     GuestType type = guest.type().equals("lxc") ? GuestType.LXC : GuestType.QEMU;
     String lack = new Visibility(rights).lacksToEnter(type, guest.vmid());
     boolean entered =
@@ -41,21 +54,39 @@ record InsideApi(ManagerFactory managers, ClusterCache cache, ClusterIndex index
                     .rights()
                     .has("/vms/" + guest.vmid(), CommandRun.privilege(type)));
     boolean running = guest.running() && guest.unseen() == null;
+    boolean lacksAgent =
+        type == GuestType.QEMU
+            && observed != null
+            && observed.config() != null
+            && !GuestAgent.on(observed.config());
     return new InsideOffer(
         guest.vmid(),
         guest.name(),
         running,
         lack != null
             ? "You can’t see its services and logs: " + lack + "."
-            : !entered
-                ? "PIVM can only read its services and logs as root on a node, or with ssh"
-                    + (type == GuestType.QEMU
-                        ? ", or with " + CommandRun.privilege(type) + "."
-                        : ".")
-                : running ? "" : "Its logs can only be read while it runs.",
+            : lacksAgent
+                ? "Its services and logs can’t be read without a guest agent. Install qemu-guest-agent in it, switch on its agent option, and restart it."
+                : !entered
+                    ? "PIVM can only read its services and logs as root on a node, or with ssh"
+                        + (type == GuestType.QEMU
+                            ? ", or with " + CommandRun.privilege(type) + "."
+                            : ".")
+                    : running ? "" : "Its logs can only be read while it runs.",
         PageRequests.holds(Action.RESTORE_PATH, "/vms/" + guest.vmid(), rights)
-            ? ""
+            ? withoutVersions(type, view)
             : "You can’t see the versions of its files: this requires VM.Backup.");
+  }
+
+  private static String withoutVersions(GuestType type, ClusterCache.View view) {
+    if (view.planned().inventory().storages().values().stream().anyMatch(Storage::isBackupServer)) {
+      return "";
+    }
+    return type == GuestType.QEMU
+        ? "A VM’s single files can only be read from a backup server. Restore a copy, and take them from there."
+        : view.hasRoot()
+            ? ""
+            : "PIVM can only read its single files from a backup server, as root on a node, or with ssh.";
   }
 
   InsideView look(AccessRights rights, InsideView.Asked asked) {

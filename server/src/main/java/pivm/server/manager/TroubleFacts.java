@@ -206,7 +206,10 @@ record TroubleFacts(
   private Fact slow(int vmid, Shortage worst, List<ChangeLine> changes) {
     ShortageCause cause = ShortageCause.of(vmid, LoadView.Scarcity.of(worst), changes);
     return Fact.headed(
-        troubles.seen().subject(vmid, null).name() + " " + LoadText.brief(worst.figure()),
+        troubles.seen().subject(vmid, null).name()
+            + (cause != null && cause.isFreshRelief(view.dates().now())
+                ? " was slow, and has just got more " + cause.value().field()
+                : " " + LoadText.brief(worst.figure())),
         new LoadText(view.dates()).sentence(worst) + (cause == null ? "" : " " + cause.sentence()),
         "/guests/" + vmid,
         cause == null ? List.of() : cause.remedies());

@@ -14,6 +14,7 @@ import pivm.server.service.PlanView;
  * @param request null when the form is first shown
  * @param draft its problems, or what a proposal would do; otherwise null
  * @param plan null unless the user can apply it
+ * @param answers what a refused Apply had sent
  */
 public record DraftPreview(
     EditEnding ending,
@@ -21,6 +22,7 @@ public record DraftPreview(
     @Nullable EntryEditRequest request,
     @Nullable DraftView draft,
     @Nullable PlanView plan,
+    FormValues answers,
     PageFrame frame) {
 
   /** The input that names a form's own path, to which a refused proposal returns. */
@@ -53,7 +55,7 @@ public record DraftPreview(
   Html shown() {
     if (plan != null) {
       return Html.all(
-          PlanPage.ofEdit(plan, frame, FormValues.NOTHING),
+          PlanPage.ofEdit(plan, frame, answers),
           Html.when(ending == EditEnding.APPLY_OR_PROPOSE, propose("")));
     }
     if (draft == null) {

@@ -54,10 +54,16 @@ final class GuestCopies {
         button(Action.SNAPSHOT),
         Html.when(!named.isEmpty() || scheduled.isEmpty(), list(named, "none")),
         scheduled.isEmpty() ? Html.NONE : scheduled(scheduled),
-        Html.onlyIf(
-            !seen.saved().isEmpty() && seen.inside().versionsObstacle().isEmpty(),
+        Html.when(!seen.saved().isEmpty(), versions()));
+  }
+
+  private Html versions() {
+    String obstacle = seen.inside().versionsObstacle();
+    return obstacle.isEmpty()
+        ? Html.of(
             "<p class=\"copy copy-links\"><a href=\"{}\">Versions of a file, in snapshots and backups</a></p>",
-            seen.inside().versionsAddress("")));
+            seen.inside().versionsAddress(""))
+        : Html.of("<p class=\"copy small soft\">{}</p>", obstacle);
   }
 
   /**

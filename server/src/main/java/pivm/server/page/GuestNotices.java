@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.plan.Side;
 import pivm.engine.report.GuestState;
+import pivm.engine.report.plan.SideText;
 import pivm.server.service.ChangeLine;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestView;
@@ -15,6 +17,7 @@ import pivm.server.service.GuestView.Field;
 import pivm.server.service.LatestChanges;
 import pivm.server.service.PageRequest;
 import pivm.server.service.PlanView;
+import pivm.server.service.ReasonsView;
 import pivm.server.service.RestartOffer;
 import pivm.server.service.ShortageCause;
 
@@ -94,8 +97,14 @@ final class GuestNotices {
     if (differ.isEmpty() || seen.hold() != null) {
       return Html.NONE;
     }
+    // The plan only knows the side of a difference, and not that a run has caused it.
+    boolean byRuns = differ.stream().allMatch(one -> seen.runBehind(one) != null);
     List<Html> notes =
-        MessageText.of(seen.notes()).stream()
+        MessageText.of(
+                seen.notes().stream()
+                    .filter(one -> !byRuns || !one.startsWith(SideText.REVERTED))
+                    .toList())
+            .stream()
             .map(note -> Html.of("<p class=\"small soft\">{}</p>", note))
             .toList();
     GuestView.Requested requested = seen.requested();
@@ -204,7 +213,7 @@ final class GuestNotices {
     boolean hasEdit = fields.stream().anyMatch(GuestNotices::isEdit);
     // The only note of a spared change says that it stays.
     List<Html> lines = new ArrayList<>(guest.isSpared() && !hasEdit ? List.of() : notes);
-    lines.add(Html.when(!isEdit, origin()));
+    lines.add(Html.when(!isEdit, origin(fields)));
     return notice(
         cause != null && namesCause()
             ? cause.heading()
@@ -229,7 +238,18 @@ final class GuestNotices {
     return Side.MANIFEST.shown().equals(field.changedIn());
   }
 
-  private Html origin() {
+  private Html origin(List<Field> fields) {
+    List<ReasonsView.SettingRun> runs =
+        fields.stream().flatMap(one -> Stream.ofNullable(seen.runBehind(one))).toList();
+    if (!runs.isEmpty() && runs.size() == fields.size()) {
+      return Html.each(
+          runs.stream().distinct().toList(),
+          run ->
+              Html.of(
+                  "<p class=\"small soft\">Set by {}, {}.</p>",
+                  ReasonCell.run(run),
+                  MomentText.past(run.at())));
+    }
     if (seen.since() == null) {
       return Html.NONE;
     }

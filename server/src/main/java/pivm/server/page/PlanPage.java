@@ -328,10 +328,11 @@ public final class PlanPage {
         Html.repeat("<li>{}</li>", MessageText.of(section.lines())));
   }
 
+  /** Like the rail, the figure takes all added memory to be in use, so more may stay free. */
   private static Html room(Room room) {
     return Html.of(
-        "<p class=\"field\"><span>{}</span> {} → <strong>{} % free</strong></p>",
-        room.node(), room.before(), room.after());
+        "<p class=\"field\"><span>{}</span> {} → {}<strong>{} % free</strong></p>",
+        room.node(), room.before(), room.after() < room.before() ? "at least " : "", room.after());
   }
 
   /**

@@ -91,7 +91,7 @@ record ReasonCell(GuestView seen, String source, Field field, @Nullable FieldRea
             && why.commit() != null
             && seen.proposes()
             && seen.since() != null
-            && (why.run() == null || !why.run().by().equals(seen.by()))
+            && seen.runBehind(field) == null
             && seen.guest().state() == GuestState.DIFFERS;
     return applied && field.differs() ? new ManualChange(null, List.of()) : null;
   }
@@ -103,7 +103,7 @@ record ReasonCell(GuestView seen, String source, Field field, @Nullable FieldRea
         change.by().isEmpty() ? ", user not recorded" : " by " + String.join(" or ", change.by()));
   }
 
-  private static Html run(SettingRun run) {
+  static Html run(SettingRun run) {
     return Html.of(
         "<a href=\"/run/{}\">run {}</a> ({}){}",
         run.id(),

@@ -19,23 +19,29 @@ final class RiskList {
     return section("Broken", rows(facts.stream(), true), SHOWN_BROKEN);
   }
 
-  /** Lists what is broken, at risk and not checked, each trouble with its next step. */
+  /** Lists what is broken, at risk, resolved and not checked, each trouble with its next step. */
   static Html of(List<Overview.Fact> offline, Overview.Facts facts) {
     int more = facts.dangers().size() - facts.broken() - MOST;
     String unread = (String.join(" ", facts.unchecked()) + " " + facts.inside()).strip();
     return Html.all(
         section(
-                "Broken",
-                rows(
-                    Stream.concat(offline.stream(), facts.dangers().stream().limit(facts.broken())),
-                    true),
-                SHOWN_BROKEN),
-            section(
-                "At risk",
-                rows(facts.dangers().stream().skip(facts.broken()).limit(MOST), false),
-                SHOWN),
+            "Broken",
+            rows(
+                Stream.concat(offline.stream(), facts.dangers().stream().limit(facts.broken())),
+                true),
+            SHOWN_BROKEN),
+        section(
+            "At risk",
+            rows(facts.dangers().stream().skip(facts.broken()).limit(MOST), false),
+            SHOWN),
         Html.onlyIf(more > 0, "<p class=\"unread\">{} more aren’t listed.</p>", more),
-            Html.onlyIf(!unread.isEmpty(), "<p class=\"unread\">{}</p>", unread));
+        section(
+            "Resolved",
+            facts.resolved().stream()
+                .map(one -> row(one, "is-resolved", "ok", one.remedies()))
+                .toList(),
+            SHOWN),
+        Html.onlyIf(!unread.isEmpty(), "<p class=\"unread\">{}</p>", unread));
   }
 
   private static Html section(String title, List<Html> rows, int shown) {
@@ -51,7 +57,8 @@ final class RiskList {
         .map(one ->
             row(
                 one,
-                broken,
+                broken ? "is-broken" : "is-at-risk",
+                broken ? "no" : "i-warn",
                 one.remedies().isEmpty() ? List.of(details(one.path())) : one.remedies()))
         .toList();
   }
@@ -69,13 +76,9 @@ final class RiskList {
     return new Remedy(label, path);
   }
 
-  private static Html row(Overview.Fact fact, boolean broken, List<Remedy> remedies) {
+  private static Html row(Overview.Fact fact, String style, String icon, List<Remedy> remedies) {
     return Html.of(
-        "<li class=\"{}\">{}{}{}</li>",
-        broken ? "is-broken" : "is-at-risk",
-        Icons.icon(broken ? "no" : "i-warn"),
-        text(fact),
-        buttons(remedies));
+        "<li class=\"{}\">{}{}{}</li>", style, Icons.icon(icon), text(fact), buttons(remedies));
   }
 
   static Html text(Overview.Fact fact) {

@@ -134,6 +134,9 @@ public final class RunPage {
           start.undoneBy().id(),
           start.undoneBy().shortId());
     }
+    if (start != null && !start.undoObstacle().isEmpty()) {
+      return Html.of("<p class=\"soft\">No undo: {}.</p>", start.undoObstacle());
+    }
     return run.running() || start == null || !start.undoable()
         ? Html.NONE
         : Html.of(

@@ -137,4 +137,11 @@ public record GuestView(
   public List<Field> differences() {
     return fields.stream().filter(Field::differs).toList();
   }
+
+  /** Returns the run, such as a rollback, that has made a field differ; null if none has. */
+  public ReasonsView.@Nullable SettingRun runBehind(Field field) {
+    ReasonsView.FieldReason why = reasons.of(field.name());
+    ReasonsView.SettingRun run = why == null || why.manual() != null ? null : why.run();
+    return field.differs() && run != null && run.by().equals(by) ? run : null;
+  }
 }

@@ -126,7 +126,8 @@ public record Overview(
    * Short summaries of other pages.
    *
    * @param dangers the worst first
-   * @param broken how many of them, from the first, have stopped working
+   * @param resolved the troubles that are gone since a recent run
+   * @param broken how many dangers, from the first, have stopped working
    * @param urgent true if the first danger is a full disk or storage, or something broken
    * @param unchecked sentences about the risks that are not known
    * @param inside a sentence about the looks inside guests; may be empty
@@ -138,6 +139,7 @@ public record Overview(
    */
   public record Facts(
       List<Fact> dangers,
+      List<Fact> resolved,
       int broken,
       boolean urgent,
       List<GuestMark> marks,

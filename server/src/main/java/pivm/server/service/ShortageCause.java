@@ -1,5 +1,6 @@
 package pivm.server.service;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -16,6 +17,8 @@ import pivm.server.service.Overview.Remedy;
  * given it more since.
  */
 public record ShortageCause(ChangeLine change, Value value) {
+  /** The load takes five minutes to follow, and is only read every few minutes. */
+  private static final Duration FOLLOWING = Duration.ofMinutes(10);
 
   /**
    * Returns null unless the last change to that resource is of either kind.
@@ -60,6 +63,11 @@ public record ShortageCause(ChangeLine change, Value value) {
   private static boolean precedes(ChangeLine change, Instant start) {
     return !start(change).isAfter(start)
         && change.at().isAfter(start.minus(ClusterHealth.Preceding.SHORTLY));
+  }
+
+  /** True if the guest has just got more, which its load can't show yet. */
+  public boolean isFreshRelief(Instant now) {
+    return growth(value) > 0 && change.at().plus(FOLLOWING).isAfter(now);
   }
 
   public String heading() {

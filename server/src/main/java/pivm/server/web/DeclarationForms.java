@@ -59,7 +59,14 @@ record DeclarationForms(ClusterService service, LoggedInUser visitor, PageFrame 
     return page(
         path,
         query,
-        new DraftPreview(service.proposals().ending(visitor), preset, null, null, null, frame),
+        new DraftPreview(
+            service.proposals().ending(visitor),
+            preset,
+            null,
+            null,
+            null,
+            FormValues.NOTHING,
+            frame),
         "");
   }
 
@@ -69,13 +76,22 @@ record DeclarationForms(ClusterService service, LoggedInUser visitor, PageFrame 
    * @param refusal why it couldn't be finished; may be empty
    */
   String sent(String path, FormData form, String refusal, SentForms kept) {
-    DraftPreview preview = preview(form, refusal);
-    return page(path, form, preview, kept.keep(visitor, new FormData(preview.sent().fields())));
+    DraftPreview preview = preview(form, refusal, FormValues.NOTHING);
+    PageRequest offered = preview.plan() == null ? null : preview.plan().request();
+    return page(
+        path,
+        form,
+        preview,
+        kept.keep(visitor, path, new FormData(preview.sent().fields()), offered));
   }
 
-  /** Returns a form that was kept under this id. */
-  String again(String path, FormData form, String id) {
-    return page(path, form, preview(form, ""), id);
+  /**
+   * Returns a kept form with a new preview.
+   *
+   * @param answers what a refused Apply had sent
+   */
+  String again(SentForms.Sent sent, FormValues answers) {
+    return page(sent.path(), sent.form(), preview(sent.form(), "", answers), sent.id());
   }
 
   /** Returns the address of a kept form. Without the id, it leads to the blank one. */
@@ -154,7 +170,7 @@ record DeclarationForms(ClusterService service, LoggedInUser visitor, PageFrame 
     };
   }
 
-  private DraftPreview preview(FormData given, String refusal) {
+  private DraftPreview preview(FormData given, String refusal, FormValues answers) {
     EditEnding ending = service.proposals().ending(visitor);
     EntryEditRequest request = null;
     FormData form = given;
@@ -171,6 +187,7 @@ record DeclarationForms(ClusterService service, LoggedInUser visitor, PageFrame 
               request,
               service.proposals().draft(visitor, request),
               null,
+              answers,
               frame)
           : new DraftPreview(
               ending,
@@ -178,6 +195,7 @@ record DeclarationForms(ClusterService service, LoggedInUser visitor, PageFrame 
               request,
               null,
               service.plans().plan(visitor, PageRequest.of(request)),
+              answers,
               frame);
     } catch (AccessRefused refused) {
       if (refused.unknown()) {
@@ -189,6 +207,7 @@ record DeclarationForms(ClusterService service, LoggedInUser visitor, PageFrame 
           request,
           DraftView.refused(refused.sentence().lines().toList()),
           null,
+          answers,
           frame);
     }
   }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.lockout.Approver;
 import pivm.proxmox.TimeSource;
 import pivm.server.page.DraftPreview;
+import pivm.server.page.FormValues;
 import pivm.server.page.PageFrame;
 import pivm.server.page.Pages;
 import pivm.server.service.AccessRefused;
@@ -228,13 +229,14 @@ final class PageRoutes extends Handler.Abstract {
       return;
     }
     String id = FormData.of(request.getHttpURI().getQuery()).text(DeclarationForms.SENT);
-    FormData sent = DeclarationForms.isForm(path) ? sentForms.find(session.visitor(), id) : null;
+    SentForms.Sent sent =
+        DeclarationForms.isForm(path) ? sentForms.find(session.visitor(), id) : null;
     if (sent != null) {
       show(
           response,
           callback,
           HttpStatus.OK_200,
-          views.forms(request, session).again(path, sent, id));
+          views.forms(request, session).again(sent, FormValues.NOTHING));
       return;
     }
     FormData unsent = path.equals("/plan") ? loginHandler.unsent().take(request, response) : null;
@@ -301,9 +303,26 @@ final class PageRoutes extends Handler.Abstract {
           views.forms(request, session).sent(path, form, "", sentForms));
       return;
     }
-    FormActions.Next next = orders.take(path, form, session.visitor().through(browser(request)));
+    SentForms.Sent origin =
+        path.equals(APPLY) ? sentForms.behind(session.visitor(), PageViews.request(form)) : null;
+    FormActions.Next next;
+    try {
+      next = orders.take(path, form, session.visitor().through(browser(request)));
+    } catch (AccessRefused refused) {
+      if (origin == null || refused.unknown()) {
+        throw refused;
+      }
+      next = new FormActions.Next("", refused.sentence());
+    }
     String editor = form.text(DraftPreview.PATH);
-    if (next.path().isEmpty() && DeclarationForms.isForm(editor)) {
+    if (next.path().isEmpty() && origin != null) {
+      var answers = new FormValues(form.fields(), next.sentence());
+      show(
+          response,
+          callback,
+          HttpStatus.CONFLICT_409,
+          views.forms(request, session).again(origin, answers));
+    } else if (next.path().isEmpty() && DeclarationForms.isForm(editor)) {
       String page = views.forms(request, session).sent(editor, form, next.sentence(), sentForms);
       show(response, callback, HttpStatus.CONFLICT_409, page);
     } else if (next.path().isEmpty()) {

@@ -126,6 +126,7 @@ class RunPageTest {
             null,
             List.of(),
             false,
+            "",
             null,
             null);
     var run =

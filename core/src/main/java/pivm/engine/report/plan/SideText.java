@@ -21,7 +21,7 @@ import pivm.engine.report.PrintableText;
 
 /** Says which side has changed, in the same words for every front end. */
 public final class SideText {
-  private static final String REVERTED = "Changed in Proxmox, and to be reverted";
+  public static final String REVERTED = "Changed in Proxmox, and to be reverted";
 
   private SideText() {}
 

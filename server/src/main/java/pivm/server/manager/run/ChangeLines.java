@@ -96,6 +96,11 @@ record ChangeLines(
   }
 
   private Revert ofRun(RunDigest digest) {
+    String obstacle =
+        digest.revert().isOpen() ? RevertObstacle.of(digest.alone(), digest.ended(), overview) : "";
+    if (!obstacle.isEmpty()) {
+      return Revert.none(obstacle);
+    }
     return digest.revert().equals(DESTROYED)
         ? destroyed(digest.vmid())
         : digest.revert().costing(RevertCost.of(guest(digest.vmid()), digest.fields()));
@@ -218,6 +223,11 @@ record ChangeLines(
     if (row.earlier() || !undo.isPossible()) {
       return Revert.none(
           filter.text(Objects.requireNonNullElse(undo.brieflyWhyNot(), "the guest was replaced")));
+    }
+    String obstacle =
+        RevertObstacle.of(RevertObstacle.alone(undo.asRun()), change.seen(), overview);
+    if (!obstacle.isEmpty()) {
+      return Revert.none(obstacle);
     }
     return new UndoRights(rights).allow(change)
         ? new Revert(

@@ -20,6 +20,7 @@ import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.operation.MaintenanceOperation;
+import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.RunState;
 import pivm.engine.model.plan.StepIds;
@@ -115,6 +116,15 @@ public final class PastRuns {
       int vmid = remark.step() == null ? 0 : ids.of(remark.step()).vmid();
       if (vmid != 0 && !isPending(remark)) {
         notes.add(new Note(vmid, names.apply(vmid), remark.text()));
+      }
+    }
+    for (Run.StepRecord step : run.steps()) {
+      if (step.wasSent()
+          && step.done()
+          && step.outcome() != null
+          && step.sent().operation() instanceof RehearsalOperation.Rehearse rehearsal) {
+        notes.add(
+            new Note(rehearsal.members().getLast().vmid(), "", step.outcome().message() + "."));
       }
     }
     return notes;

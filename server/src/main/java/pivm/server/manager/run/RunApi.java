@@ -13,6 +13,7 @@ import pivm.engine.answers.viewer.HiddenInside;
 import pivm.engine.answers.viewer.Visibility;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
+import pivm.engine.memory.RunChanges;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
@@ -239,6 +240,10 @@ public record RunApi(
         line,
         facts.approvers(),
         facts.undoable() && run.ended() != null,
+        facts.undoable() && run.ended() != null
+            ? RevertObstacle.of(
+                RevertObstacle.alone(RunChanges.of(run)), run.ended().at(), index.guests())
+            : "",
         undoneBy == null ? null : new RunView.Undo(undoneBy, Run.shortId(undoneBy)),
         PastRuns.openDrain(run, view.planned().inventory(), rights));
   }

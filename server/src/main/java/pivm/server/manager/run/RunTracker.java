@@ -21,7 +21,6 @@ import pivm.engine.answers.records.RunQueries;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.StepIds;
 import pivm.engine.model.plan.StepOmission;
@@ -291,11 +290,6 @@ public final class RunTracker implements RunEventListener {
     trackedStep.end = latest;
     trackedStep.status = result.status();
     trackedStep.omission = result.omission();
-    if (result.done()
-        && operations.get(result.step()) instanceof RehearsalOperation.Rehearse rehearsal) {
-      remarks.add(
-          new RunView.Note(rehearsal.members().getLast().vmid(), "", result.message() + "."));
-    }
     trackedStep.detail =
         result.done()
             ? String.format(Locale.ROOT, "%.1f s", result.took().toMillis() / 1000.0)

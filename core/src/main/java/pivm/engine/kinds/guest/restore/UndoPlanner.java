@@ -52,6 +52,7 @@ import pivm.engine.rails.backup.KnownBackups;
 import pivm.engine.rails.restore.UsableBackups;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
+import pivm.proxmox.schema.GuestKeys;
 
 /**
  * Plans how to undo the changes that a run made to guests. Each guest is planned against a manifest
@@ -122,6 +123,29 @@ public final class UndoPlanner {
     var undo = new UndoPlanner(inventory, declared, options, keys, reader, manual);
     done.forEach(undo::add);
     return undo.back();
+  }
+
+  /**
+   * True if an undo is known to change nothing, because none of the values that were set is left.
+   *
+   * @param agrees true if the entry has the guest's present values
+   */
+  public static boolean isOverwritten(
+      GuestRunChanges done, ObservedGuest now, @Nullable DesiredGuest entry, boolean agrees) {
+    GuestConfig config = now.config();
+    if (config == null
+        || done.made()
+        || now.type() != done.type()
+        || !config.pending().isEmpty()
+        || !done.fields().keySet().stream()
+            .allMatch(path ->
+                path.matches("power|node|pool") || GuestKeys.of(now.type()).find(path) != null)) {
+      return false;
+    }
+    FormerGuest was = FormerGuest.of(now, config, done, entry != null, entry, _ -> false, () -> "");
+    return done.fields().keySet().stream()
+            .allMatch(path -> Objects.equals(was.guest().value(path), now.value(path)))
+        && (agrees || was.remains().size() >= done.fields().size());
   }
 
   private Result back() {
