@@ -115,8 +115,11 @@ public final class AddressUse {
     return steps.keySet().stream().filter(vmid -> vmid != 0).sorted().toList();
   }
 
-  /** Returns the cards whose addresses or gateways the plan sets. */
+  /** Returns the cards whose addresses or gateways the plan sets, and doesn't only bring back. */
   public List<NetworkCard> readdressed(int vmid) {
+    if (goesBack(vmid)) {
+      return List.of();
+    }
     ObservedGuest guest = inventory.guest(vmid);
     GuestConfig config = guest == null ? null : guest.config();
     List<NetworkCard> known = config == null ? List.of() : cards(next(config));

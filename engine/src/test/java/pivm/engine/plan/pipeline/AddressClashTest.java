@@ -6,10 +6,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.plan.edit.NamedGuest;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
@@ -194,6 +197,30 @@ class AddressClashTest {
 
     assertThat(sharing(manager.plan(twins("running", "running")))).hasSize(1);
     assertThat(sharing(manager.plan(twins("stopped", "running")))).isEmpty();
+  }
+
+  @Test
+  void aGatewayOutsideItsNetworkIsAskedAboutUnlessItOnlyComesBack() throws Exception {
+    String card = "bridge=vmbr0,ip=10.0.0.6/24,gw=10.9.0.1";
+    String path = "/nodes/pve-01/lxc/300";
+    assertThat(plan(card).reviewed().verdicts().toString()).contains("outside its network");
+    done(ApiCall.put(path + "/config").with("net0", "name=eth0," + card));
+    done(ApiCall.post(path + "/snapshot").with("snapname", "routed"));
+    done(ApiCall.put(path + "/config").with("net0", "name=eth0,bridge=vmbr0,ip=dhcp"));
+
+    var named = new TreeSet<>(List.of(300));
+    PlanningResult back =
+        manager.pipeline.planDirectly(
+            Manager.read("[]"),
+            named,
+            (inventory, _) ->
+                new GuestActionPlanner.Rollback("routed")
+                    .plan(NamedGuest.in(inventory, 300), inventory),
+            Pipeline.ReviewInput.forGuests(named));
+
+    assertThat(back.reviewed().verdicts().toString())
+        .contains("300/rollback")
+        .doesNotContain("outside its network");
   }
 
   @Test
