@@ -1,7 +1,9 @@
 package pivm.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** A form of a page, with what a browser would send. */
-record PageForm(String action, String html, Map<String, List<String>> values) {
-  static PageForm of(String page, String action) {
+public record PageForm(String action, String html, Map<String, List<String>> values) {
+  public static PageForm of(String page, String action) {
     Matcher form =
         Pattern.compile("(?s)<form[^>]* action=\"" + Pattern.quote(action) + "\".*?</form>")
             .matcher(page);
@@ -47,21 +49,21 @@ record PageForm(String action, String html, Map<String, List<String>> values) {
             .replace("&amp;", "&");
   }
 
-  PageForm type(String name, String... texts) {
+  public PageForm type(String name, String... texts) {
     assertThat(html).contains("name=\"" + name + "\"");
     values.put(name, List.of(texts));
     return this;
   }
 
   /** Takes only what the form offers. */
-  PageForm choose(String name, String... choices) {
+  public PageForm choose(String name, String... choices) {
     for (String one : choices) {
       assertThat(html).contains("value=\"" + one + "\"");
     }
     return type(name, choices);
   }
 
-  HttpResponse<String> send(Visitor user) throws Exception {
+  public HttpResponse<String> send(Visitor user) throws Exception {
     return sendTo(action, user);
   }
 
@@ -71,7 +73,10 @@ record PageForm(String action, String html, Map<String, List<String>> values) {
         values.entrySet().stream()
             .flatMap(field ->
                 field.getValue().stream()
-                    .map(value -> Site.encoded(field.getKey()) + "=" + Site.encoded(value)))
+                    .map(value ->
+                        URLEncoder.encode(field.getKey(), UTF_8)
+                            + "="
+                            + URLEncoder.encode(value, UTF_8)))
             .collect(Collectors.joining("&")));
   }
 }

@@ -76,7 +76,7 @@ import pivm.simulator.Simulation;
 import pivm.simulator.state.Access;
 
 /** A simulated cluster with its page, both halves of it, and people before it. */
-final class Site implements AutoCloseable {
+final class Site implements AutoCloseable, Visitor.Server {
   private static final String MANIFEST = "compute/guest/proxmox_dsc_state.json";
 
   final Simulation simulation;
@@ -555,7 +555,8 @@ final class Site implements AutoCloseable {
     return desk.changed(seen, true);
   }
 
-  String address() {
+  @Override
+  public String address() {
     return "http://127.0.0.1:" + pages.port();
   }
 

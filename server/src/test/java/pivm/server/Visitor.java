@@ -1,6 +1,9 @@
 package pivm.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -10,15 +13,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A user whose browser keeps one cookie. */
-final class Visitor {
+public final class Visitor {
+  /** Where the pages are, as {@code http://HOST:PORT}. */
+  public interface Server {
+    String address();
+  }
+
   private static final int MOST_RELOADS = 240;
   private static final Duration RELOAD_AFTER = Duration.ofMillis(500);
 
   private final HttpClient client = HttpClient.newHttpClient();
-  private final Site site;
+  private final Server site;
   private String cookie = "";
 
-  Visitor(Site site) {
+  public Visitor(Server site) {
     this.site = site;
   }
 
@@ -26,7 +34,7 @@ final class Visitor {
     return cookie;
   }
 
-  HttpResponse<String> get(String path, String... headers) throws Exception {
+  public HttpResponse<String> get(String path, String... headers) throws Exception {
     return patiently(
         () -> send(HttpRequest.newBuilder(URI.create(site.address() + path)).GET(), headers));
   }
@@ -46,7 +54,7 @@ final class Visitor {
     return page.contains("responded yet. Try again") || page.contains(". Refreshing.</p>");
   }
 
-  HttpResponse<String> post(String path, String form, String... headers) throws Exception {
+  public HttpResponse<String> post(String path, String form, String... headers) throws Exception {
     return send(
         HttpRequest.newBuilder(URI.create(site.address() + path))
             .header("Content-Type", "application/x-www-form-urlencoded")
@@ -69,8 +77,13 @@ final class Visitor {
     return answer;
   }
 
-  HttpResponse<String> login(String user, String password) throws Exception {
-    String form = "user=" + Site.encoded(user) + "&password=" + Site.encoded(password) + "&code=";
+  public HttpResponse<String> login(String user, String password) throws Exception {
+    String form =
+        "user="
+            + URLEncoder.encode(user, UTF_8)
+            + "&password="
+            + URLEncoder.encode(password, UTF_8)
+            + "&code=";
     return patiently(() -> post("/login", form));
   }
 
@@ -83,7 +96,7 @@ final class Visitor {
   /** What every form of a page sends. */
   String form(String path) throws Exception {
     Matcher token = Pattern.compile("name=\"token\" value=\"([^\"]*)\"").matcher(get(path).body());
-    return token.find() ? "token=" + Site.encoded(token.group(1)) : "";
+    return token.find() ? "token=" + URLEncoder.encode(token.group(1), UTF_8) : "";
   }
 
   /** Returns the name of the field that asks when to restart. */
@@ -101,14 +114,17 @@ final class Visitor {
     return answers("/plan");
   }
 
-  String answers(String path) throws Exception {
+  public String answers(String path) throws Exception {
     String page = get(path).body();
     var form = new StringBuilder();
     Matcher field =
         Pattern.compile("name=\"(token|plan|approve|do|of|with)\" value=\"([^\"]*)\"(?! disabled)")
             .matcher(page);
     while (field.find()) {
-      form.append('&').append(field.group(1)).append('=').append(Site.encoded(field.group(2)));
+      form.append('&')
+          .append(field.group(1))
+          .append('=')
+          .append(URLEncoder.encode(field.group(2), UTF_8));
     }
     Matcher backup = Pattern.compile("name=\"(backup-[^\"]*)\" value=\"1\" checked").matcher(page);
     while (backup.find()) {
@@ -117,7 +133,10 @@ final class Visitor {
     Matcher name =
         Pattern.compile("Type <strong>([^<]*)</strong>.*?name=\"(type-[^\"]*)\"").matcher(page);
     while (name.find()) {
-      form.append('&').append(name.group(2)).append('=').append(Site.encoded(name.group(1)));
+      form.append('&')
+          .append(name.group(2))
+          .append('=')
+          .append(URLEncoder.encode(name.group(1), UTF_8));
     }
     return form.toString();
   }
