@@ -23,12 +23,6 @@ class OfferedButtonsTest {
 
   @TempDir Path folder;
 
-  private static void run(Site site, Visitor user, String form) throws Exception {
-    var begun = user.post("/apply", form);
-    assertThat(begun.statusCode()).as(begun.body()).isEqualTo(303);
-    site.awaitIdle();
-  }
-
   private static List<String> questions(String page) {
     return Pattern.compile("name=\"approve\" value=\"([^\"]+)\"")
         .matcher(page)
@@ -62,7 +56,7 @@ class OfferedButtonsTest {
       Visitor mara = site.user("mara", "/vms/100", "PVEVMUser");
       assertThat(mara.get("/run").body()).contains("no run that you can see");
       Visitor root = site.root();
-      run(site, root, root.answers("/plan?do=snapshot&of=102&with=first"));
+      site.apply(root, root.answers("/plan?do=snapshot&of=102&with=first"));
 
       assertThat(mara.get("/run").body())
           .contains("permission to see the latest run")
@@ -95,7 +89,7 @@ class OfferedButtonsTest {
       });
       cluster.advance(Duration.ofMinutes(2));
       Visitor root = site.root();
-      run(site, root, root.answers("/plan?do=snapshot&of=103&with=first"));
+      site.apply(root, root.answers("/plan?do=snapshot&of=103&with=first"));
 
       assertThat(root.get("/guests/103").body())
           .contains("without a guest agent", "only be read from a backup server")
@@ -171,7 +165,7 @@ class OfferedButtonsTest {
                   .config()
                   .put("net0", "name=eth0,bridge=vmbr0,ip=192.0.2.53/24"));
       Visitor root = site.root();
-      run(site, root, root.answers());
+      site.apply(root, root.answers());
 
       assertThat(root.get("/guests?q=192.0.2.53/24").body()).contains("1 guest matches", ">ct100<");
       assertThat(root.get("/guests?q=192.0.2.54/24").body()).contains("No guest matches");

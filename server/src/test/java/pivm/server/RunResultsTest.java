@@ -45,16 +45,6 @@ class RunResultsTest {
     return words(user.get(path).body());
   }
 
-  private static void apply(Site site, Visitor user, String form) throws Exception {
-    HttpResponse<String> begun = user.post("/apply", form);
-    assertThat(begun.statusCode()).as(words(begun.body())).isEqualTo(303);
-    site.awaitIdle();
-  }
-
-  private static void run(Site site, Visitor user, String plan) throws Exception {
-    apply(site, user, user.answers(plan));
-  }
-
   private static String link(Visitor user, String path, String pattern) throws Exception {
     return user.get(path)
         .body()
@@ -83,9 +73,7 @@ class RunResultsTest {
         var browser = new Browser(folder.resolve("browser"))) {
       Visitor root = site.root();
       String plan = "/plan?do=apply&of=101";
-      apply(
-          site,
-          root,
+      site.apply(root,
           root.answers(plan) + "&" + Visitor.restartField(root.get(plan).body()) + "=later");
 
       assertThat(site.value(101, "scsi0")).contains("size=64G");
@@ -105,7 +93,7 @@ class RunResultsTest {
   void aPendingValueWaitsForARestartInTheRunsRecordToo() throws Exception {
     try (var site = site(VM, 6)) {
       Visitor root = site.root();
-      apply(site, root, root.answers() + "&answer=rest");
+      site.apply(root, root.answers() + "&answer=rest");
       assertThat(site.value(101, "memory")).isEqualTo("2048");
       assertThat(words(root, "/run")).contains("vm101 waits for a restart");
       site.restart();
@@ -122,7 +110,7 @@ class RunResultsTest {
           .once(
               call -> call.isWrite() && call.path().endsWith("/vzdump"),
               new Fault.FailTask("job errors"));
-      run(site, root, "/plan?do=back-up&of=100,103");
+      site.run(root, "/plan?do=back-up&of=100,103");
       assertThat(words(root, "/run"))
           .containsOnlyOnce("backup to local failed")
           .containsOnlyOnce("backup to local done");
@@ -136,7 +124,7 @@ class RunResultsTest {
   void aRollbackIsDoneAlthoughItsStartFails() throws Exception {
     try (var site = site(CONTAINER, 6)) {
       Visitor mara = site.user("mara", "/vms/100", "PVEVMAdmin");
-      run(site, mara, "/plan?do=snapshot&of=100&with=one");
+      site.run(mara, "/plan?do=snapshot&of=100&with=one");
       site.simulation
           .cluster()
           .change(
@@ -144,7 +132,7 @@ class RunResultsTest {
       Faults.in(site.simulation.cluster())
           .once(
               call -> call.path().endsWith("/status/start"), new Fault.FailTask("no such bridge"));
-      run(site, mara, "/plan?do=roll-back&of=100&with=one");
+      site.run(mara, "/plan?do=roll-back&of=100&with=one");
 
       assertThat(site.value(100, "cores")).isEqualTo("1");
       assertThat(site.runs(100)).isFalse();
@@ -162,9 +150,9 @@ class RunResultsTest {
     try (var site = site("", 6)) {
       commit(site, CONTAINER);
       Visitor root = site.root();
-      run(site, root, "/plan?do=snapshot&of=100&with=one");
+      site.run(root, "/plan?do=snapshot&of=100&with=one");
       commit(site, CONTAINER.replace("512", "768"));
-      run(site, root, "/plan?do=roll-back&of=100&with=one");
+      site.run(root, "/plan?do=roll-back&of=100&with=one");
       root.post("/release", root.form("/") + "&of=100");
 
       assertThat(site.value(100, "memory")).isEqualTo("512");
@@ -190,12 +178,12 @@ class RunResultsTest {
   void aChangeThatCannotGoBackSaysWhyInsteadOfOfferingARevert() throws Exception {
     try (var site = site(CONTAINER.replace("512", "640"), 2)) {
       Visitor root = site.root();
-      run(site, root, "/plan");
+      site.run(root, "/plan");
       String undo = link(root, "/run", "/plan\\?do=undo[^\"]*");
       String first = "/run/" + undo.replaceFirst(".*of=([^&]*).*", "$1");
       site.declare(CONTAINER.replace("512", "768"));
       site.lookAnew();
-      run(site, root, "/plan");
+      site.run(root, "/plan");
       assertThat(site.value(100, "memory")).isEqualTo("768");
       assertThat(words(root, first)).contains("No undo: it has been changed since");
       assertThat(root.get("/history").body())
@@ -217,8 +205,8 @@ class RunResultsTest {
     var options = Simulation.Options.standard().withNodes(1).withGuests(1).withSpeed(200);
     try (var site = new Site(folder, CONTAINER, options, true)) {
       Visitor root = site.root();
-      run(site, root, "/plan?do=back-up&of=100");
-      run(site, root, "/plan?do=rehearse&of=100");
+      site.run(root, "/plan?do=back-up&of=100");
+      site.run(root, "/plan?do=rehearse&of=100");
       assertThat(words(root, "/run")).containsOnlyOnce("no health check is declared");
       site.restart();
       assertThat(words(site.root(), "/run")).containsOnlyOnce("no health check is declared");
@@ -229,9 +217,9 @@ class RunResultsTest {
   void undoingAShutdownEndsItsHold() throws Exception {
     try (var site = site(CONTAINER, 6)) {
       Visitor root = site.root();
-      run(site, root, "/plan?do=shutdown&of=100&with=4h");
+      site.run(root, "/plan?do=shutdown&of=100&with=4h");
       assertThat(words(root, "/")).contains("stopped, held");
-      run(site, root, link(root, "/run", "/plan\\?do=undo[^\"]*"));
+      site.run(root, link(root, "/run", "/plan\\?do=undo[^\"]*"));
       assertThat(site.runs(100)).isTrue();
       assertThat(words(root, "/guests/100")).contains("in sync").doesNotContain("Release");
     }
@@ -241,9 +229,9 @@ class RunResultsTest {
   void aDestroyedGuestIsRestoredAndStarted() throws Exception {
     try (var site = site(CONTAINER.replace("running", "absent"), 6)) {
       Visitor root = site.root();
-      apply(site, root, root.answers());
+      site.apply(root, root.answers());
       site.await(() -> root.get("/guests/100").body().contains("Restore and start"));
-      run(site, root, link(root, "/guests/100", "/plan\\?do=restore[^\"]*\\+start"));
+      site.run(root, link(root, "/guests/100", "/plan\\?do=restore[^\"]*\\+start"));
       assertThat(site.runs(100)).isTrue();
       assertThat(words(root, "/guests/100")).contains("in sync");
     }
@@ -253,14 +241,14 @@ class RunResultsTest {
   void aRemovalInProxmoxCannotBeKeptOnceTheGuestIsRestored() throws Exception {
     try (var site = site(CONTAINER, 6)) {
       Visitor root = site.root();
-      run(site, root, "/plan?do=back-up&of=100");
+      site.run(root, "/plan?do=back-up&of=100");
       site.readChanges();
       site.simulation
           .cluster()
           .change(cluster -> cluster.removeGuest(Objects.requireNonNull(cluster.findGuest(100))));
       site.readChanges();
       site.lookAnew();
-      run(site, root, "/plan?do=restore&of=100");
+      site.run(root, "/plan?do=restore&of=100");
       site.await(() -> words(root, "/history").contains("destroyed"));
       assertThat(words(root, "/history")).doesNotContain("Keep");
     }
@@ -307,7 +295,7 @@ class RunResultsTest {
       assertThat(site.value(101, "net0")).as(words(root, "/run")).contains("tag=30");
       assertThat(site.value(100, "memory")).isEqualTo("512");
 
-      apply(site, root, root.answers().replaceFirst("&approve=[^&]*", ""));
+      site.apply(root, root.answers().replaceFirst("&approve=[^&]*", ""));
       assertThat(site.value(100, "memory")).isEqualTo("512");
       assertThat(site.value(102, "memory")).isEqualTo("640");
       assertThat(words(root, "/run")).contains("ct100 was left out by root@pam");

@@ -25,12 +25,6 @@ class SelectionPageTest {
 
   @TempDir Path folder;
 
-  private static void run(Site site, Visitor user, String plan) throws Exception {
-    HttpResponse<String> begun = user.post("/apply", user.answers(plan));
-    assertThat(begun.statusCode()).as(begun.body()).isEqualTo(303);
-    site.awaitIdle();
-  }
-
   @Test
   void eachGuestThatWasShutDownIsHeldEvenIfAnotherFails() throws Exception {
     try (var site = new Site(folder, RUNNING)) {
@@ -48,7 +42,7 @@ class SelectionPageTest {
               "3 guests selected", "value=\"100,101,102\"", "for 4 hours", "only ct100, vm101");
       assertThat(root.get("/plan?do=shutdown&of=100,101,102").body()).contains("choose how long");
 
-      run(site, root, "/plan?do=shutdown&of=100,101,102&with=4h");
+      site.run(root, "/plan?do=shutdown&of=100,101,102&with=4h");
 
       assertThat(Stream.of(100, 101, 102, 103).filter(site::runs)).containsExactly(101, 103);
       site.await(() -> root.get("/guests/100").body().contains("shut down by root@pam, until"));
@@ -60,7 +54,7 @@ class SelectionPageTest {
   void aRollbackNeedsASharedSnapshotAndEachGuestsName() throws Exception {
     try (var site = new Site(folder, RUNNING)) {
       Visitor root = site.root();
-      run(site, root, "/plan?do=snapshot&of=100,102&with=both");
+      site.run(root, "/plan?do=snapshot&of=100,102&with=both");
       assertThat(root.get("/guests/selected?of=100,101").body()).doesNotContain("Roll back");
       assertThat(root.get("/guests/selected?of=100,102").body()).contains("Roll back", ">both<");
       assertThat(root.get("/plan?do=roll-back&of=100,102&with=both").body())
@@ -96,9 +90,9 @@ class SelectionPageTest {
           root.get("/guests?q=ct")
               .body()
               .replaceFirst("(?s).*selected\\?of=([\\d,]+)\">Act on all 12.*", "$1");
-      run(site, root, "/plan?do=power-off&of=" + all);
+      site.run(root, "/plan?do=power-off&of=" + all);
       assertThat(Stream.of(all.split(",")).map(Integer::valueOf)).noneMatch(site::runs);
-      run(site, root, "/plan?do=move&with=pve-2&of=" + all);
+      site.run(root, "/plan?do=move&with=pve-2&of=" + all);
       site.await(() -> root.get("/guests?q=ct+node:pve-2").body().contains("12 guests match"));
     }
   }

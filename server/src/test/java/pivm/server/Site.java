@@ -555,6 +555,18 @@ final class Site implements AutoCloseable, Visitor.Server {
     return desk.changed(seen, true);
   }
 
+  /** Sends a plan's form, and waits until its run has ended. */
+  void apply(Visitor user, String form) throws Exception {
+    var begun = user.post("/apply", form);
+    assertThat(begun.statusCode()).as(begun.body()).isEqualTo(303);
+    awaitIdle();
+  }
+
+  /** Approves the plan at a path. */
+  void run(Visitor user, String plan) throws Exception {
+    apply(user, user.answers(plan));
+  }
+
   @Override
   public String address() {
     return "http://127.0.0.1:" + pages.port();
