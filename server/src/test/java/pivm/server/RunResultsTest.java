@@ -2,7 +2,6 @@ package pivm.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -73,8 +72,8 @@ class RunResultsTest {
         var browser = new Browser(folder.resolve("browser"))) {
       Visitor root = site.root();
       String plan = "/plan?do=apply&of=101";
-      site.apply(root,
-          root.answers(plan) + "&" + Visitor.restartField(root.get(plan).body()) + "=later");
+      site.apply(
+          root, root.answers(plan) + "&" + Visitor.restartField(root.get(plan).body()) + "=later");
 
       assertThat(site.value(101, "scsi0")).contains("size=64G");
       assertThat(site.value(101, "memory")).isEqualTo("2048");

@@ -281,7 +281,12 @@ final class RandomValues {
     return switch (key.pattern().equals("rootfs") ? 3 : random.nextInt(6)) {
       case 0 -> "/mnt/share " + hex(2);
       case 1 -> "/dev/sdb1";
-      default -> owned(GuestType.LXC, vmid) + ",size=" + any(size(), "0T");
+      default -> {
+        String volume = owned(GuestType.LXC, vmid);
+        String size = size();
+        // Proxmox can't make a block device without a size.
+        yield volume + ",size=" + any(size, volume.matches("(local-lvm|ceph):.*") ? size : "0T");
+      }
     };
   }
 
