@@ -113,6 +113,7 @@ class PageJourneyTest extends Journey {
     server.ended();
     startServer();
 
+    Await.until("the changes are read", () -> !text("/history").contains("still loading"));
     for (String changed : List.of("777", "journey-anna", "journey-nightly")) {
       assertThat(text("/history?q=" + changed)).containsPattern(changed + ".*root@pam");
     }
