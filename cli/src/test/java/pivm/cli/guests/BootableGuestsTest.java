@@ -144,12 +144,18 @@ class BootableGuestsTest extends GuestFilesScene {
   @ParameterizedTest
   @CsvSource({
     "10.60.0.5/24 net0.tag=60, it has no gateway",
-    "10.7.0.0/24 gw=10.7.0.1, that of its network",
-    "10.7.0.1/24 gw=10.7.0.1, isn't a neighbour",
     "10.7.0.5/24 gw=10.8.0.1, isn't a neighbour"
   })
   void anAddressThatLeadsNowhereIsNamed(String words, String warning) {
     assertThat(run(ADD + "--image debian-13 --ip " + words)).contains(warning);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10.7.0.0/24, the network's own address", "10.7.0.1/24, as its gateway"})
+  void anAddressThatCantWorkIsBlocked(String address, String reason) {
+    var result = pivm((ADD + "--image debian-13 gw=10.7.0.1 --ip " + address).split(" "));
+    assertThat(result.exit()).isEqualTo(ExitCode.BLOCKED);
+    assertThat(result.out()).contains(reason);
   }
 
   @Test

@@ -208,7 +208,11 @@ public class RebuildTest {
   @ParameterizedTest
   @EnumSource(Shape.class)
   void aKilledRebuildBringsBackWhatTheDryRunPredicted(Shape shape) throws IOException {
-    declare(shape, _ -> {});
+    declare(
+        shape,
+        cluster ->
+            Stream.ofNullable(cluster.storages().find("pbs"))
+                .forEach(server -> server.options().put("password", "swordfish")));
     // The other shapes keep their backups inside the cluster.
     boolean survives = shape == Shape.ZFS || shape == Shape.CEPH;
     lose(shape.nodes(), survives ? shape.backupStorage() : "local");
