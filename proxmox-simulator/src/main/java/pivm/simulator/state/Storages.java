@@ -105,6 +105,12 @@ public final class Storages {
         .forEach(one -> one.inherit(former));
   }
 
+  /** True for a surviving storage that had no password, like the shapes' backup server. */
+  public boolean survivesWithoutPassword(String id) {
+    return surviving.stream()
+        .anyMatch(one -> one.id().equals(id) && !one.options().containsKey("password"));
+  }
+
   public void remove(String id) {
     storages.remove(id);
   }

@@ -110,7 +110,8 @@ final class StorageConfigApi {
       throw ApiError.die(CREATE + "missing password");
     } else if (type.equals("pbs")
         && !secrets.containsKey("password")
-        && !options.containsKey("disable")) {
+        && !options.containsKey("disable")
+        && !call.cluster().storages().survivesWithoutPassword(id)) {
       // Proxmox activates a new storage, for which it logs in to the server.
       throw ApiError.die(CREATE + id + ": error fetching datastores - 401 Unauthorized");
     }
