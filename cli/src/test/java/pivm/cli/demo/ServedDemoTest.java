@@ -164,7 +164,8 @@ class ServedDemoTest {
 
   /** True for a button after which its neighbours have nothing left to do. */
   private static boolean removesOthers(Control control) {
-    return control.kind().matches(".*(/hold-all |do=(apply|shutdown|revert-network))");
+    return !control.address().equals("/decline")
+        && control.kind().matches(".*(/hold-all |do=(apply|shutdown|revert-network))");
   }
 
   /**
