@@ -115,8 +115,10 @@ class PageJourneyTest extends Journey {
 
     Await.until("the changes are read", () -> !text("/history").contains("still loading"));
     for (String changed : List.of("777", "journey-anna", "journey-nightly")) {
-      assertThat(text("/history?q=" + changed)).containsPattern(changed + ".*root@pam");
+      assertThat(text("/history?q=" + changed))
+          .containsPattern("Proxmox , (probably )?root@pam")
+          .contains(changed);
     }
-    assertThat(text("/history?q=journey-wiki")).contains("journey-wiki created");
+    assertThat(text("/history?q=journey-wiki")).contains("PIVM , root@pam created");
   }
 }
