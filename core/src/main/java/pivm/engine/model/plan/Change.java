@@ -123,11 +123,16 @@ public record Change(
 
   /** Returns a copy with a prominent note that is only true for the moment; null adds nothing. */
   public Change withMomentary(@Nullable String note, MarkedNote.Mark... more) {
+    return withMomentary(note, List.of(), more);
+  }
+
+  /** Variant for a note that names the given fields. */
+  Change withMomentary(@Nullable String note, List<String> paths, MarkedNote.Mark... more) {
     var marks = EnumSet.of(MarkedNote.Mark.MOMENTARY, MarkedNote.Mark.PROMINENT);
     marks.addAll(List.of(more));
     return note == null
         ? this
-        : withNotes(List.of(note), List.of(new MarkedNote(note, note, marks)));
+        : withNotes(List.of(note), List.of(new MarkedNote(note, note, marks, paths)));
   }
 
   /** Returns a copy with the given field added. */

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.plan.MarkedNote.Mark;
 
 /**
  * The manual changes to one object that a plan for {@link RequestedFields} runs into.
@@ -26,7 +26,6 @@ public record ManualChanges(
 
   private static final int LONGEST = 40;
   private static final String KEPT = "not requested";
-  private static final String OVERWRITES = "this overwrites a manual change to ";
 
   public ManualChanges {
     kept = List.copyOf(kept);
@@ -99,16 +98,14 @@ public record ManualChanges(
   private static Change withRuns(
       Change change, Comparison comparison, UnaryOperator<String> shortId) {
     List<Difference> all = comparison.differences(change.about().address());
-    List<String> notes =
-        change.notesWith(MarkedNote.Mark.MANUAL_CHANGE).stream().map(MarkedNote::text).toList();
+    List<MarkedNote> notes = change.notesWith(Mark.MANUAL_CHANGE);
     if (notes.isEmpty() || all.stream().allMatch(one -> comparison.runBehind(one) == null)) {
       return change;
     }
     // SideText names the run whose value is overwritten.
     List<String> overwritten =
-        notes.stream()
-            .filter(note -> note.startsWith(OVERWRITES))
-            .flatMap(note -> Stream.of(note.substring(OVERWRITES.length()).split(", ")))
+        change.notesWith(Mark.OVERWRITE).stream()
+            .flatMap(note -> note.paths().stream())
             .filter(path -> comparison.runBehind(change, path) == null)
             .toList();
     List<FieldChange> manual = new ArrayList<>();
@@ -116,11 +113,10 @@ public record ManualChanges(
     List<FieldChange> kept =
         all.stream()
             .filter(Difference::spared)
+            .filter(one ->
+                notes.stream().flatMap(note -> note.paths().stream()).anyMatch(one::concerns))
             .map(FieldChange::ofKept)
             .distinct()
-            .filter(field ->
-                notes.stream()
-                    .anyMatch(note -> note.contains(words(field)) || note.contains(field.path())))
             .toList();
     for (FieldChange field : kept) {
       String run = comparison.runBehind(change, field.path());
@@ -130,13 +126,14 @@ public record ManualChanges(
         byRun.computeIfAbsent(run, _ -> new ArrayList<>()).add(words(field));
       }
     }
-    Change noted = new ManualChanges(manual, overwritten, all).noteIn(change.withoutNotes(notes));
+    Change bare = change.withoutNotes(notes.stream().map(MarkedNote::text).toList());
+    Change noted = new ManualChanges(manual, overwritten, all).noteIn(bare);
     for (var one : byRun.entrySet()) {
       noted =
           noted.withMomentary(
               "what run %s has set stays: %s"
                   .formatted(shortId.apply(one.getKey()), String.join(", ", one.getValue())),
-              MarkedNote.Mark.MANUAL_CHANGE);
+              Mark.MANUAL_CHANGE);
     }
     return noted;
   }
@@ -152,7 +149,7 @@ public record ManualChanges(
 
   /** True if a change already says that it overwrites manual changes. */
   public static boolean isNotedIn(Change change) {
-    return change.notes().stream().anyMatch(note -> note.startsWith(OVERWRITES));
+    return !change.notesWith(Mark.OVERWRITE).isEmpty();
   }
 
   /** Describes a difference that stays. */
@@ -163,19 +160,29 @@ public record ManualChanges(
 
   /** Adds notes about the manual changes. Approvals don't depend on them. */
   public Change noteIn(Change change) {
-    return change
-        .withMomentary(
-            overwritten.isEmpty() ? null : OVERWRITES + String.join(", ", overwritten),
-            MarkedNote.Mark.MANUAL_CHANGE)
-        .withMomentary(kept.isEmpty() ? null : keptNote(), MarkedNote.Mark.MANUAL_CHANGE);
+    return withKeptNote(
+        change.withMomentary(
+            overwritten.isEmpty()
+                ? null
+                : "this overwrites a manual change to " + String.join(", ", overwritten),
+            overwritten,
+            Mark.MANUAL_CHANGE,
+            Mark.OVERWRITE));
   }
 
   /** Returns the change that reports an object on which nothing is done; null if nothing stays. */
   public @Nullable Change report(ObjectKind kind, Subject subject, @Nullable String node) {
     return kept.isEmpty()
         ? null
-        : new Change(kind, subject, node, ChangeAction.REPORT, "drift", kept, List.of())
-            .withMomentary(keptNote(), MarkedNote.Mark.MANUAL_CHANGE);
+        : withKeptNote(
+            new Change(kind, subject, node, ChangeAction.REPORT, "drift", kept, List.of()));
+  }
+
+  private Change withKeptNote(Change change) {
+    return kept.isEmpty()
+        ? change
+        : change.withMomentary(
+            keptNote(), kept.stream().map(FieldChange::path).toList(), Mark.MANUAL_CHANGE);
   }
 
   private String keptNote() {
@@ -230,9 +237,9 @@ public record ManualChanges(
   /** Takes the differences that stay out of a change; null if nothing else is in it. */
   static @Nullable Change withoutKept(Change change) {
     List<String> notes =
-        change.notesWith(MarkedNote.Mark.MANUAL_CHANGE).stream()
+        change.notesWith(Mark.MANUAL_CHANGE).stream()
+            .filter(note -> !note.marks().contains(Mark.OVERWRITE))
             .map(MarkedNote::text)
-            .filter(text -> !text.startsWith(OVERWRITES))
             .toList();
     List<FieldChange> fields =
         change.fields().stream().filter(one -> !one.why().equals(KEPT) && !one.isKept()).toList();

@@ -8,8 +8,9 @@ import java.util.Set;
  *
  * @param general the same note without anything that is specific to one guest, so that the notes of
  *     similar guests can be combined
+ * @param paths the fields that a note on manual changes names
  */
-public record MarkedNote(String text, String general, Set<Mark> marks) {
+public record MarkedNote(String text, String general, Set<Mark> marks, List<String> paths) {
   /** The properties of a note. */
   public enum Mark {
     /** The text changes over time; for example, it contains the uptime. */
@@ -22,6 +23,8 @@ public record MarkedNote(String text, String general, Set<Mark> marks) {
     DEVICE_LOSS,
     /** The note says that a manual change stays or is overwritten. */
     MANUAL_CHANGE,
+    /** The note says that a manual change is overwritten. */
+    OVERWRITE,
     /** The note lists guests, for which reports show a row each instead. */
     GUEST_LIST,
     /** The note says what a person expects anyway, so the question at a terminal omits it. */
@@ -30,6 +33,11 @@ public record MarkedNote(String text, String general, Set<Mark> marks) {
 
   public MarkedNote {
     marks = Set.copyOf(marks);
+    paths = List.copyOf(paths);
+  }
+
+  public MarkedNote(String text, String general, Set<Mark> marks) {
+    this(text, general, marks, List.of());
   }
 
   public static MarkedNote of(String text, Mark... marks) {
