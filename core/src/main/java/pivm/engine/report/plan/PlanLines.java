@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ import pivm.engine.rails.Verdict;
 import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.rule.RightsRail;
 import pivm.engine.report.DateText;
+import pivm.engine.report.LineWrapper;
 import pivm.engine.report.LossText;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.ValueText;
@@ -93,14 +95,37 @@ public final class PlanLines {
 
   /** Returns one line for each object, sorted by group. */
   public static List<PlanLine> each(PlanReport report, DateText dates) {
+    return each(report, dates, change -> change);
+  }
+
+  /** Says what a run does to each guest, by VMID. Values that it leaves alone aren't named. */
+  public static Map<Integer, String> aims(PlanReport report, DateText dates) {
+    Map<Integer, String> aims = new HashMap<>();
+    for (PlanLine line : each(report, dates, one -> one.withFields(one.planned().toList()))) {
+      String aim =
+          line.sign() == PlanSign.DESTROYS || line.values().isEmpty()
+              ? line.word(ChangeImpact::word)
+              : line.values().replace(LineWrapper.TIE, ' ');
+      line.subjects().stream()
+          .filter(PlanSubject::isGuest)
+          .forEach(guest -> aims.putIfAbsent(guest.vmid(), aim));
+    }
+    return aims;
+  }
+
+  /**
+   * @param shown selects the part of a change whose values its line names
+   */
+  private static List<PlanLine> each(
+      PlanReport report, DateText dates, UnaryOperator<Change> shown) {
     var builder = new PlanLines(report, dates);
-    report.changes().forEach(builder::change);
+    report.changes().forEach(change -> builder.change(change, shown.apply(change)));
     builder.lines.addAll(new UnplannedLines(report, dates).all());
     builder.lines.sort((one, other) -> one.category().compareTo(other.category()));
     return builder.lines;
   }
 
-  private void change(Change change) {
+  private void change(Change change, Change shown) {
     List<StepLine> steps = steps(change);
     Category category = category(change, steps);
     boolean isBlocked = category == Category.BLOCKED || category == Category.HELD;
@@ -109,7 +134,7 @@ public final class PlanLines {
     boolean later = blocker != null && blocker.rail() == Rail.WINDOW;
     var happening = ChangeImpact.of(change, steps);
     List<String> notes = notes(change, category, steps, against);
-    String values = ValueText.of(change, report.preflights().get(vmid(change)));
+    String values = ValueText.of(shown, report.preflights().get(vmid(change)));
     List<Verdict> plain =
         against.stream().map(one -> one.without(Advice.Kind.GUEST_ACTION)).toList();
     lines.add(

@@ -21,17 +21,13 @@ import pivm.engine.answers.records.RunQueries;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.StepIds;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.orders.ClusterRecords;
 import pivm.engine.plan.result.PlanningResult;
 import pivm.engine.report.DateText;
-import pivm.engine.report.LineWrapper;
-import pivm.engine.report.ValueText;
-import pivm.engine.report.plan.PlanGroup;
+import pivm.engine.report.plan.PlanLines;
 import pivm.engine.report.plan.PlanReport;
-import pivm.engine.report.plan.PlanSign;
 import pivm.engine.run.display.RunProgress;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
@@ -122,23 +118,7 @@ public final class RunTracker implements RunEventListener {
     operations.clear();
     plan.steps().forEach(line -> operations.put(line.id(), line.step().operation()));
     aims.clear();
-    // A plan's line also has the values that are left alone, which a result mustn't call done.
-    Map<Integer, String> changed = new HashMap<>();
-    for (Change one : plan.changes()) {
-      if (one.vmid() != null && one.reports()) {
-        changed.put(
-            one.vmid(),
-            ValueText.of(one.withFields(one.planned().toList()), null)
-                .replace(LineWrapper.TIE, ' '));
-      }
-    }
-    PlanGroup.of(plan, dates).stream()
-        .flatMap(group -> group.lines().stream())
-        .forEach(line ->
-            line.vmids()
-                .forEach(vmid ->
-                    aims.putIfAbsent(vmid, aim(line, changed.getOrDefault(vmid, line.what())))));
-
+    aims.putAll(PlanLines.aims(plan, dates));
     announced = new RunProgress(plan, dates);
     progress = null;
     steps.clear();
@@ -149,17 +129,6 @@ public final class RunTracker implements RunEventListener {
     running = true;
     awaited = true;
     finishing = false;
-  }
-
-  /**
-   * Picks the most informative description. A description that includes values is preferred to a
-   * single word.
-   */
-  private static String aim(PlanGroup.Line line, String values) {
-    boolean lost = line.sign() == PlanSign.DESTROYS;
-    return lost || values.isEmpty()
-        ? (line.impact() == null ? line.word() : line.impact().word())
-        : values;
   }
 
   /** Ends the announced run, even if it never started. */
