@@ -4,6 +4,7 @@ import java.util.stream.Stream;
 import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
@@ -52,7 +53,7 @@ record EditRights(AccessRights rights, int vmid, GuestType type, boolean propose
 
   private boolean mayApply(String field, boolean isCd) {
     return switch (field) {
-      case "state" -> has(GuestApi.POWER) || has("VM.Allocate");
+      case "state" -> RequiredPrivileges.toSwitch(vmid).holds(rights) || has("VM.Allocate");
       case "backup_job" -> BackupRows.BACKUP_JOBS.toChange("").holds(rights);
       case "pool" -> rights.hasOnAny("/pool", "Pool.Allocate");
       case "hostname" -> maySet(type == GuestType.LXC ? field : "name");

@@ -114,11 +114,9 @@ public sealed interface DrainOperation extends Work {
     /** A role on the guest or its pool replaces the one that the opening step asks for on /vms. */
     @Override
     public List<RequiredPrivileges> privileges(String node, boolean byCommit) {
-      String path = "/vms/" + guest;
       return switch (action) {
-        case LEAVE, RETURN -> List.of(RequiredPrivileges.on(path, "move it", "VM.Migrate"));
-        case SHUT_DOWN, START ->
-            List.of(RequiredPrivileges.on(path, "start and stop it", "VM.PowerMgmt"));
+        case LEAVE, RETURN -> List.of(RequiredPrivileges.toMove(guest));
+        case SHUT_DOWN, START -> List.of(RequiredPrivileges.toSwitch(guest));
         case LEAVE_BY_HA -> List.of();
       };
     }

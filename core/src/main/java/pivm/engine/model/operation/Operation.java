@@ -601,7 +601,7 @@ public sealed interface Operation permits Operation.Call, Work {
           new CallFacts(this, "moving to " + target + live, to -> to.migrate(this))
               .done("moved to " + target)
               .task("qmigrate", "vzmigrate", "hamigrate")
-              .needs("move it", "VM.Migrate")
+              .needs(RequiredPrivileges.toMove(vmid))
               .changes("node", POWER, DISKS)
               .is(HARMLESS, ASKS_HA);
       for (String storage : storages.values()) {
@@ -675,9 +675,8 @@ public sealed interface Operation permits Operation.Call, Work {
       var facts = new CallFacts(this, "changing its pool", _ -> OperationCalls.pool(this));
       Stream.of(pool, from)
           .filter(Objects::nonNull)
-          .forEach(name ->
-              facts.needs(
-                  RequiredPrivileges.on("/pool/" + name, "change its members", "Pool.Allocate")));
+          .map(RequiredPrivileges::toChangeMembers)
+          .forEach(facts::needs);
       return facts
           .needs("put it in a pool", "VM.Allocate", "Permissions.Modify")
           .changes("pool")
@@ -780,13 +779,12 @@ public sealed interface Operation permits Operation.Call, Work {
   private static CallFacts switching(
       Call call, String running, Function<Destination, ApiCall> sent) {
     return new CallFacts(call, running, sent)
-        .needs("start and stop it", "VM.PowerMgmt")
+        .needs(RequiredPrivileges.toSwitch(call.vmid()))
         .changes(POWER, UNUSED);
   }
 
   private static CallFacts ofHa(Call call, Function<Destination, ApiCall> sent) {
-    return new CallFacts(call, "changing HA", sent)
-        .needs(RequiredPrivileges.on("/", "change HA resources and rules", "Sys.Console"));
+    return new CallFacts(call, "changing HA", sent).needs(RequiredPrivileges.toChangeHa());
   }
 
   private static SequencedMap<String, Setting> sorted(SequencedMap<String, Setting> settings) {

@@ -153,7 +153,7 @@ public sealed interface PatchOperation extends Work {
   @Override
   default List<RequiredPrivileges> privileges(String node, boolean byCommit) {
     String guest = "/vms/" + vmid();
-    var power = RequiredPrivileges.on(guest, "start and stop it", "VM.PowerMgmt");
+    var power = RequiredPrivileges.toSwitch(vmid());
     List<RequiredPrivileges> needed = new ArrayList<>();
     if (type() == GuestType.QEMU) {
       needed.add(RequiredPrivileges.on(guest, "run commands in it", "VM.GuestAgent.Unrestricted"));

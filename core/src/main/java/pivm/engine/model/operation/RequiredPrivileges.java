@@ -25,6 +25,24 @@ public record RequiredPrivileges(List<String> paths, List<String> privileges, St
     return on("/storage/" + storage, purpose, "Datastore.AllocateSpace");
   }
 
+  /** Returns what it takes to change a guest's power state. */
+  public static RequiredPrivileges toSwitch(int vmid) {
+    return on("/vms/" + vmid, "start and stop it", "VM.PowerMgmt");
+  }
+
+  /** Returns what it takes to move a guest to another node. */
+  public static RequiredPrivileges toMove(int vmid) {
+    return on("/vms/" + vmid, "move it", "VM.Migrate");
+  }
+
+  public static RequiredPrivileges toChangeHa() {
+    return on("/", "change HA resources and rules", "Sys.Console");
+  }
+
+  public static RequiredPrivileges toChangeMembers(String pool) {
+    return on("/pool/" + pool, "change its members", "Pool.Allocate");
+  }
+
   /** Returns what a node's restart needs. Proxmox won't even say that there is no Ceph for less. */
   static List<RequiredPrivileges> toRestart(String node) {
     return List.of(

@@ -73,13 +73,13 @@ public record RevertPrivileges(ObservedGuest guest, PlanningResult known, Access
   private Stream<String> lacks(FieldChange field) {
     String name = field.path().split("\\.", 2)[0];
     return switch (name) {
-      case "power" -> lacks("VM.PowerMgmt");
-      case "node" -> lacks("VM.Migrate");
-      case "ha" -> lacksOn("/", List.of("Sys.Console"));
+      case "power" -> lacks(RequiredPrivileges.toSwitch(guest.vmid()));
+      case "node" -> lacks(RequiredPrivileges.toMove(guest.vmid()));
+      case "ha" -> lacks(RequiredPrivileges.toChangeHa());
       case "pool" ->
           Stream.of(field.from(), field.to())
               .filter(Objects::nonNull)
-              .flatMap(pool -> lacksOn("/pool/" + pool, List.of("Pool.Allocate")));
+              .flatMap(pool -> lacks(RequiredPrivileges.toChangeMembers(pool)));
       default ->
           Stream.ofNullable(GuestKeys.of(guest.type()).find(name))
               .flatMap(key ->
@@ -124,8 +124,14 @@ public record RevertPrivileges(ObservedGuest guest, PlanningResult known, Access
   }
 
   private Stream<String> lacksOn(String path, List<String> anyOf) {
-    return new RequiredPrivileges(List.of(path), anyOf, "").holds(rights)
+    return lacks(new RequiredPrivileges(List.of(path), anyOf, ""));
+  }
+
+  private Stream<String> lacks(RequiredPrivileges needed) {
+    String path = needed.paths().getFirst();
+    return needed.holds(rights)
         ? Stream.empty()
-        : Stream.of(anyOf.getFirst() + (path.startsWith("/vms/") ? "" : " on " + path));
+        : Stream.of(
+            needed.privileges().getFirst() + (path.startsWith("/vms/") ? "" : " on " + path));
   }
 }
