@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
@@ -95,6 +96,11 @@ public record PageRequest(
   /** True if the guests are started or stopped, and their entries are changed too. */
   public boolean switchesForGood() {
     return action.is(Action.Trait.SWITCHES_POWER) && detail.equals(FOR_GOOD);
+  }
+
+  /** Returns the state in which an action that switches the power leaves its guests. */
+  public DesiredGuest.Power power() {
+    return action == Action.START ? DesiredGuest.Power.RUNNING : DesiredGuest.Power.STOPPED;
   }
 
   public boolean reverts() {

@@ -199,7 +199,7 @@ record FormActions(ClusterService service) {
     PageRequest request = PageViews.request(form);
     // Applying a stopped entry would shut the guest down.
     if (request.switchesForGood() && request.action() != Action.POWER_OFF) {
-      String state = request.action() == Action.START ? "running" : "stopped";
+      String state = request.power().word();
       int vmid = PageViews.number(request.object(), 0);
       return propose(
           new EntryEditRequest(EntryEditRequest.Kind.SET, vmid, List.of("state=" + state), ""),

@@ -227,7 +227,7 @@ public record PlanViews(
             .toList();
     if (request.switchesForGood()) {
       String how = seen.commit().isEmpty() ? "is saved in its entry." : "is proposed in git.";
-      String state = request.action() == Action.START ? "running" : "stopped";
+      String state = request.power().word();
       return names.stream().map(name -> name + ": \"state\": \"" + state + "\" " + how).toList();
     }
     return names.isEmpty()
