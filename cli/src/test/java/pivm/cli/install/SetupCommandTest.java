@@ -54,6 +54,14 @@ class SetupCommandTest {
     return InProcess.in(folder);
   }
 
+  /** Unlike {@link InProcess#onNode}, it leaves the connection and the state folder to setup. */
+  private InProcess onFreshNode(Simulation simulation) throws IOException {
+    Path commands = DirectApi.nodeCommands(simulation, folder.resolve("bin"));
+    Path files = simulation.clusterFilesystem(Files.createDirectories(folder.resolve("pve")));
+    return elsewhere()
+        .with(Map.of("PATH", commands.toString(), "PIVM_PROXMOX_PMXCFS", files.toString()));
+  }
+
   private static List<String> files(Path tree) throws IOException {
     List<String> all = new ArrayList<>();
     try (Stream<Path> files = Files.walk(tree)) {
@@ -259,12 +267,7 @@ class SetupCommandTest {
   void onANodeUserRoleAndTokenAreMadeAndPlanningWorksWithThem() throws IOException {
     Path machine = machine();
     try (Simulation simulation = Simulation.start(Simulation.Options.standard().withNodes(1))) {
-      Map<String, String> node = new HashMap<>();
-      node.put("PATH", DirectApi.nodeCommands(simulation, folder.resolve("bin")).toString());
-      node.put(
-          "PIVM_PROXMOX_PMXCFS",
-          simulation.clusterFilesystem(Files.createDirectories(folder.resolve("pve"))).toString());
-      InProcess root = elsewhere().with(node);
+      InProcess root = onFreshNode(simulation);
       InProcess.Result setup = root.run("setup", "--yes", "--root", "machine");
       assertThat(setup.exit()).as(setup.toString()).isEqualTo(ExitCode.DONE);
       assertThat(setup.out()).contains("pivm@pve!pivm-pve-1");
@@ -331,12 +334,7 @@ class SetupCommandTest {
       throws IOException {
     Path machine = machine();
     try (Simulation simulation = Simulation.start(Simulation.Options.standard().withNodes(1))) {
-      Map<String, String> node = new HashMap<>();
-      node.put("PATH", DirectApi.nodeCommands(simulation, folder.resolve("bin")).toString());
-      node.put(
-          "PIVM_PROXMOX_PMXCFS",
-          simulation.clusterFilesystem(Files.createDirectories(folder.resolve("pve"))).toString());
-      InProcess root = elsewhere().with(node);
+      InProcess root = onFreshNode(simulation);
       var api = new SimulatedProxmox(simulation.cluster(), null);
       root.run("setup", "--yes", "--root", "machine", "--role", "Operator");
       String token = "pivm@pve!pivm-pve-1";
