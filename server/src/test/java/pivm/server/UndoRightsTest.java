@@ -17,6 +17,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.rails.Actor;
 import pivm.server.service.PageRequest;
 import pivm.simulator.state.Access;
+import pivm.simulator.state.Pool;
 
 /** An undo on the page takes the right to change every guest whose entry it edits. */
 class UndoRightsTest {
@@ -92,6 +93,7 @@ class UndoRightsTest {
     "run, \"firewall\": [\"IN ACCEPT -p tcp -dport 80\"]",
     "run, \"state\": \"stopped\"",
     "run, \"cores\": 3",
+    "run, \"pool\": \"web\"",
     "manual, memory=640",
     "manual, tags=web",
     "manual, onboot=0"
@@ -99,6 +101,7 @@ class UndoRightsTest {
   void aRevertIsOnlyOfferedToThoseWhoCanApplyIt(String how, String change) throws Exception {
     String entry = "{\"type\": \"lxc\", \"vmid\": 100, \"template\": \"EXISTING\"%s}";
     try (var site = new Site(folder, entry.formatted(""))) {
+      site.simulation.cluster().change(all -> all.pools().put("web", new Pool()));
       Visitor root = site.root();
       site.readChanges();
       if (how.equals("run")) {
@@ -126,6 +129,9 @@ class UndoRightsTest {
               "Keeper", Set.of("VM.Audit", "VM.Config.Memory", "VM.Snapshot"));
       site.simulation.cluster().change(all -> all.access().roles().putAll(own));
       for (String role : List.of("PVEAuditor", "PVEVMUser", "PVEVMAdmin", "Sizer", "Keeper")) {
+        var onPool =
+            new Access.Entry("/pool/web", "user", "u" + role + "@pve", "PVEPoolAdmin", true);
+        site.simulation.cluster().change(all -> all.access().grant(onPool));
         Visitor user = site.user("u" + role, "/vms/100", role);
         String plan = user.get(undo).body();
         boolean works = plan.contains("action=\"/apply\"") && !plan.contains("may not do this");

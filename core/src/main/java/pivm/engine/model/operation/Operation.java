@@ -678,7 +678,7 @@ public sealed interface Operation permits Operation.Call, Work {
           .map(RequiredPrivileges::toChangeMembers)
           .forEach(facts::needs);
       return facts
-          .needs("put it in a pool", "VM.Allocate", "Permissions.Modify")
+          .needs(RequiredPrivileges.toChangePool(vmid))
           .changes("pool")
           .is(HARMLESS, REPEATABLE, KEEPS_DATA, IGNORES_LOCK);
     }

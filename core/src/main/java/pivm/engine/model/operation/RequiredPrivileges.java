@@ -43,6 +43,10 @@ public record RequiredPrivileges(List<String> paths, List<String> privileges, St
     return on("/pool/" + pool, "change its members", "Pool.Allocate");
   }
 
+  public static RequiredPrivileges toChangePool(int vmid) {
+    return on("/vms/" + vmid, "put it in a pool", "VM.Allocate", "Permissions.Modify");
+  }
+
   /** Returns what a node's restart needs. Proxmox won't even say that there is no Ceph for less. */
   static List<RequiredPrivileges> toRestart(String node) {
     return List.of(

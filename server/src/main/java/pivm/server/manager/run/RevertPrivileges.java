@@ -77,9 +77,12 @@ public record RevertPrivileges(ObservedGuest guest, PlanningResult known, Access
       case "node" -> lacks(RequiredPrivileges.toMove(guest.vmid()));
       case "ha" -> lacks(RequiredPrivileges.toChangeHa());
       case "pool" ->
-          Stream.of(field.from(), field.to())
-              .filter(Objects::nonNull)
-              .flatMap(pool -> lacks(RequiredPrivileges.toChangeMembers(pool)));
+          Stream.concat(
+                  Stream.of(field.from(), field.to())
+                      .filter(Objects::nonNull)
+                      .map(RequiredPrivileges::toChangeMembers),
+                  Stream.of(RequiredPrivileges.toChangePool(guest.vmid())))
+              .flatMap(this::lacks);
       default ->
           Stream.ofNullable(GuestKeys.of(guest.type()).find(name))
               .flatMap(key ->
