@@ -86,7 +86,7 @@ quick=(-XX:TieredStopAtLevel=1 -Xmn16m -Djdk.reflect.useNativeAccessorOnly=true
 cpu=/sys/devices/system/cpu/cpu
 [[ $cache != pivm || ! -d ${cpu}1 || -d ${cpu}3 ]] || quick+=(-XX:CICompilerCount=2)
 # With this much space, a timer compares 1,000 guests without collecting garbage.
-[[ ${PIVM_ACTOR-} != timer* ]] || quick+=(-Xmn64m)
+[[ ${PIVM_ACTOR-} != timer* ]] || quick+=(-Xmn80m)
 case "$* " in
   # These run for months. Garbage would fill whatever heap they start with, a 64th of the machine's
   # memory by default, and the C library would keep what the second compiler has freed.

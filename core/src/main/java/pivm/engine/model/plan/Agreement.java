@@ -5,7 +5,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +30,17 @@ record Agreement(SortedMap<String, Hashes> fields, SortedSet<String> pending) {
   record Hashes(String declared, String actual) {
     static final Hashes NONE = new Hashes("", "");
     static final Hashes NEVER_AGREED = new Hashes(UNKNOWN, UNKNOWN);
+
+    static Hashes parse(String text) {
+      int slash = text.indexOf('/');
+      return slash < 0
+          ? new Hashes(text, text)
+          : new Hashes(text.substring(0, slash), text.substring(slash + 1));
+    }
+
+    boolean isUnknown() {
+      return declared.equals(UNKNOWN);
+    }
   }
 
   Hashes of(String path) {
@@ -38,8 +48,9 @@ record Agreement(SortedMap<String, Hashes> fields, SortedSet<String> pending) {
   }
 
   boolean isUnknown(String path) {
-    return Stream.of(path, FieldSelection.key(path), Difference.EXISTENCE)
-        .anyMatch(one -> of(one).declared().equals(UNKNOWN));
+    return of(path).isUnknown()
+        || of(FieldSelection.key(path)).isUnknown()
+        || of(Difference.EXISTENCE).isUnknown();
   }
 
   /** True if the entry has described an existing object. */
@@ -49,8 +60,12 @@ record Agreement(SortedMap<String, Hashes> fields, SortedSet<String> pending) {
 
   /** Returns the parts of values that the entry declared: {@code net0.tag}. */
   SortedSet<String> parts() {
-    var parts = new TreeSet<>(fields.keySet());
-    parts.removeIf(path -> !path.contains(".") || of(path).declared().isEmpty() || isUnknown(path));
+    var parts = new TreeSet<String>();
+    fields.forEach((path, hashes) -> {
+      if (path.contains(".") && !hashes.declared().isEmpty() && !isUnknown(path)) {
+        parts.add(path);
+      }
+    });
     return parts;
   }
 
@@ -95,10 +110,9 @@ record Agreement(SortedMap<String, Hashes> fields, SortedSet<String> pending) {
       if (equals < 0) {
         pending.add(words[i]);
       } else {
-        String[] hashes = words[i].substring(equals + 1).split("/", -1);
         fields.put(
             words[i].substring(0, equals).replace("%20", " ").replace("%25", "%"),
-            new Hashes(hashes[0], hashes[hashes.length - 1]));
+            Hashes.parse(words[i].substring(equals + 1)));
       }
     }
     return new Agreement(fields, pending);

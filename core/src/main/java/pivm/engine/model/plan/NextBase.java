@@ -225,9 +225,11 @@ public final class NextBase {
             || path.startsWith("tags.")
             || path.endsWith(".storage")
             || path.endsWith(".size"));
-    earlier.stream()
-        .filter(path -> agreed.isUnknown(path) || !agreed.of(path).actual().isEmpty())
-        .forEach(parts::add);
+    for (String path : earlier) {
+      if (!agreed.of(path).actual().isEmpty() || agreed.isUnknown(path)) {
+        parts.add(path);
+      }
+    }
     return parts;
   }
 
