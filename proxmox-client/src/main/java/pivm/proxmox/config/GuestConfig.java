@@ -141,6 +141,9 @@ public record GuestConfig(
 
   /** Returns all values as they will be after the guest's next stop. */
   public SortedMap<String, String> nextValues() {
+    if (pending.isEmpty()) {
+      return values;
+    }
     var next = new TreeMap<>(values);
     pending.forEach((key, change) -> {
       String value = change.value();
@@ -150,7 +153,7 @@ public record GuestConfig(
         next.put(key, value);
       }
     });
-    return next;
+    return Collections.unmodifiableSortedMap(next);
   }
 
   /** Returns the configuration as it is after the guest's next stop. */

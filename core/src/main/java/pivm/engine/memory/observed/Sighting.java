@@ -78,8 +78,7 @@ public final class Sighting {
       }
       GuestConfig config = guest.config();
       if (config != null) {
-        parts.put(
-            ObjectPart.CONFIG, config.pending().isEmpty() ? config.values() : config.nextValues());
+        parts.put(ObjectPart.CONFIG, config.nextValues());
         if (rawLines) {
           parts.put(ObjectPart.DETAILS, only(GuestConfig.RAW, config.value(GuestConfig.RAW)));
         }

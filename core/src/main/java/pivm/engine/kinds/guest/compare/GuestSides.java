@@ -178,8 +178,7 @@ public final class GuestSides {
             .add(guest.node())
             .add(guest.pool())
             .add(guest.power().name());
-    for (Map.Entry<String, String> value :
-        (config.pending().isEmpty() ? config.values() : config.nextValues()).entrySet()) {
+    for (Map.Entry<String, String> value : config.nextValues().entrySet()) {
       if (!VOLATILE.contains(value.getKey())) {
         stamp.add(value.getKey()).add(value.getValue());
       }

@@ -105,7 +105,7 @@ final class UndeclaredKeys {
       return found;
     }
     GuestConfig own = ImageMark.without(config);
-    SortedMap<String, String> next = own.pending().isEmpty() ? own.values() : own.nextValues();
+    SortedMap<String, String> next = own.nextValues();
     next.forEach((name, value) -> {
       if (isOther(name, value)) {
         // A name may have meant another source when the guest inherited its settings.
