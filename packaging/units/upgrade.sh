@@ -34,10 +34,13 @@ the_earlier_timers_apply_a_change() {
 }
 
 a_run_outlasts_the_upgrade() {
-  # The run waits in the container's setup for as long as this file exists.
+  # The container's setup goes on for as long as this file exists. A silent pct would time out.
   install /dev/stdin /usr/bin/pct <<'END'
 #!/bin/sh
-while [ "${7-}" = pivm-setup ] && [ -e /root/hold ]; do touch /var/log/pivm/held; sleep 1; done
+if [ "${7-} ${8-}" = 'pivm-setup poll' ] && [ -e /root/hold ]; then
+  touch /var/log/pivm/held
+  exec echo 'state running'
+fi
 exec /run/simulator/pct "$@"
 END
   touch /root/hold
