@@ -12,6 +12,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.plan.result.PlanningResult;
@@ -108,7 +109,7 @@ public record OtherNodes(UserPlan userPlan, AccessRights rights) {
   private static boolean mayPlace(AccessRights rights, int vmid, boolean exists) {
     return new Visibility(rights).seesGuest(vmid)
         && (exists
-            ? ProposalApi.may(rights, vmid) && rights.has("/vms/" + vmid, "VM.Migrate")
+            ? ProposalApi.may(rights, vmid) && RequiredPrivileges.toMove(vmid).holds(rights)
             : ProposalApi.mayCreate(rights, vmid));
   }
 
