@@ -5,7 +5,8 @@
 #   packaging/try-units.sh ROOT [CHECKS]
 #
 # The system has its own processes, mounts and control group, and no network but its loopback
-# interface. Exits with 77 if this machine can't boot one, and with 124 after 20 minutes.
+# interface. Exits with 77 if this machine can't boot one, and with 124 after 45 minutes: on a
+# busy machine, its five minutes of work take more than 20.
 set -eu
 here=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=packaging/root.sh
@@ -58,9 +59,10 @@ ExecStart=/opt/units/${2:-checks.sh}
 StandardOutput=append:/checks.log
 END
 
+limit=2700
 (
   echo "$BASHPID" >"$group/cgroup.procs"
-  exec timeout --signal=KILL 20m "${namespaces[@]}" "$here/units/boot.sh" "$root" checks.service
+  exec timeout --signal=KILL "$limit" "${namespaces[@]}" "$here/units/boot.sh" "$root" checks.service
 ) </dev/null >"$work/boot.log" 2>&1 &
 booted=$SECONDS
 wait $! || true
@@ -68,5 +70,5 @@ wait $! || true
 cat "$root/checks.log"
 printf 'The system ran for %d s, and used %d s of processor time.\n' $((SECONDS - booted)) \
   $(($(sed -n 's/^usage_usec //p' "$group/cpu.stat") / 1000000))
-((SECONDS - booted < 1200)) || exit 124
+((SECONDS - booted < limit)) || exit 124
 [[ -e $root/passed ]]
