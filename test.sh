@@ -202,7 +202,7 @@ sum=$(sed -nE 's/.*Tests run: ([0-9]+), Failures: ([0-9]+), Errors: ([0-9]+), Sk
   awk '{ run += $1; failed += $2 + $3; skipped += $4 } END { print run - failed - skipped, failed + 0, skipped + 0 }')
 read -r passed failed skipped <<<"$sum"
 ((failed == 0)) || code=1
-sed -nE '/^\[WARNING\] Flakes:/,/Tests run:/s/^\[WARNING\] (pivm\..*)/Flaky, please fix: \1/p' "$log"
+sed -nE '/^\[WARNING\] Flakes:/,/Tests run:/{s/^\[WARNING\] (pivm\..*)/Flaky, please fix: \1/p; s/^\[ERROR\] +Run 1: (.{0,300}).*/  \1/p;}' "$log"
 if [[ ${1-} == --user ]] && ((code == 0)); then
   mapfile -t marked < <(grep -rl --include='*.java' '^@Tag("user")' -- */src/test)
   ((${#marked[@]} > 0)) || marked=("any class with the tag")

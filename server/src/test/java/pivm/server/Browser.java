@@ -59,7 +59,9 @@ final class Browser implements AutoCloseable {
     builder.environment().put("TMPDIR", folder.toString());
     process = builder.start();
     host = listening();
-    socket = connect(page(host));
+    // Chromium listens before it has opened its first tab.
+    Site.until(() -> !tabs().isEmpty());
+    socket = connect(URI.create(tabs().getFirst().text("webSocketDebuggerUrl", "")));
     ask("Emulation.setScriptExecutionDisabled", Json.object().put("value", true));
   }
 
@@ -76,18 +78,13 @@ final class Browser implements AutoCloseable {
     throw new IOException("Chromium has not started");
   }
 
-  private URI page(String host) throws Exception {
-    String all =
-        client
-            .send(
-                HttpRequest.newBuilder(URI.create("http://" + host + "/json/list")).build(),
-                HttpResponse.BodyHandlers.ofString())
-            .body();
-    return JsonText.read(all).objects().stream()
+  private List<Json.Obj> tabs() throws Exception {
+    HttpRequest all = HttpRequest.newBuilder(URI.create("http://" + host + "/json/list")).build();
+    return JsonText.read(client.send(all, HttpResponse.BodyHandlers.ofString()).body())
+        .objects()
+        .stream()
         .filter(one -> one.text("type", "").equals("page"))
-        .map(one -> URI.create(one.text("webSocketDebuggerUrl", "")))
-        .findFirst()
-        .orElseThrow();
+        .toList();
   }
 
   private WebSocket connect(URI page) {
@@ -165,13 +162,7 @@ final class Browser implements AutoCloseable {
 
   /** Those of all tabs; one that has not loaded yet has its address instead. */
   List<String> titles() throws Exception {
-    HttpRequest all = HttpRequest.newBuilder(URI.create("http://" + host + "/json/list")).build();
-    return JsonText.read(client.send(all, HttpResponse.BodyHandlers.ofString()).body())
-        .objects()
-        .stream()
-        .filter(one -> one.text("type", "").equals("page"))
-        .map(one -> one.text("title", ""))
-        .toList();
+    return tabs().stream().map(one -> one.text("title", "")).toList();
   }
 
   void back() throws Exception {
