@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -84,6 +85,28 @@ class LargeClusterTest {
     assertThat(current(root, "/guests?q=ct100")).contains("640 MiB");
     site.await(() -> !current(root, "/guests/100").contains("are still loading"));
     assertThat(read.get()).isLessThan(60);
+  }
+
+  @Test
+  void theOutagesOfAnEarlierObservationAreNotPredictedAgain() throws Exception {
+    Visitor root = site.root();
+    site.await(() -> !current(root, "/outages").contains("still reading the backups"));
+    var predicted = new AtomicInteger();
+    site.simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          if (request.path().equals("/cluster/config/qdevice")) {
+            predicted.incrementAndGet();
+          } else if (request.path().endsWith("/100/pending")) {
+            // The page doesn't wait this long for the new observation.
+            LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+          }
+          return answer.apply(request);
+        });
+    site.lookAnew();
+
+    assertThat(current(root, "/outages")).contains("If pve-8 fails");
+    assertThat(predicted).hasValue(1);
   }
 
   @Test

@@ -158,6 +158,12 @@ record OutageApi(ClusterCache cache) {
 
   /** A large cluster's first page after a change is still made from the earlier observation. */
   private OutageForecast current(ClusterCache.View view) {
+    return view.isLarge()
+        ? cache.derived(view, KEY, ClusterCache.SLOWLY, () -> notBefore(view))
+        : notBefore(view);
+  }
+
+  private OutageForecast notBefore(ClusterCache.View view) {
     Dated known = cache.get(KEY, FRESH, dated(view));
     if (known.observed().isBefore(view.dates().now())) {
       cache.drop(KEY);
