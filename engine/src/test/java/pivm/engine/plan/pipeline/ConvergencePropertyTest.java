@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.testing.Longest;
 import pivm.engine.testing.Seeds;
 
 /**
@@ -16,7 +17,7 @@ import pivm.engine.testing.Seeds;
  * new ones, {@code -Dpivm.seed=N} repeats one.
  */
 @Tag("random")
-@Tag("long")
+@Longest
 class ConvergencePropertyTest extends ConvergenceFixture {
 
   @TempDir private Path folder;

@@ -15,7 +15,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.model.manifest.DesiredState;
@@ -24,6 +23,7 @@ import pivm.engine.plan.pipeline.Manager;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.ScheduledSnapshot;
 import pivm.engine.run.settle.GuestUnlocker;
+import pivm.engine.testing.Longest;
 import pivm.engine.testing.Seeds;
 import pivm.proxmox.ApiCall;
 import pivm.simulator.SimulatedCluster;
@@ -34,7 +34,7 @@ import pivm.simulator.state.SimulatedTime;
  * Two machines keep the snapshots of 50 guests for ninety days, through all that disturbs a
  * schedule. The {@link SnapshotJudge} only sees the simulator's state, and what was done to it.
  */
-@Tag("long")
+@Longest
 class NinetyDaysTest {
   private static final Instant START = Instant.parse("2027-01-04T00:02:00Z");
   private static final List<Integer> ALL = IntStream.range(100, 150).boxed().toList();
