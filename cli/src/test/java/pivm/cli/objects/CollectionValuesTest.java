@@ -217,6 +217,34 @@ class CollectionValuesTest extends CollectionsFixture {
     assertThat(logIn("d@pbs", "hunter2").exit()).isEqualTo(ExitCode.FAILED);
   }
 
+  @Test
+  void aWrongPasswordThatProxmoxHasSavedStaysDeclaredUntilTheEntryGoesBack() throws IOException {
+    storage("nas", "cifs", "server", "a", "share", "b", "username", "c", "password", "hunter2");
+    simulation.cluster().change(all -> all.storages().get("nas").requireLogin("c", "hunter2"));
+    SafeFile.write(folder.resolve("good"), "hunter2");
+    SafeFile.write(folder.resolve("bad"), "hunter3");
+    String earlier = "{'id': 'nas', 'password': {'secret': 'file:good'}}";
+    declare("storages", earlier);
+
+    InProcess.Result broken =
+        here().run("storage", "set", "nas", "password=file:bad", "--apply", "--yes");
+
+    assertThat(broken.exit()).isEqualTo(ExitCode.FAILED);
+    assertThat(broken.err()).doesNotContain("taken back");
+    assertThat(folder.resolve("cluster/storages.json")).content().contains("file:bad");
+    assertThat(pivm("history")).contains("the check afterwards failed").doesNotContain("not done");
+
+    declare("storages", earlier);
+    applied(here().run("apply", "--yes"));
+    assertThat(
+            simulation
+                .cluster()
+                .<String>with(
+                    all -> all.storages().get("nas").options().getOrDefault("password", "")))
+        .isEqualTo("hunter2");
+    assertThat(pivm("plan")).contains("in sync");
+  }
+
   private InProcess.Result logIn(String user, String password) throws IOException {
     SafeFile.write(folder.resolve("secret"), password);
     declare(

@@ -163,7 +163,9 @@ public final class EditRun {
           || (awaitsApproval
               && !outcome.prepared().planned().reviewed().openConfirmations().isEmpty());
     }
+    // Proxmox has saved the values of a step that only failed when it tried them.
     return run.succeeded()
+        || (outcome.left() != null && outcome.left().report().inSync())
         || (run.count(StepStatus.DONE) + run.count(StepStatus.UNSETTLED) > 0 && !isInVain(manager));
   }
 

@@ -20,6 +20,9 @@ public record ObjectTrial(
     List<String> nodes,
     SortedMap<String, String> inactive,
     SortedMap<String, String> unread) {
+  /** Begins the finding, by which a journal shows that a failed step has saved its values. */
+  public static final String INACTIVE = "it is inactive on ";
+
   public static final ObjectTrial NONE =
       new ObjectTrial(
           List.of(), List.of(), Collections.emptySortedMap(), Collections.emptySortedMap());
@@ -34,9 +37,10 @@ public record ObjectTrial(
   /** Returns the words that follow "but", with what helps; empty if it works everywhere. */
   public String finding() {
     if (!inactive.isEmpty()) {
-      return "it is inactive on %s; check its %s and apply the right %s"
-          .formatted(
-              places(inactive), String.join(", ", fields), fields.size() == 1 ? "one" : "ones");
+      return INACTIVE
+          + "%s; check its %s and apply the right %s"
+              .formatted(
+                  places(inactive), String.join(", ", fields), fields.size() == 1 ? "one" : "ones");
     }
     return unread.isEmpty() ? "" : "PIVM couldn't check that it is active on " + places(unread);
   }

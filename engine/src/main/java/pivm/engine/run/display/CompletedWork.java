@@ -10,11 +10,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import pivm.engine.kinds.collection.ObjectTrial;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.operation.CommandRun;
 import pivm.engine.model.operation.DrainOperation;
+import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.ChangeAction;
@@ -111,6 +113,11 @@ public record CompletedWork(
         failed
             .computeIfAbsent("the start failed", _ -> new ArrayList<>())
             .add(change.about().name());
+      } else if (result.steps().stream().anyMatch(CompletedWork::hasFailedItsTrial)) {
+        done.add(change);
+        failed
+            .computeIfAbsent("the check afterwards failed", _ -> new ArrayList<>())
+            .add(change.about().name());
       } else if (wentWrong(result, CommandRun.class::isInstance)) {
         done.add(change);
         failed
@@ -158,6 +165,14 @@ public record CompletedWork(
   private static boolean isRolledBack(ObjectResult<Run.StepRecord> result) {
     return result.steps().stream()
         .anyMatch(step -> step.done() && step.operation() instanceof Operation.Rollback);
+  }
+
+  private static boolean hasFailedItsTrial(Run.StepRecord step) {
+    JournalRecord.Outcome outcome = step.outcome();
+    return step.operation() instanceof ObjectOperation
+        && outcome != null
+        && step.hasFailed()
+        && outcome.message().contains(ObjectTrial.INACTIVE);
   }
 
   /** True if such work was begun inside the guest, and hasn't ended well. */

@@ -83,6 +83,10 @@ public record SecretComparison(
     if (form.isComparable()) {
       return differs(secret, reference, seen.text(name, ""));
     }
+    if (!form.isRecorded(reference) && SecretVersions.hasAny(secret, reader)) {
+      // The entry has gone back to before its first version, or else was imported.
+      return problem(secret, reference) == null;
+    }
     if (!form.isRecorded(reference)) {
       return form.shows() == SecretForm.Shown.NOTHING
           && row.secret(name).isRemovable()
