@@ -10,6 +10,7 @@ public record NodeCertificates(List<Json.Obj> all) {
   /** The API presents the first of these that exists (pve-manager, PVE/Service/pveproxy.pm). */
   public static final List<String> PRESENTED = List.of(CUSTOM, "pve-ssl.pem");
 
+  /** For {@code localhost}, Proxmox only returns the cluster's authority. */
   public static ApiCall call(String node) {
     return ApiCall.get("/nodes/" + node + "/certificates/info");
   }

@@ -20,6 +20,7 @@ import pivm.engine.manifests.SavedLogin;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.NodeCertificates;
+import pivm.proxmox.NodeEntry;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.https.CertificateFingerprint;
@@ -152,13 +153,14 @@ record LoginServer(String address, String fingerprint, boolean vouched, List<Str
    * @param proxmox a connection with the confirmed trust
    */
   LoginTrust complete(LoginTrust confirmed, Proxmox proxmox) {
-    NodeCertificates all = NodeCertificates.read(proxmox, "localhost");
-    boolean own = fingerprint.equalsIgnoreCase(all.presented().text("fingerprint"));
+    boolean own =
+        NodeEntry.read(proxmox).stream()
+            .anyMatch(one -> fingerprint.equalsIgnoreCase(one.fingerprint()));
     var known = new TreeSet<>(confirmed.names());
     known.addAll(acmeNames(proxmox));
     return new LoginTrust(
         own && confirmed.fingerprint() != null ? fingerprint : confirmed.fingerprint(),
-        all.authority().text("pem"),
+        NodeCertificates.read(proxmox, "localhost").authority().text("pem"),
         List.copyOf(known),
         address.endsWith(":443") || (!own && !address.equals("https://127.0.0.1:8006")));
   }

@@ -61,9 +61,10 @@ class LoginCertificatesTest extends LoginFixture {
     SimResponse response = simulation.cluster().handle(request);
     if (request.path().endsWith("/certificates/info") && response.data() instanceof List<?> all) {
       ((Doc) all.getFirst()).put("pem", cluster.pem());
-      if (!proxy) {
-        ((Doc) all.getLast()).put("fingerprint", presented.fingerprint());
-      }
+    } else if (request.path().equals("/nodes")
+        && !proxy
+        && response.data() instanceof List<?> all) {
+      ((Doc) all.getFirst()).put("ssl_fingerprint", presented.fingerprint());
     }
     return response;
   }
@@ -116,8 +117,12 @@ class LoginCertificatesTest extends LoginFixture {
 
   @Test
   void anOrderOnlyWaitsUntilTheLoginKnowsItsNames() throws Exception {
+    simulation.cluster().change(all -> all.addNode("pve-2", 8, 32L << 30));
     present(cluster.issue("pve-1"));
     done("login 127.0.0.1:" + port, "y\nsimulated\nn\n\n");
+    done(script("certificate set pve-2 domains=other.example.org"));
+    assertThat(script("plan").out()).contains("pve-2").doesNotContainIgnoringCase("lock itself");
+    done(script("certificate set pve-2 ordered=false"));
     done(script("certificate set pve-1 domains=" + NAME));
     assertThat(script("plan").out()).containsIgnoringWhitespaces("lock itself out");
 

@@ -57,6 +57,10 @@ final class CertificateApi {
             .put("subject", authority)
             .put("public-key-bits", 4096)
             .put("san", List.of()));
+    // Proxmox looks in the folder of that name, and so finds none of the node's own.
+    if (call.need("node").equals("localhost")) {
+      return found;
+    }
     found.add(
         own(authority, createdAt, Duration.ofDays(730))
             .put("filename", "pve-ssl.pem")

@@ -54,8 +54,9 @@ public final class NodeApi {
     List<Doc> nodes = new ArrayList<>();
     for (var node : call.cluster().nodes()) {
       boolean audit = call.permissions().may("/nodes/" + node.name(), "Sys.Audit");
-      nodes.add(
-          Figures.node(call.cluster(), node, audit).put("ssl_fingerprint", node.fingerprint()));
+      var custom = node.certificate();
+      String presented = custom == null ? node.fingerprint() : custom.fingerprint();
+      nodes.add(Figures.node(call.cluster(), node, audit).put("ssl_fingerprint", presented));
     }
     return nodes;
   }

@@ -20,7 +20,6 @@ import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.UndoRemainder;
-import pivm.proxmox.NodeCertificates;
 import pivm.proxmox.TaskEntry;
 import pivm.proxmox.TaskQuery;
 
@@ -122,7 +121,7 @@ final class CertificateRules implements CollectionRules {
     } else {
       return;
     }
-    ownConnection(present, AcmeDomain.names(change.after()), facts.reader(), review);
+    ownConnection(change.id(), present, AcmeDomain.names(change.after()), facts.reader(), review);
   }
 
   /** Only lists the names, since a token can't read an account. */
@@ -142,15 +141,14 @@ final class CertificateRules implements CollectionRules {
   }
 
   private static void ownConnection(
-      NodeCertificate present, Set<String> names, ObjectReader reader, ObjectReview review) {
+      String node,
+      NodeCertificate present,
+      Set<String> names,
+      ObjectReader reader,
+      ObjectReview review) {
     Set<String> trusted = reader.trusted();
     if (trusted.contains(ObjectReader.CLUSTER_AUTHORITY)) {
-      if (!names.isEmpty()
-          && Collections.disjoint(names, trusted)
-          && new NodeCertificates(reader.call(NodeCertificates.call("localhost")).objects())
-              .presented()
-              .text("fingerprint", "")
-              .equals(present.fingerprint())) {
+      if (!names.isEmpty() && Collections.disjoint(names, trusted) && mayAnswer(node, reader)) {
         review.block(
             "PIVM doesn't know this node by these names, and would lock itself out; apply this on the node, or apply them with ordered=false, run pivm login, and then set ordered=true");
       }
@@ -166,6 +164,12 @@ final class CertificateRules implements CollectionRules {
             "PIVM connects to " + host + ", which the certificate would no longer name" + advice);
       }
     }
+  }
+
+  /** False if PIVM is known to be connected to another node. */
+  private static boolean mayAnswer(String node, ObjectReader reader) {
+    return reader.inventory().cluster().members().orElse(List.of()).stream()
+        .noneMatch(one -> one.local() && !one.name().equals(node));
   }
 
   private static boolean covers(Set<String> names, String host) {
