@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import pivm.simulator.Simulation;
@@ -28,6 +29,7 @@ final class ServedPage implements AutoCloseable {
   private static final int OPEN = 200;
   private static final int WARM = 300;
   private static final int ASKED = 300;
+  private static final AtomicInteger PAGES = new AtomicInteger();
   private static final int CHANGES = 6;
   private static final int FIRST_TRIES = 120;
   private static final int RENEWALS = 10;
@@ -70,15 +72,16 @@ final class ServedPage implements AutoCloseable {
           }
           return answer.apply(request);
         });
+    // An earlier page's folder and state would lead to that page's cluster.
+    String own = "page-" + PAGES.incrementAndGet();
     environment =
         Map.of(
             "PIVM_ENDPOINT", simulation.endpoint(),
             "PIVM_TOKEN", simulation.token(),
             "PIVM_FINGERPRINT", simulation.fingerprint(),
-            "PIVM_SETUP_STATE_DIR", work.resolve("state-" + guests).toString());
+            "PIVM_SETUP_STATE_DIR", work.resolve(own + "-state").toString());
     folder =
-        processes.manifest(
-            "page-" + guests, processes.run(work, environment, "import", "--print").output());
+        processes.manifest(own, processes.run(work, environment, "import", "--print").output());
     if (follows) {
       git(folder, "init", "-q", "-b", "main");
       git(folder, "add", "-A");
