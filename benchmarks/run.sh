@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures PIVM and prints a Markdown table. Uses this machine alone, half an hour.
+# Measures PIVM and prints a Markdown table. Uses this machine alone, for about an hour.
 #   benchmarks/run.sh [ROUNDS [PART...]]
 # ROUNDS is how often each thing is measured (5); the median counts. Without a PART, all are measured.
 # The last column marks each figure that misses its limit.
