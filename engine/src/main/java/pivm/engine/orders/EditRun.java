@@ -163,7 +163,7 @@ public final class EditRun {
           || (awaitsApproval
               && !outcome.prepared().planned().reviewed().openConfirmations().isEmpty());
     }
-    // Proxmox has saved the values of a step that only failed when it tried them.
+    // A step can fail after Proxmox has saved its values, such as a wrong password.
     return run.succeeded()
         || (outcome.left() != null && outcome.left().report().inSync())
         || (run.count(StepStatus.DONE) + run.count(StepStatus.UNSETTLED) > 0 && !isInVain(manager));

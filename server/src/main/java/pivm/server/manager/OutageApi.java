@@ -158,9 +158,7 @@ record OutageApi(ClusterCache cache) {
 
   /** A large cluster's first page after a change is still made from the earlier observation. */
   private OutageForecast current(ClusterCache.View view) {
-    return view.isLarge()
-        ? cache.derived(view, KEY, ClusterCache.SLOWLY, () -> notBefore(view))
-        : notBefore(view);
+    return cache.derivedIfLarge(view, KEY, ClusterCache.SLOWLY, () -> notBefore(view));
   }
 
   private OutageForecast notBefore(ClusterCache.View view) {

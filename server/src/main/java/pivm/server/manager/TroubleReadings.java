@@ -109,7 +109,7 @@ public record TroubleReadings(ClusterCache cache, ClusterIndex index, ClusterCac
 
   /** What looks at every guest is shared by a large cluster's pages. */
   private <T> T shared(Object basis, Supplier<T> source) {
-    return view.isLarge() ? cache.derived(view, basis, FRESH, source::get) : source.get();
+    return cache.derivedIfLarge(view, basis, FRESH, source);
   }
 
   private Inventory withConfigs(Inventory inventory) {

@@ -20,7 +20,7 @@ public record ObjectTrial(
     List<String> nodes,
     SortedMap<String, String> inactive,
     SortedMap<String, String> unread) {
-  /** Begins the finding, by which a journal shows that a failed step has saved its values. */
+  /** The history looks for these words to tell that a failed step did save its values. */
   public static final String INACTIVE = "it is inactive on ";
 
   public static final ObjectTrial NONE =

@@ -11,6 +11,7 @@ import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.StampedLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.answers.ConnectionQuery;
 import pivm.engine.answers.DriftHistory;
@@ -594,6 +595,11 @@ public final class ClusterCache {
         .keySet()
         .removeIf(key -> key instanceof Derived old && old.observed.isBefore(observed));
     return keep(new Derived(observed, basis), fresh, source);
+  }
+
+  /** Like {@link #derived}, but computes the value each time if the cluster is small. */
+  public <T> T derivedIfLarge(View view, Object basis, Duration fresh, Supplier<T> source) {
+    return view.isLarge() ? derived(view, basis, fresh, source::get) : source.get();
   }
 
   /** Returns the last known {@link NodeConditions#reserves}, which no run changes. */

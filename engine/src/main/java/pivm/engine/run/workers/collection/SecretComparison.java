@@ -84,7 +84,7 @@ public record SecretComparison(
       return differs(secret, reference, seen.text(name, ""));
     }
     if (!form.isRecorded(reference) && SecretVersions.hasAny(secret, reader)) {
-      // The entry has gone back to before its first version, or else was imported.
+      // Proxmox has another version. An imported entry may name a secret that is missing here.
       return problem(secret, reference) == null;
     }
     if (!form.isRecorded(reference)) {
